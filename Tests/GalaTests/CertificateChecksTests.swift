@@ -42,7 +42,7 @@ import Testing
             """
         let configuration = try Configuration(Settings(file: Array(file.utf8), environment: [:], commandLine: [:]))
         let checks = CertificateChecks(configuration: configuration, now: Self.start + days * Self.day).all
-        #expect(checks.prefix(3).map(\.name) == ["node-certificate", "node-authority", "http-certificate"])
+        expectEqual(checks.prefix(3).map(\.name), ["node-certificate", "node-authority", "http-certificate"])
         return checks.filter { $0.status != .ok }.map { "\($0.name) \($0.status.rawValue)" }
     }
 

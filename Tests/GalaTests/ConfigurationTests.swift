@@ -43,7 +43,7 @@ import Testing
 
     @Test func everySettingIsEitherDynamicOrSaysWhyNot() {
         let dynamic = CapabilitySettings.all.map(\.name)
-        #expect((dynamic + StartupSettings.groups.flatMap(\.names)).sorted() == SettingName.allNames.sorted())
+        expectEqual((dynamic + StartupSettings.groups.flatMap(\.names)).sorted(), SettingName.allNames.sorted())
     }
 
     @Test func memoryIsASizeOfAtLeastOneGibibyte() throws {
@@ -53,7 +53,7 @@ import Testing
         }
         try expectEqual(read(#"{"memory": "3GiB", "# + String(Self.file.dropFirst())).memoryBytes, 3 << 30)
         for text in ["", "4", "1023MiB", "4GB", "1.5GiB", "-2GiB", "9999999999999GiB"] {
-            #expect(violations(Self.file, [:], ["memory": text]).map { $0.hasPrefix("--memory: must") } == [true])
+            expectEqual(violations(Self.file, [:], ["memory": text]).map { $0.hasPrefix("--memory: must") }, [true])
         }
     }
 
@@ -80,7 +80,7 @@ import Testing
             (["etcd.listen": "10.0.0.1:2379", "etcd.clientAuthority": "ca.pem"], "set http.certificate"),
         ]
         for (options, words) in refused {
-            #expect(violations(Self.file, [:], options).map { $0.contains(words) } == [true], "\(options)")
+            expectEqual(violations(Self.file, [:], options).map { $0.contains(words) }, [true], "\(options)")
         }
     }
 
@@ -101,7 +101,7 @@ import Testing
                 try expectEqual(read(Self.file, [:], [setting.name: text]).localValues[setting.name]?.typed, text)
             }
             for text in invalid {
-                #expect(violations(Self.file, [:], [setting.name: text]).count == 1, "\(setting.name)")
+                expectEqual(violations(Self.file, [:], [setting.name: text]).count, 1, "\(setting.name)")
             }
         }
     }
@@ -113,31 +113,31 @@ import Testing
         try expectEqual(read(String(file), environment).localValues, ["attachments.bytes": 3_000_000])
         let arguments = CapabilitySettings.rewriting(["--attachments-bytes", "4000000", "--node-id", "2"])
         let serve = try Serve.parse(arguments)
-        #expect(serve.capabilitySettings == ["attachments.bytes=4000000"])
-        #expect(serve.nodeId == "2")
+        expectEqual(serve.capabilitySettings, ["attachments.bytes=4000000"])
+        expectEqual(serve.nodeId, "2")
     }
 
     @Test func aFileAloneIsSufficient() throws {
         let configuration = try read()
-        #expect(configuration.clusterID == "local")
-        #expect(configuration.clusterNumber == 0x6C_6F_63_61_6C)
-        #expect(configuration.nodeID == 1)
-        #expect(configuration.peers == [2: .init(host: "127.0.0.1", port: 7102)])
-        #expect(configuration.httpListen == .init(host: "::1", port: 7001))
-        #expect(configuration.httpListen.description == "[::1]:7001")
-        #expect(configuration.tokenSeconds == 900)
-        #expect(configuration.httpConnections == 10_000)
-        #expect(configuration.partitions == 4)
-        #expect(configuration.logLevel == .info)
-        #expect(configuration.identity == nil)
+        expectEqual(configuration.clusterID, "local")
+        expectEqual(configuration.clusterNumber, 0x6C_6F_63_61_6C)
+        expectEqual(configuration.nodeID, 1)
+        expectEqual(configuration.peers, [2: .init(host: "127.0.0.1", port: 7102)])
+        expectEqual(configuration.httpListen, .init(host: "::1", port: 7001))
+        expectEqual(configuration.httpListen.description, "[::1]:7001")
+        expectEqual(configuration.tokenSeconds, 900)
+        expectEqual(configuration.httpConnections, 10_000)
+        expectEqual(configuration.partitions, 4)
+        expectEqual(configuration.logLevel, .info)
+        expectNil(configuration.identity)
     }
 
     @Test func optionsOverrideTheEnvironmentWhichOverridesTheFile() throws {
         let environment = ["GALA_NODE_ID": "2", "GALA_LOG_LEVEL": "debug", "GALA_TOKEN": "x", "HOME": "/"]
         let configuration = try read(Self.file, environment, ["log.level": "warning"])
-        #expect(configuration.nodeID == 2)
-        #expect(configuration.logLevel == .warning)
-        #expect(configuration.peers == [1: .init(host: "127.0.0.1", port: 7101)])
+        expectEqual(configuration.nodeID, 2)
+        expectEqual(configuration.logLevel, .warning)
+        expectEqual(configuration.peers, [1: .init(host: "127.0.0.1", port: 7101)])
     }
 
     private static func fileWithProxies(_ json: String) -> String {
@@ -153,12 +153,15 @@ import Testing
             "http.metrics": "token",
         ]
         let policy = try read(Self.file, [:], options).policy
-        #expect(policy.declinesPerUser == 3)
-        #expect(policy.declinesPerAddress == 7)
-        #expect(policy.unconfirmedPerDay == 0)
+        expectEqual(policy.declinesPerUser, 3)
+        expectEqual(policy.declinesPerAddress, 7)
+        expectEqual(policy.unconfirmedPerDay, 0)
         #expect(policy.refusesCommonPasswords && policy.requiresAdminSecondFactor)
         #expect(policy.listsApprovedOnly && policy.metricsRequireToken)
-        #expect(violations(Self.file, [:], ["events.listing": "some"]) == ["--events-listing: must be all or approved"])
+        expectEqual(
+            violations(Self.file, [:], ["events.listing": "some"]),
+            ["--events-listing: must be all or approved"]
+        )
     }
 
     @Test func trustedProxiesComeFromEverySource() throws {
@@ -173,18 +176,18 @@ import Testing
     }
 
     @Test func invalidTrustedProxiesAreReportedWithTheirRule() {
-        #expect(
-            violations(Self.fileWithProxies(#"["::1", "10.0.0.0/33"]"#))
-                == [#"http.trustedProxies: "10.0.0.0/33" must have a prefix length from 1 to 32"#]
+        expectEqual(
+            violations(Self.fileWithProxies(#"["::1", "10.0.0.0/33"]"#)),
+            [#"http.trustedProxies: "10.0.0.0/33" must have a prefix length from 1 to 32"#]
         )
-        #expect(
-            violations(Self.file, [:], ["http.trustedProxies": "nginx"])
-                == [#"--http-trusted-proxies: "nginx" must be an IP address or a CIDR network, such as 10.0.0.0/8"#]
+        expectEqual(
+            violations(Self.file, [:], ["http.trustedProxies": "nginx"]),
+            [#"--http-trusted-proxies: "nginx" must be an IP address or a CIDR network, such as 10.0.0.0/8"#]
         )
         for json in ["true", "8", "[8]", "{}"] {
-            #expect(
-                violations(Self.fileWithProxies(json))
-                    == [#"http.trustedProxies: must be a list of networks, such as ["10.0.0.0/8", "::1"]"#]
+            expectEqual(
+                violations(Self.fileWithProxies(json)),
+                [#"http.trustedProxies: must be a list of networks, such as ["10.0.0.0/8", "::1"]"#]
             )
         }
     }
@@ -200,15 +203,16 @@ import Testing
                 "GALA_STORE_PARTITIONS": "256",
             ]
         )
-        #expect(configuration.partitions == 256)
-        #expect(configuration.peers == [2: .init(host: "b", port: 2)])
-        #expect(configuration.identity == .init(certificate: .init(chain: "c", key: "k"), authority: "ca"))
-        #expect(configuration.tokenSeconds == 60)
+        expectEqual(configuration.partitions, 256)
+        expectEqual(configuration.peers, [2: .init(host: "b", port: 2)])
+        expectEqual(configuration.identity, .init(certificate: .init(chain: "c", key: "k"), authority: "ca"))
+        expectEqual(configuration.tokenSeconds, 60)
     }
 
     @Test func allMissingSettingsAreReported() {
-        #expect(
-            violations("{}") == [
+        expectEqual(
+            violations("{}"),
+            [
                 "cluster.id: must be set", "data.directory: must be set", "http.listen: must be set",
                 "node.id: must be set", "node.listen: must be set", "security.accounts: must be set",
                 "security.tokenKeys: must be set",
@@ -243,22 +247,23 @@ import Testing
     func validationErrorsNameTheOption(name: String, value: String, rule: String) throws {
         let option = try #require(SettingName(rawValue: name)).option
         let reported = violations(Self.file, [:], [name: value])
-        #expect(reported.count == 1)
-        #expect(reported.first?.hasPrefix(option + ": ") == true)
-        #expect(reported.first?.contains(rule) == true)
+        expectEqual(reported.count, 1)
+        expectEqual(reported.first?.hasPrefix(option + ": "), true)
+        expectEqual(reported.first?.contains(rule), true)
     }
 
     @Test func certificateSettingsMustBeComplete() {
-        #expect(
-            violations(Self.file, [:], ["http.key": "k"]) == ["http.certificate: must be set together with http.key"]
+        expectEqual(
+            violations(Self.file, [:], ["http.key": "k"]),
+            ["http.certificate: must be set together with http.key"]
         )
-        #expect(
-            violations(Self.file, [:], ["node.certificate": "c", "node.key": "k"])
-                == ["node.authority: must be set together with node.certificate and node.key"]
+        expectEqual(
+            violations(Self.file, [:], ["node.certificate": "c", "node.key": "k"]),
+            ["node.authority: must be set together with node.certificate and node.key"]
         )
-        #expect(
-            violations(Self.file, [:], ["cluster.peers": "2=10.0.0.2:7101"])
-                == ["node.certificate: must be set unless all nodes are on the loopback interface"]
+        expectEqual(
+            violations(Self.file, [:], ["cluster.peers": "2=10.0.0.2:7101"]),
+            ["node.certificate: must be set unless all nodes are on the loopback interface"]
         )
     }
 
@@ -273,8 +278,9 @@ import Testing
                 "http.certificate": "/dev/null", "http.key": nothing,
             ]
         )
-        #expect(
-            configuration.certificateViolations.map(\.description) == [
+        expectEqual(
+            configuration.certificateViolations.map(\.description),
+            [
                 "node.certificate: \(no)", "node.key: /dev/null holds no key as PEM", "node.authority: \(no)",
                 "http.certificate: /dev/null holds no certificate as PEM", "http.key: \(no)",
             ]
@@ -283,19 +289,20 @@ import Testing
     }
 
     @Test func unknownSettingsAreReported() {
-        #expect(violations(#"{"nodes": {"id": 1}}"#) == ["nodes: is not a setting"])
-        #expect(violations(#"{"node": {"ids": 1}}"#) == ["node.ids: is not a setting"])
-        #expect(violations(#"{"node": 1}"#) == ["node: is not a setting"])
-        #expect(violations(Self.file, ["GALA_NODE_IDS": "1"]) == ["GALA_NODE_IDS: is not a setting"])
+        expectEqual(violations(#"{"nodes": {"id": 1}}"#), ["nodes: is not a setting"])
+        expectEqual(violations(#"{"node": {"ids": 1}}"#), ["node.ids: is not a setting"])
+        expectEqual(violations(#"{"node": 1}"#), ["node: is not a setting"])
+        expectEqual(violations(Self.file, ["GALA_NODE_IDS": "1"]), ["GALA_NODE_IDS: is not a setting"])
         for text in ["", "[]", "{", "{} x", "\"a\""] {
-            #expect(violations(text) == ["the file: must be a JSON object of objects"])
+            expectEqual(violations(text), ["the file: must be a JSON object of objects"])
         }
     }
 
     @Test func valuesOfTheWrongTypeAreReported() {
         let wrong = Self.file.replacing("\"var/node1\"", with: "[1]").replacing("\"local\"", with: "true")
-        #expect(
-            violations(wrong) == [
+        expectEqual(
+            violations(wrong),
+            [
                 "cluster.id: must be a non-empty string", "data.directory: must be a non-empty string",
             ]
         )

@@ -23,12 +23,12 @@ import Testing
     @Test func filesThatBelongTogetherAreNotOverwritten() throws {
         try withDirectory { directory in
             expect(try write(["1", "2", "3"], directory))
-            #expect(texts(directory) == ["1\n", "2\n", "3\n"])
+            expectEqual(texts(directory), ["1\n", "2\n", "3\n"])
             #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
             // One file has been removed, but the others are still in use.
             try FileManager.default.removeItem(atPath: directory + "/c")
             #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
-            #expect(texts(directory) == ["1\n", "2\n", nil])
+            expectEqual(texts(directory), ["1\n", "2\n", nil])
         }
     }
 
@@ -37,13 +37,13 @@ import Testing
             // Interrupted while writing the drafts, which were never used.
             try Data("half".utf8).write(to: URL(filePath: directory + "/a.draft"))
             expect(try write(["1", "2", "3"], directory))
-            #expect(texts(directory) == ["1\n", "2\n", "3\n"])
+            expectEqual(texts(directory), ["1\n", "2\n", "3\n"])
             // Interrupted while renaming the drafts.
             for name in ["b", "c"] {
                 try FileManager.default.moveItem(atPath: directory + "/" + name, toPath: directory + "/\(name).draft")
             }
             expect(try !write(["4", "5", "6"], directory))
-            #expect(texts(directory) == ["1\n", "2\n", "3\n"])
+            expectEqual(texts(directory), ["1\n", "2\n", "3\n"])
             try expectEqual(FileManager.default.contentsOfDirectory(atPath: directory).count, 3)
         }
     }
@@ -68,14 +68,14 @@ import Testing
             try FirstAdministrator.makeMissingFiles(one, password: "correct horse")
             let accounts = try #require(text(one.accountsFile))
             #expect(accounts.contains("admin") && !accounts.contains("correct horse"))
-            #expect(text(one.tokenKeysFile) == nil, "other nodes would not accept tokens signed with these keys")
+            expectNil(text(one.tokenKeysFile), "other nodes would not accept tokens signed with these keys")
 
             let alone = try configuration(directory, peers: "1=127.0.0.1:1")
             try FirstAdministrator.makeMissingFiles(alone, password: "another horse")
-            #expect(text(one.accountsFile) == accounts)
+            expectEqual(text(one.accountsFile), accounts)
             let keys = try #require(text(one.tokenKeysFile))
             try FirstAdministrator.makeMissingFiles(alone, password: "another horse")
-            #expect(text(one.tokenKeysFile) == keys)
+            expectEqual(text(one.tokenKeysFile), keys)
         }
     }
 
@@ -85,10 +85,11 @@ import Testing
             let refusal = #expect(throws: InvalidConfiguration.self) {
                 try FirstAdministrator.makeMissingFiles(configuration, password: "short")
             }
-            #expect(
-                refusal?.violations.map(\.description) == ["GALA_ADMIN_PASSWORD: must be 8 to 1024 bytes without NUL"]
+            expectEqual(
+                refusal?.violations.map(\.description),
+                ["GALA_ADMIN_PASSWORD: must be 8 to 1024 bytes without NUL"]
             )
-            #expect(text(configuration.accountsFile) == nil)
+            expectNil(text(configuration.accountsFile))
         }
     }
 }

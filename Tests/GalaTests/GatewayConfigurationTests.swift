@@ -24,11 +24,11 @@ import Testing
             "gateway.answerSeconds": "5", "gateway.cardPage": "https://pay.example.org/card",
             "gateway.methods": "iDEAL, card,ideal",
         ])
-        #expect(gateway?.methods == [.ideal, .card])
-        #expect(gateway?.cardPage == "https://pay.example.org/card")
-        #expect(gateway?.url == "https://api.stripe.com")
-        #expect(gateway?.answerSeconds == 5)
-        #expect(gateway?.currencies?.map(\.code).sorted() == ["EUR", "USD"])
+        expectEqual(gateway?.methods, [.ideal, .card])
+        expectEqual(gateway?.cardPage, "https://pay.example.org/card")
+        expectEqual(gateway?.url, "https://api.stripe.com")
+        expectEqual(gateway?.answerSeconds, 5)
+        expectEqual(gateway?.currencies?.map(\.code).sorted(), ["EUR", "USD"])
     }
 
     @Test(arguments: [
@@ -42,13 +42,13 @@ import Testing
     ])
     func invalidSettingsAreReported(settings: [String: String], rule: String) {
         let error = #expect(throws: InvalidConfiguration.self) { try gateway(settings) }
-        #expect(error?.description.contains(rule) == true)
+        expectEqual(error?.description.contains(rule), true)
     }
 
     @Test func secretsAreRead() throws {
         let secrets = try GatewaySecrets(text: Data(#"{"apiKey": "sk_a", "callbackSecrets": ["whsec_a"]}"#.utf8))
-        #expect(secrets.apiKey == "sk_a")
-        #expect(secrets.callbackSecrets == ["whsec_a"])
+        expectEqual(secrets.apiKey, "sk_a")
+        expectEqual(secrets.callbackSecrets, ["whsec_a"])
         for text in ["{}", #"{"apiKey": "", "callbackSecrets": ["a"]}"#, #"{"apiKey": "a", "callbackSecrets": []}"#] {
             #expect(throws: SecretFile.Unusable.self) { try GatewaySecrets(text: Data(text.utf8)) }
         }

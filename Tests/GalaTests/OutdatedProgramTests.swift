@@ -2,6 +2,7 @@ import FoundationEssentials
 import GalaNode
 import KVStore
 import Logging
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -41,12 +42,13 @@ import Testing
                 )
                 Issue.record("the node has opened data of level \(newer)")
             } catch let failure as GalaServer.StartFailure {
-                #expect(failure.code == 2)
-                #expect(
-                    failure.description == """
-                        the data is of feature level \(newer), and this program knows levels up to \(FeatureLevel.newest): \
-                        start a newer program on it
-                        """
+                expectEqual(failure.code, 2)
+                expectEqual(
+                    failure.description,
+                    """
+                    the data is of feature level \(newer), and this program knows levels up to \(FeatureLevel.newest): \
+                    start a newer program on it
+                    """
                 )
             }
         }

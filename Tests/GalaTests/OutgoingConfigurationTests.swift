@@ -22,16 +22,16 @@ import Testing
 
     @Test func withoutSettingsNothingIsSent() throws {
         let outgoing = try outgoing([:])
-        #expect(outgoing.settings(NotificationSecrets()) == NotificationSettings())
-        #expect(outgoing.options(NotificationSecrets()) == OutboundOptions(mail: nil, allowsPrivateAddresses: false))
+        expectEqual(outgoing.settings(NotificationSecrets()), NotificationSettings())
+        expectEqual(outgoing.options(NotificationSecrets()), OutboundOptions(mail: nil, allowsPrivateAddresses: false))
     }
 
     @Test func twilioNeedsAnAccountASenderAndCredentials() throws {
         let digits = String(repeating: "a", count: 32)
         let valid = ["twilio.account": "AC" + digits, "twilio.from": "+1 500 555-0006", "twilio.secrets": "t"]
         let twilio = try #require(try outgoing(valid).twilio)
-        #expect(twilio.url == "https://api.twilio.com")
-        #expect(twilio.sender == "+15005550006")
+        expectEqual(twilio.url, "https://api.twilio.com")
+        expectEqual(twilio.sender, "+15005550006")
         for sender in ["MG" + digits, "Clean Water", "12345"] {
             try expectEqual(outgoing(valid.merging(["twilio.from": sender]) { $1 }).twilio?.sender, sender)
         }
@@ -44,15 +44,15 @@ import Testing
             #expect(throws: InvalidConfiguration.self) { try outgoing(valid.merging(bad) { $1 }) }
         }
         let account = try twilio.account(secrets: Data(#"{"apiKey": "SK\#(digits)", "apiSecret": "s"}"#.utf8))
-        #expect(
-            account
-                == .init(
-                    url: twilio.url,
-                    sid: twilio.account,
-                    sender: twilio.sender,
-                    username: "SK" + digits,
-                    password: "s"
-                )
+        expectEqual(
+            account,
+            .init(
+                url: twilio.url,
+                sid: twilio.account,
+                sender: twilio.sender,
+                username: "SK" + digits,
+                password: "s"
+            )
         )
         for text in [
             "{}", #"{"authToken": ""}"#, #"{"authToken": "a", "apiSecret": "s"}"#,
@@ -69,7 +69,7 @@ import Testing
     ])
     func mailServers(url: String, tls: String, security: MailServer.Security) throws {
         let mail = try outgoing(["mail.url": url, "mail.tls": tls, Self.secrets: "s"]).mail
-        #expect(mail?.security == security)
+        expectEqual(mail?.security, security)
     }
 
     @Test(arguments: [
@@ -100,7 +100,7 @@ import Testing
             _ = try outgoing([name: value, Self.secrets: "s"])
             Issue.record("\(value) was taken")
         } catch {
-            #expect(error.violations.count == 1)
+            expectEqual(error.violations.count, 1)
             #expect(error.description.hasPrefix(option + ": ") && error.description.contains(rule), "\(error)")
         }
     }
@@ -111,7 +111,7 @@ import Testing
             "site.url": "https://gala.example.org:8443/give", Self.secrets: "s",
         ]
         let server = try outgoing(settings).options(NotificationSecrets()).mail
-        #expect(server?.clientNames == ["gala.example.org", "example.org"])
+        expectEqual(server?.clientNames, ["gala.example.org", "example.org"])
     }
 
     @Test func plainMailNeverLeavesTheMachine() {
@@ -127,7 +127,7 @@ import Testing
             _ = try outgoing(["sms.url": "https://a/"])
             Issue.record("it was taken")
         } catch {
-            #expect(error.description == "notifications.secrets: must be set together with sms.url")
+            expectEqual(error.description, "notifications.secrets: must be set together with sms.url")
         }
     }
 
@@ -147,16 +147,16 @@ import Testing
         let settings = ["mail.url": "smtp://mail.example.org:587", "mail.connections": "1", Self.secrets: "s"]
         let options = try outgoing(settings).options(secrets(text))
         let client = MailOAuth(username: "u", tokenURL: "https://example.org/token", clientID: "i", clientSecret: "s")
-        #expect(options.mail?.oauth == client)
-        #expect(options.mail?.login == nil)
-        #expect(options.mailsAtOnce == 1)
+        expectEqual(options.mail?.oauth, client)
+        expectNil(options.mail?.login)
+        expectEqual(options.mailsAtOnce, 1)
         for (old, new, member) in [
             ("https", "http", "tokenURL"), ("clientID", "scope", "clientID"), ("clientSecret", "password", "password"),
         ] {
             let error = #expect(throws: NotificationSecrets.Unusable.self) {
                 try secrets(text.replacing(old, with: new))
             }
-            #expect(error?.rule.contains(member) == true)
+            expectEqual(error?.rule.contains(member), true)
         }
     }
 
@@ -173,10 +173,10 @@ import Testing
         let read = try secrets(
             #"{"linkKeys": ["\#(Self.key)"], "mail": {"username": "u", "password": "p"}, "sms": "whsec_\#(Self.key)"}"#
         )
-        #expect(read.linkKeys == [[UInt8](repeating: 0, count: 32)])
-        #expect(read.mail == .init(username: "u", password: "p"))
-        #expect(read.sms?.count == 32)
-        #expect(read.push == nil)
+        expectEqual(read.linkKeys, [[UInt8](repeating: 0, count: 32)])
+        expectEqual(read.mail, .init(username: "u", password: "p"))
+        expectEqual(read.sms?.count, 32)
+        expectNil(read.push)
     }
 
     @Test(arguments: [
@@ -205,7 +205,7 @@ import Testing
         var violations: [Settings.Violation] = []
         let outgoing = try outgoing(["inbound.secrets": "/nowhere"])
         #expect(outgoing.readSecrets(&violations).inbound.isEmpty)
-        #expect(violations.map(\.description) == ["inbound.secrets: /nowhere cannot be read"])
+        expectEqual(violations.map(\.description), ["inbound.secrets: /nowhere cannot be read"])
     }
 
     @Test func secretsThatOthersCanReadAreRefused() throws {
@@ -216,8 +216,9 @@ import Testing
         try FileManager.default.setAttributes([.posixPermissions: 0o640], ofItemAtPath: path)
         var violations: [Settings.Violation] = []
         _ = outgoing.readSecrets(&violations)
-        #expect(
-            violations.map(\.description) == [
+        expectEqual(
+            violations.map(\.description),
+            [
                 "\(Self.secrets): \(path) can be read or changed by others: chmod 600 \(path)"
             ]
         )
@@ -226,6 +227,6 @@ import Testing
         let settings = outgoing.settings(outgoing.readSecrets(&violations))
         #expect(violations.isEmpty)
         #expect(settings.hasMail)
-        #expect(settings.linkKeys.count == 1)
+        expectEqual(settings.linkKeys.count, 1)
     }
 }

@@ -91,7 +91,7 @@ import Testing
         inspector.isReady.store(true, ordering: .relaxed)
         var last = waiting
         while last == waiting { last = await manager.next() }
-        #expect(last == "READY=1\nSTATUS=Serving")
+        expectEqual(last, "READY=1\nSTATUS=Serving")
         running.cancel()
         _ = await running.result
         expect(await manager.next().hasPrefix("STOPPING=1\n"))
@@ -115,8 +115,8 @@ import Testing
     }
 
     @Test func nothingIsSentWithoutANotificationSocket() {
-        #expect(ServiceManager(environment: [:]) == nil)
-        #expect(ServiceManager(environment: ["NOTIFY_SOCKET": "vsock:2:1"]) == nil)
+        expectNil(ServiceManager(environment: [:]))
+        expectNil(ServiceManager(environment: ["NOTIFY_SOCKET": "vsock:2:1"]))
         // A missing or invalid socket is ignored.
         for address in ["/nowhere/socket", "/" + String(repeating: "a", count: 200)] {
             ServiceManager(environment: ["NOTIFY_SOCKET": address])?.notify("READY=1")

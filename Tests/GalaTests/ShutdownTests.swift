@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -15,6 +16,6 @@ import Testing
         try await running.value
         var wereCancelled: [Bool] = []
         for await wasCancelled in ends { wereCancelled.append(wasCancelled) }
-        #expect(wereCancelled == [false])
+        expectEqual(wereCancelled, [false])
     }
 }

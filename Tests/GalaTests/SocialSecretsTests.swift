@@ -14,6 +14,6 @@ import Testing
         }
         var violations: [Settings.Violation] = []
         #expect(SocialSecrets.keys(in: "/nowhere", &violations).isEmpty)
-        #expect(violations.map(\.description) == ["dispatch.socialSecrets: /nowhere cannot be read"])
+        expectEqual(violations.map(\.description), ["dispatch.socialSecrets: /nowhere cannot be read"])
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -10,6 +11,6 @@ import Testing
         let match = try #require(
             version.wholeMatch(of: /gala \S+ \(commit ([0-9a-f]{7,}|unknown), feature level (\d+)\)/)
         )
-        #expect(UInt32(match.2) == FeatureLevel.newest.rawValue)
+        expectEqual(UInt32(match.2), FeatureLevel.newest.rawValue)
     }
 }

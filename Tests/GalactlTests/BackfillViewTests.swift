@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -10,7 +11,7 @@ import Testing
         let waiting = BackfillView(name: "c", level: 4, state: "disabled", percent: 0, rows: nil, lastError: nil)
         let lines = BackfillView.text([done, running, waiting], at: 3).split(separator: "\n").dropFirst()
         let words = lines.map { $0.split(separator: " ").joined(separator: " ") }
-        #expect(words == ["b write-only 40 %, 900 records bad", "c disabled needs level 4"])
-        #expect(BackfillView.text([done, done], at: 3) == "all 2 backfills are complete\n")
+        expectEqual(words, ["b write-only 40 %, 900 records bad", "c disabled needs level 4"])
+        expectEqual(BackfillView.text([done, done], at: 3), "all 2 backfills are complete\n")
     }
 }

@@ -28,9 +28,9 @@ import Testing
         let index = try fixture.history().index()
         try expectEqual(fixture.histories().count, 1)
         expectEqual(index.fulls, [checkpoints[0]])
-        #expect(index.windows == [checkpoints[0]...checkpoints[8]])
-        #expect(index.plan(at: checkpoints[4] - 1)?.timestamp == checkpoints[3])
-        #expect(index.plan(at: checkpoints[0] - 1) == nil)
+        expectEqual(index.windows, [checkpoints[0]...checkpoints[8]])
+        expectEqual(index.plan(at: checkpoints[4] - 1)?.timestamp, checkpoints[3])
+        expectNil(index.plan(at: checkpoints[0] - 1))
         try expectEqual(fixture.record().restorable.rawValue, checkpoints[7])
         #expect(!fixture.cluster.state.withLock { $0.isHeld })
     }
@@ -99,7 +99,7 @@ import Testing
         let newer = #"{"format": 3, "id": "\#(history.id)", "cluster": "old"}"#
         try history.storage.write(Array(newer.utf8), to: BackupHistory.headerName)
         let refusal = #expect(throws: Failure.self) { try fixture.restore() }
-        #expect(refusal?.description.contains("newer galactl") == true)
+        expectEqual(refusal?.description.contains("newer galactl"), true)
     }
 
     @Test func aLostResponseDoesNotEndTheHistory() async throws {
@@ -273,7 +273,7 @@ import Testing
         let settings = try JSONDecoder().decode(SettingsFile.self, from: Data(new.read("node.json", limit: .max) ?? []))
         #expect(cluster != "old")
         #expect(cluster.count <= 16)
-        #expect(settings.sections["cluster"] == ["id": .text(cluster)])
+        expectEqual(settings.sections["cluster"], ["id": .text(cluster)])
         try expectEqual(new.read("backup/key", limit: .max), [0, 255])
         try expectEqual(new.read("first-start", limit: .max), Array("FIRST_START=--bootstrap --restore\n".utf8))
         #expect(throws: Failure.self) { try restored.writeSingleNode(to: new.location) }

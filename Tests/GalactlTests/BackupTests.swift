@@ -121,8 +121,8 @@ import Testing
             fixture.source.change(changes, &fixture.random)
             expected.append(fixture.source.sorted)
             let manifest = try await fixture.create("\(number)", base: number == 0 ? nil : "\(number - 1)")
-            #expect(manifest.keys == expected[number].count)
-            #expect(fixture.source.completed.last == manifest.timestamp)
+            expectEqual(manifest.keys, expected[number].count)
+            expectEqual(fixture.source.completed.last, manifest.timestamp)
             if number > 0 { #expect(manifest.files.reduce(0) { $0 + $1.rows } <= changes) }
         }
         for (number, rows) in expected.enumerated() { try expectEqual(fixture.rows("\(number)"), rows) }
@@ -280,8 +280,8 @@ import Testing
         var content: [UInt8] = []
         for row in fixture.source.sorted { row.encode(into: &content) }
         let frame = try LZ4Frame.compress(content)
-        #expect(LZ4Frame.decompress(frame, limit: content.count) == content)
-        #expect(LZ4Frame.decompress(frame, limit: content.count - 1) == nil)
+        expectEqual(LZ4Frame.decompress(frame, limit: content.count), content)
+        expectNil(LZ4Frame.decompress(frame, limit: content.count - 1))
         for _ in 0..<300 {
             var (rows, damaged) = (content, frame)
             rows[Int.random(in: rows.indices, using: &fixture.random)] ^= UInt8.random(

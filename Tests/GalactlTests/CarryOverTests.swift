@@ -4,6 +4,7 @@ import Foundation
 import KVStore
 import ModelStore
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import DomainCommitments
@@ -53,7 +54,7 @@ import Testing
         _ = try await BackupWriter(source: cluster, storage: storage, base: nil, key: nil).run()
         let chain = try BackupChain(storage, key: nil) { FolderStorage($0) }
         let carried = try CarriedBackup(of: chain, capabilities: Capabilities.all).entries.map(\.entry)
-        #expect(carried == [.init(.bytes([1]), version: Timestamp(6)), .init(.counter(-3), version: Timestamp(7))])
+        expectEqual(carried, [.init(.bytes([1]), version: Timestamp(6)), .init(.counter(-3), version: Timestamp(7))])
     }
 
     @Test func theSetUpIsKeptWithItsIDsAndVersions() throws {
@@ -61,8 +62,8 @@ import Testing
         for name in ["credentials", "organizations", "members", "organization-profiles", "events", "ticket-types"] {
             var original = try #require(before[name], "\(name)")
             if name == "credentials" { try original.removeAll { UserID(try $0.number(at: 0)).isGuest } }
-            #expect(after[name]?.map(\.keyBytes) == original.map(\.keyBytes), "\(name)")
-            #expect(after[name]?.map(\.version) == original.map(\.version), "\(name)")
+            expectEqual(after[name]?.map(\.keyBytes), original.map(\.keyBytes), "\(name)")
+            expectEqual(after[name]?.map(\.version), original.map(\.version), "\(name)")
         }
     }
 
@@ -74,7 +75,7 @@ import Testing
         ]
         for name in dropped { #expect(before[name] != nil && after[name] == nil, "\(name)") }
         let guests = try [before, after].map { try $0["users"]?.contains { try $0.record(User.self).id.isGuest } }
-        #expect(guests == [true, false])
+        expectEqual(guests, [true, false])
     }
 
     @Test func ticketsAreSignedWithNewKeys() throws {
@@ -82,7 +83,7 @@ import Testing
             Set(try rows(model)["ticket-sales", default: []].map { try $0.record(TicketSales.self).publicKey })
         }
         #expect(!keys[0].isEmpty)
-        #expect(keys[0].count == keys[1].count)
+        expectEqual(keys[0].count, keys[1].count)
         #expect(keys[0].isDisjoint(with: keys[1]))
     }
 }
@@ -101,7 +102,7 @@ import Testing
     }
 
     @Test func everyTableDeclaresWhetherItIsCarriedOver() {
-        #expect(CarryOver(Capabilities.all).unlistedTables.sorted() == [])
+        expectEqual(CarryOver(Capabilities.all).unlistedTables.sorted(), [])
     }
 
     @Test func aRowOfAnUnlistedTableFails() {
@@ -121,6 +122,6 @@ import Testing
         for entry in kept + [row(DomainKey(webhooks.table, in: Bucket(0)))] { try carryOver.read(entry) }
         let live = try carryOver.finish { ([], []) }
         #expect(kept.allSatisfy { live.contains($0) })
-        #expect(carryOver.toSetUpAgain == ["webhooks"])
+        expectEqual(carryOver.toSetUpAgain, ["webhooks"])
     }
 }

@@ -1,5 +1,6 @@
 import GalaClient
 import Synchronization
+import TestAssertions
 import Testing
 
 @Suite struct ClientTests {
@@ -31,11 +32,11 @@ import Testing
     @Test func aWriteIsRepeatedWithItsIDOnTheNextNode() async throws {
         try await withNodes([{ _ in Self.problem(504, "outcome-unknown") }, { _ in Self.committed }]) { client, nodes in
             let version = try await client.put("a", "b")
-            #expect(version == Timestamp(rawValue: 7))
-            #expect(nodes[0].receivedBodies == nodes[1].receivedBodies)
+            expectEqual(version, Timestamp(rawValue: 7))
+            expectEqual(nodes[0].receivedBodies, nodes[1].receivedBodies)
             try await client.put("a", "b")
-            #expect(nodes[0].received.count == 1, "the node that responded is kept")
-            #expect(Set(nodes[1].receivedBodies).count == 2, "each write has its own id")
+            expectEqual(nodes[0].received.count, 1, "the node that responded is kept")
+            expectEqual(Set(nodes[1].receivedBodies).count, 2, "each write has its own id")
         }
     }
 
@@ -47,7 +48,7 @@ import Testing
     func aWriteFailsOnlyIfNoAttemptCanCommit(first: Int, second: Int, last: String, expected: String) async throws {
         try await withNodes([{ _ in Self.problem(first, "first") }, { _ in Self.problem(second, last) }]) { client, _ in
             let code = await code { try await client.put("a", "b") }
-            #expect(code?.rawValue == expected)
+            expectEqual(code?.rawValue, expected)
         }
     }
 
@@ -59,7 +60,7 @@ import Testing
         let endpoints = ["http://127.0.0.1:\(silent.port)"]
         let client = try KeyValueClient(endpoints: endpoints, namespace: "shop", apiKey: "k", options: options)
         let code = await code { try await client.put("a", "b") }
-        #expect(code == .outcomeUnknown)
+        expectEqual(code, .outcomeUnknown)
     }
 
     @Test func aListGoesOnAfterAnEmptyPageAndHasBinaryKeys() async throws {
@@ -73,8 +74,8 @@ import Testing
         }
         try await withNodes([script]) { client, nodes in
             let listing = try await client.list(.prefix("a+/"))
-            #expect(listing.entries.map(\.key.bytes) == [[0xFF]])
-            #expect(listing.cursor.rawValue == "w")
+            expectEqual(listing.entries.map(\.key.bytes), [[0xFF]])
+            expectEqual(listing.cursor.rawValue, "w")
             #expect(nodes[0].received[0].contains("prefix=a%2B%2F&"))
         }
     }
@@ -96,9 +97,9 @@ import Testing
                     values += commit.changes.map(\.value)
                 }
             }
-            #expect(values == ["", nil])
-            #expect(code == .cursorExpired)
-            #expect(nodes[1].received == ["GET \(Self.root)/watch?prefix=&cursor=c2"])
+            expectEqual(values, ["", nil])
+            expectEqual(code, .cursorExpired)
+            expectEqual(nodes[1].received, ["GET \(Self.root)/watch?prefix=&cursor=c2"])
         }
     }
 
@@ -114,7 +115,7 @@ import Testing
                     #expect(!lease.isValid)
                 }
             }
-            #expect(code == .leaseLost)
+            expectEqual(code, .leaseLost)
             #expect(nodes[0].received.contains("DELETE \(Self.root)/leases/5"))
         }
     }
@@ -127,9 +128,9 @@ import Testing
         }
         try await withNodes([script]) { client, nodes in
             let token = try await client.withLock("a/b", ttlSeconds: 3_600) { $0.token }
-            #expect(token == Timestamp(rawValue: 8))
+            expectEqual(token, Timestamp(rawValue: 8))
             let requests = ["POST /leases"] + Array(repeating: "POST /locks/a%2Fb", count: 3) + ["DELETE /leases/5"]
-            #expect(nodes[0].received.map { $0.replacing(Self.root, with: "") } == requests)
+            expectEqual(nodes[0].received.map { $0.replacing(Self.root, with: "") }, requests)
             #expect(nodes[0].receivedBodies[1...3].allSatisfy { $0.contains(#""stayQueued":true"#) })
         }
     }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import NIOHTTP1
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -33,23 +34,26 @@ import Testing
     @Test func aSettingIsUpdatedAtTheVersionThatWasRead() async throws {
         let command = try ConfigCommands.Change.parse(["effects", "hold", "--comment", "A copy"])
         let (setting, received) = try await request { try await command.set($0) }
-        #expect(setting.value == "hold")
-        #expect(received == ["GET /v1/config/effects", "PUT /v1/config/effects"])
+        expectEqual(setting.value, "hold")
+        expectEqual(received, ["GET /v1/config/effects", "PUT /v1/config/effects"])
     }
 
     @Test func aValueIsSentInTheTypeOfItsSetting() {
-        #expect(SettingJSON(typed: "12", like: "run") == "12")
-        #expect(SettingJSON(typed: "12", like: .integer(1)) == .integer(12))
-        #expect(SettingJSON(typed: "twelve", like: .integer(1)) == "twelve")
-        #expect(SettingJSON(typed: "true", like: .flag(false)) == .flag(true))
-        #expect(SettingJSON(typed: #"{"b": [1, 2], "a": "x/y"}"#, like: .object([:])).text == #"{"a":"x/y","b":[1,2]}"#)
+        expectEqual(SettingJSON(typed: "12", like: "run"), "12")
+        expectEqual(SettingJSON(typed: "12", like: .integer(1)), .integer(12))
+        expectEqual(SettingJSON(typed: "twelve", like: .integer(1)), "twelve")
+        expectEqual(SettingJSON(typed: "true", like: .flag(false)), .flag(true))
+        expectEqual(
+            SettingJSON(typed: #"{"b": [1, 2], "a": "x/y"}"#, like: .object([:])).text,
+            #"{"a":"x/y","b":[1,2]}"#
+        )
     }
 
     @Test func pendingOperatorWorkIsReported() async throws {
         let (lines, _) = try await request { await $0.pendingWork().lines }
-        #expect(lines.count == 2)
-        #expect(lines.first?.contains(#"A\u{1B}copy"#) == true)
-        #expect(lines.last?.contains("1: galactl jobs list") == true)
+        expectEqual(lines.count, 2)
+        expectEqual(lines.first?.contains(#"A\u{1B}copy"#), true)
+        expectEqual(lines.last?.contains("1: galactl jobs list"), true)
         #expect(PendingWork().lines.isEmpty)
     }
 
@@ -58,8 +62,8 @@ import Testing
         let (count, received) = try await request { cluster in
             try await chosen.each(cluster) { _ = try await cluster.request(.POST, "/v1/jobs/\($0)/replay") }
         }
-        #expect(count == 1)
-        #expect(received.last == "POST /v1/jobs/1-2-3-4/replay")
+        expectEqual(count, 1)
+        expectEqual(received.last, "POST /v1/jobs/1-2-3-4/replay")
         for wrong in [[], ["1-2-3-4", "--all"], ["1-2-3-4", "--kind", "mail"]] {
             #expect(throws: (any Error).self) { try JobCommands.Selection.parse(wrong) }
         }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -28,7 +29,7 @@ import Testing
         let dialogue = typing("ada", "9", "8", "no", " 7 ", "yes", "", "6", "yes") { said += $0 }
         let connection = try ConnectionOptions.parse(["--endpoint", node.endpoint, "--token", "t"])
         await RepeatedErasures(dialogue: dialogue, connection: connection).run()
-        #expect(node.received.filter { $0.hasPrefix("DELETE") } == ["DELETE /v1/users/7"])
+        expectEqual(node.received.filter { $0.hasPrefix("DELETE") }, ["DELETE /v1/users/7"])
         #expect(said.contains("galactl user erase 9"))
     }
 }

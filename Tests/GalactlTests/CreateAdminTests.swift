@@ -48,7 +48,7 @@ import Testing
             "PUT /v1/users/7/roles": (200, Self.admin),
         ])
         try expectEqual(made.result.get().roles, ["donor", "admin"])
-        #expect(made.received == [Self.find, "POST /v1/users", "GET /v1/users/7", "PUT /v1/users/7/roles"])
+        expectEqual(made.received, [Self.find, "POST /v1/users", "GET /v1/users/7", "PUT /v1/users/7/roles"])
     }
 
     @Test(arguments: [401, 403])
@@ -57,7 +57,7 @@ import Testing
             Self.find: (status, Self.problem("forbidden")), "POST /v1/users": (201, Self.donor),
         ])
         #expect(throws: Failure.self) { try made.result.get() }
-        #expect(made.received == [Self.find])
+        expectEqual(made.received, [Self.find])
     }
 
     @Test func anInterruptedRunIsCompleted() async throws {
@@ -66,13 +66,13 @@ import Testing
             "PUT /v1/users/7/roles": (200, Self.admin),
         ])
         try expectEqual(made.result.get().roles, ["donor", "admin"])
-        #expect(made.received == [Self.find, "POST /v1/sessions", "GET /v1/users/7", "PUT /v1/users/7/roles"])
+        expectEqual(made.received, [Self.find, "POST /v1/sessions", "GET /v1/users/7", "PUT /v1/users/7/roles"])
     }
 
     @Test func anExistingAdministratorIsReported() async throws {
         let made = try await make([Self.find: Self.found(Self.admin), "POST /v1/sessions": (201, "{}")])
         try expectEqual(made.result.get().id, "7")
-        #expect(made.received == [Self.find, "POST /v1/sessions"])
+        expectEqual(made.received, [Self.find, "POST /v1/sessions"])
     }
 
     @Test func anotherUserIsNotMadeAnAdministrator() async throws {
@@ -81,6 +81,6 @@ import Testing
             "GET /v1/users/7": (200, Self.donor), "PUT /v1/users/7/roles": (200, Self.admin),
         ])
         #expect(throws: Failure.self) { try made.result.get() }
-        #expect(made.received == [Self.find, "POST /v1/sessions"])
+        expectEqual(made.received, [Self.find, "POST /v1/sessions"])
     }
 }

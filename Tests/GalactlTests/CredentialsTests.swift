@@ -56,11 +56,11 @@ import Testing
     @Test func anExpiredTokenIsReplacedByALogin() async throws {
         let known = try credentials(#"{"username": "admin", "password": "correct horse", "token": "old"}"#)
         let renewed = try await request(known)
-        #expect(renewed.status == 200)
-        #expect(renewed.received == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/cluster", "GET /v1/jobs"])
+        expectEqual(renewed.status, 200)
+        expectEqual(renewed.received, ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/cluster", "GET /v1/jobs"])
         let refused = try await request(known, loginStatus: 401)
-        #expect(refused.status == 401)
-        #expect(refused.received == ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/jobs"], "one try is enough")
+        expectEqual(refused.status, 401)
+        expectEqual(refused.received, ["GET /v1/cluster", "POST /v1/sessions", "GET /v1/jobs"], "one try is enough")
     }
 
     @Test func aWriteFailsOverIfItsNodeCannotServeTheLogin() async throws {
@@ -76,8 +76,8 @@ import Testing
         )
         let response = try? await cluster.request(.POST, "/v1/jobs")
         await cluster.close()
-        #expect(response?.endpoint == healthy.endpoint)
-        #expect(healthy.received == ["POST /v1/jobs", "POST /v1/sessions", "POST /v1/jobs"])
+        expectEqual(response?.endpoint, healthy.endpoint)
+        expectEqual(healthy.received, ["POST /v1/jobs", "POST /v1/sessions", "POST /v1/jobs"])
     }
 
     @Test func aBackupRetriesALoginThatWasUnavailable() async throws {
@@ -100,7 +100,7 @@ import Testing
         )
         await #expect(throws: Never.self) { try await BackupClient(cluster).checkAccess() }
         await cluster.close()
-        #expect(node.received.count { $0 == "POST /v1/sessions" } == 2)
+        expectEqual(node.received.count { $0 == "POST /v1/sessions" }, 2)
     }
 
     @Test func aLoginWithoutAResponseIsNoRefusal() async throws {
@@ -112,13 +112,13 @@ import Testing
             try await cluster.renew(at: "http://127.0.0.1:\(silent.port)")
         }
         await cluster.close()
-        #expect(error?.description.hasSuffix("in time (during the login that renews the token)") == true)
+        expectEqual(error?.description.hasSuffix("in time (during the login that renews the token)"), true)
     }
 
     @Test func anExplicitTokenIsNotReplaced() async throws {
         let response = try await request(nil)
-        #expect(response.status == 401)
-        #expect(response.received == ["GET /v1/cluster", "GET /v1/jobs"])
+        expectEqual(response.status, 401)
+        expectEqual(response.received, ["GET /v1/cluster", "GET /v1/jobs"])
     }
 
     @Test func theFirstFileTakesPrecedence() throws {
@@ -130,11 +130,11 @@ import Testing
             try Data(text.utf8).write(to: URL(filePath: place))
         }
         let found = try #require(Credentials.find(in: places))
-        #expect(found.token == "1")
-        #expect(found.endpoint == "http://a:1")
-        #expect(found.password == nil)
-        #expect(Credentials.find(in: [places[0]]) == nil)
-        #expect(Credentials.hidden(in: [places[0]]) == nil)
+        expectEqual(found.token, "1")
+        expectEqual(found.endpoint, "http://a:1")
+        expectNil(found.password)
+        expectNil(Credentials.find(in: [places[0]]))
+        expectNil(Credentials.hidden(in: [places[0]]))
     }
 
     @Test func theFileProvidesTheEndpoints() throws {

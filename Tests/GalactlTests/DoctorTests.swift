@@ -55,7 +55,7 @@ import Testing
         defer { node.end() }
         let doctor = try Doctor.parse(["--strict", "--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
         let warnings = try await doctor.findings().filter(\.isWarning).map(\.text)
-        #expect(warnings == ["a: set it"])
+        expectEqual(warnings, ["a: set it"])
         if isAdvice { return try await doctor.run() }
         await #expect(throws: Failure.self) { try await doctor.run() }
     }
@@ -68,8 +68,9 @@ import Testing
             Doctor.Finding(subject: "partition 2", isGood: true, text: "node 3 leads it in term 4"),
             Doctor.Finding(subject: "set-up", isGood: true, text: "mail: works"),
         ]
-        #expect(
-            Doctor.summarized(findings).map(\.text) == [
+        expectEqual(
+            Doctor.summarized(findings).map(\.text),
+            [
                 "partition-2-leader: none known", "1 of 2 have a leader that every checked node knows", "mail: works",
             ]
         )

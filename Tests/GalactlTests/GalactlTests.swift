@@ -8,14 +8,14 @@ import Testing
 
 @Suite struct GalactlTests {
     @Test func keysArePercentEncodedInURLs() {
-        #expect(PercentEncoding.encode("a/../b?c#d e%ä".utf8) == "a%2F%2E%2E%2Fb%3Fc%23d%20e%25%C3%A4")
-        #expect(PercentEncoding.encode([0, 255]) == "%00%FF")
-        #expect(PercentEncoding.encode("Az09-_".utf8) == "Az09-_")
+        expectEqual(PercentEncoding.encode("a/../b?c#d e%ä".utf8), "a%2F%2E%2E%2Fb%3Fc%23d%20e%25%C3%A4")
+        expectEqual(PercentEncoding.encode([0, 255]), "%00%FF")
+        expectEqual(PercentEncoding.encode("Az09-_".utf8), "Az09-_")
     }
 
     @Test func tablesAreAsWideAsTheirCells() {
         let table = Table(["NODE", "STATE"], [["1", "up"], ["100000", "down"]])
-        #expect(table.text == "NODE    STATE\n1       up\n100000  down\n")
+        expectEqual(table.text, "NODE    STATE\n1       up\n100000  down\n")
     }
 
     @Test func viewsBecomeTables() {
@@ -36,21 +36,23 @@ import Testing
                 ),
             ]
         )
-        #expect(
-            view.nodesTable.text == """
-                NODE  ADDRESS  STATE  LEADS  PARTITIONS
-                1     a:1      up     1      1
-                2     b:2      down   0      -
+        expectEqual(
+            view.nodesTable.text,
+            """
+            NODE  ADDRESS  STATE  LEADS  PARTITIONS
+            1     a:1      up     1      1
+            2     b:2      down   0      -
 
-                """
+            """
         )
-        #expect(
-            view.partitionsTable.text == """
-                PARTITION  LEADER  TERM  COMMITTED  APPLIED  REPLICAS  EPOCH  KEYS
-                1          1       3     9          8        1,2       -      -
-                2          none    4     9          8        1,2       3      01"g" … 101555
+        expectEqual(
+            view.partitionsTable.text,
+            """
+            PARTITION  LEADER  TERM  COMMITTED  APPLIED  REPLICAS  EPOCH  KEYS
+            1          1       3     9          8        1,2       -      -
+            2          none    4     9          8        1,2       3      01"g" … 101555
 
-                """
+            """
         )
     }
 
@@ -63,19 +65,20 @@ import Testing
             roles: ["donor", "agent"],
             createdAt: "2026-03-01T00:00:00.000Z"
         )
-        #expect(
-            UserView.table([user]).text == """
-                ID  USERNAME  NAME        ROLES        SINCE
-                7   amelie    A\\u{1B}[2J  donor,agent  2026-03-01T00:00:00.000Z
+        expectEqual(
+            UserView.table([user]).text,
+            """
+            ID  USERNAME  NAME        ROLES        SINCE
+            7   amelie    A\\u{1B}[2J  donor,agent  2026-03-01T00:00:00.000Z
 
-                """
+            """
         )
     }
 
     @Test func digitsAreAnIDAndNeverAName() {
-        for text in ["7", "18446744073709551615"] { #expect(UserReference(text) == .id(text)) }
+        for text in ["7", "18446744073709551615"] { expectEqual(UserReference(text), .id(text)) }
         for text in ["amelie", "7a", "07", "+7", "18446744073709551616", ""] {
-            #expect(UserReference(text) == .name(text))
+            expectEqual(UserReference(text), .name(text))
         }
     }
 
@@ -95,17 +98,18 @@ import Testing
             breachCount: 0,
             breaches: []
         )
-        #expect(
-            Verify.text(sound) == """
-                As of 2026-11-21T12:00:00.000Z:
+        expectEqual(
+            Verify.text(sound),
+            """
+            As of 2026-11-21T12:00:00.000Z:
 
-                RECORDS    COUNT
-                accounts   3
-                transfers  2
+            RECORDS    COUNT
+            accounts   3
+            transfers  2
 
-                All checks passed.
+            All checks passed.
 
-                """
+            """
         )
         var warned = sound
         (warned.warningCount, warned.warnings) = (2, [.init(rule: "order-balance", detail: "order 7")])
@@ -123,7 +127,7 @@ import Testing
         )
         #expect(throws: Never.self) { try Verify.judge(sound) }
         let breach = #expect(throws: Failure.self) { try Verify.judge(broken) }
-        #expect(breach?.exitCode == 1)
+        expectEqual(breach?.exitCode, 1)
         #expect(Verify.text(broken).contains("double-entry  USD: debits 5, credits 4\n… and 2 more\n"))
         #expect(Verify.text(broken).contains("USD       5       4        0               0\n"))
     }
@@ -133,7 +137,7 @@ import Testing
         ("ff", "ff"), ("", ""),
     ])
     func printableKeysAreShownAsText(hexadecimal: String, text: String) {
-        #expect(KeyText.of(hexadecimal: hexadecimal) == text)
+        expectEqual(KeyText.of(hexadecimal: hexadecimal), text)
     }
 
     @Test(arguments: [
@@ -146,7 +150,7 @@ import Testing
     ])
     func usageErrorsAreReported(arguments: [String]) {
         let error = #expect(throws: (any Error).self) { try Galactl.parseAsRoot(arguments) }
-        if let error { #expect(Galactl.exitCode(for: error) == .validationFailure) }
+        if let error { expectEqual(Galactl.exitCode(for: error), .validationFailure) }
     }
 
     @Test func verifyHasALongerTimeout() throws {
@@ -155,22 +159,23 @@ import Testing
         }
         try expectEqual(ConnectionOptions.parse(["--timeout", "3600"]).timeout, 3_600)
         try expectNil(ConnectionOptions.parse([]).timeout)
-        #expect(ConnectionOptions.defaultTimeout == 10)
+        expectEqual(ConnectionOptions.defaultTimeout, 10)
     }
 
     @Test func endpointsAreTriedInOrder() throws {
         let options = try ConnectionOptions.parse(["--endpoint", "http://b:1/,https://a:2"])
         try expectEqual(options.endpoints(), ["http://b:1", "https://a:2"])
         let usual = try ConnectionOptions.parse([]).endpoints(nil)
-        #expect(usual.map { String($0.suffix(4)) } == ["7001", "7002", "7003"])
+        expectEqual(usual.map { String($0.suffix(4)) }, ["7001", "7002", "7003"])
     }
 
     @Test func aProblemIsReportedWithItsDetail() {
         let body =
             #"{"type": "urn:gala:problem:username-taken", "code": "username-taken", "title": "The user name is taken.", "detail": "Somebody has it."}"#
         let response = ClusterConnection.Response(endpoint: "a", status: 409, headers: [:], body: Array(body.utf8))
-        #expect(
-            ClusterConnection.problem(response) == "username-taken: The user name is taken. Somebody has it."
+        expectEqual(
+            ClusterConnection.problem(response),
+            "username-taken: The user name is taken. Somebody has it."
         )
     }
 
@@ -179,13 +184,13 @@ import Testing
             #"{"type": "urn:gala:problem:unauthenticated", "code": "unauthenticated", "title": "A token is needed."}"#
         let response = ClusterConnection.Response(endpoint: "a", status: 401, headers: [:], body: Array(body.utf8))
         let failure = #expect(throws: Failure.self) { try ClusterView(response) }
-        #expect(failure?.description == "a: unauthenticated: A token is needed.")
+        expectEqual(failure?.description, "a: unauthenticated: A token is needed.")
     }
 
     @Test func failuresHaveTheirExitCodes() {
-        #expect(Failure.failed("").exitCode == 1)
-        #expect(Failure.usage("").exitCode == 2)
-        #expect(Failure.unreachable("").exitCode == 3)
+        expectEqual(Failure.failed("").exitCode, 1)
+        expectEqual(Failure.usage("").exitCode, 2)
+        expectEqual(Failure.unreachable("").exitCode, 3)
     }
 
     /// A missing verdict does not mean that the ledger is unbalanced.
@@ -195,14 +200,14 @@ import Testing
         for endpoint in ["http://127.0.0.1:1", "http://127.0.0.1:\(silent.port)"] {
             let verify = try Verify.parse(["--endpoint", endpoint, "--timeout", "1", "--token", "t"])
             let failure = await #expect(throws: Failure.self) { try await verify.run() }
-            #expect(failure?.exitCode == 3, "\(endpoint)")
+            expectEqual(failure?.exitCode, 3, "\(endpoint)")
         }
         // A write without a response may have taken effect, so the command fails.
         let put = try KeyValuePut.parse([
             "a", "b", "--endpoint", "http://127.0.0.1:\(silent.port)", "--timeout", "1", "--token", "t",
         ])
         let failure = await #expect(throws: Failure.self) { try await put.run() }
-        #expect(failure?.exitCode == 1)
+        expectEqual(failure?.exitCode, 1)
     }
 
     @Test func anUnreachableNodeIsSkipped() async throws {
@@ -213,7 +218,7 @@ import Testing
             timeoutSeconds: 2
         )
         let failure = await #expect(throws: Failure.self) { try await connection.request(.PUT, "/v1/kv/a", body: [1]) }
-        #expect(failure?.exitCode == 3)
+        expectEqual(failure?.exitCode, 3)
         await connection.close()
     }
 }

@@ -20,7 +20,7 @@ import Testing
         var reader = ChainReader(try chain(name).verified())
         var rows: [BackupRow] = []
         while let row = try reader.next() { rows.append(row) }
-        #expect(rows == fixture.cluster.rows(at: UInt64(manifest.timestamp) ?? 0), "\(name)")
+        expectEqual(rows, fixture.cluster.rows(at: UInt64(manifest.timestamp) ?? 0), "\(name)")
         return fixture.cluster.state.withLock { $0.pagesRead }
     }
 

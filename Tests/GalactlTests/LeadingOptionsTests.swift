@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -17,26 +18,28 @@ import Testing
         ("--output json kv put a -- -b", "kv put a --output json -- -b"),
         ("--output json -- status", "--output json -- status"),
     ])
-    func leadingOptionsMoveAfterTheSubcommand(line: String, expected: String) { #expect(Self.moved(line) == expected) }
+    func leadingOptionsMoveAfterTheSubcommand(line: String, expected: String) {
+        expectEqual(Self.moved(line), expected)
+    }
 
     @Test func leadingOptionsPrecedeTheSubcommandsOptions() throws {
         let line = ["--timeout", "5", "--output", "json", "kv", "get", "a", "--timeout", "7"]
         let moved = LeadingOptions.moved(line)
-        #expect(moved == ["kv", "get", "a", "--timeout", "5", "--output", "json", "--timeout", "7"])
+        expectEqual(moved, ["kv", "get", "a", "--timeout", "5", "--output", "json", "--timeout", "7"])
         let command = try Galactl.parseAsRoot(moved)
         let get = try #require(command as? KeyValueGet)
-        #expect(get.connection.timeout == 7)
-        #expect(get.connection.output == .json)
+        expectEqual(get.connection.timeout, 7)
+        expectEqual(get.connection.output, .json)
     }
 
     @Test func everySharedOptionMayPrecedeTheSubcommand() throws {
         let line = ["--endpoint", "http://a:1", "--token=t", "--output", "json", "--timeout", "5", "status"]
         let command = try Galactl.parseAsRoot(LeadingOptions.moved(line))
         let status = try #require(command as? Status)
-        #expect(status.connection.endpoint == "http://a:1")
-        #expect(status.connection.token == "t")
-        #expect(status.connection.output == .json)
-        #expect(status.connection.timeout == 5)
+        expectEqual(status.connection.endpoint, "http://a:1")
+        expectEqual(status.connection.token, "t")
+        expectEqual(status.connection.output, .json)
+        expectEqual(status.connection.timeout, 5)
     }
 
     @Test(arguments: [
@@ -44,11 +47,11 @@ import Testing
         "--verbose --output json status", "--outputs json status", "kv put a -- --output json", "--output",
         "--generate-completion-script bash",
     ])
-    func otherArgumentsAreUnchanged(line: String) { #expect(Self.moved(line) == line) }
+    func otherArgumentsAreUnchanged(line: String) { expectEqual(Self.moved(line), line) }
 
     @Test func anUnknownOptionStaysInFront() {
-        #expect(Self.moved("--output json --verbose status") == "--verbose status --output json")
-        #expect(Self.moved("--output json --help") == "--help --output json")
+        expectEqual(Self.moved("--output json --verbose status"), "--verbose status --output json")
+        expectEqual(Self.moved("--output json --help"), "--help --output json")
     }
 
     @Test(arguments: [
@@ -59,6 +62,6 @@ import Testing
         let error = #expect(throws: (any Error).self) {
             try Galactl.parseAsRoot(LeadingOptions.moved(arguments))
         }
-        if let error { #expect(Galactl.exitCode(for: error) == .validationFailure) }
+        if let error { expectEqual(Galactl.exitCode(for: error), .validationFailure) }
     }
 }

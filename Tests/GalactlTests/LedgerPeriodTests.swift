@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -39,7 +40,7 @@ import Testing
                 assets:bank  -1.50 USD
 
             """
-        #expect(JournalEntry.text(of: [payout, gift], .hledger) == journal)
+        expectEqual(JournalEntry.text(of: [payout, gift], .hledger), journal)
         #expect(JournalEntry.text(of: [gift], .csv).hasSuffix(#"1.50,USD,"'=Roofs:  ""new"", old","pi_1","# + "\n"))
     }
 }

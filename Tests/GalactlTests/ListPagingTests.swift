@@ -22,14 +22,14 @@ import Testing
 
     @Test func listContinuesAfterShortAndEmptyPages() async throws {
         let items: [Int] = try await read(["1, 2", "", "3"]) { try await $0.list("/v1/numbers") }
-        #expect(items == [1, 2, 3])
+        expectEqual(items, [1, 2, 3])
     }
 
     @Test(arguments: 1...4) func listIsTruncatedOnlyIfItemsAreLeftOut(limit: Int) async throws {
         let found: ListPrefix<Int> = try await read(["1, 2", "", "3", ""]) {
             try await $0.list("/v1/numbers", limit: limit)
         }
-        #expect(found.items == Array([1, 2, 3].prefix(limit)))
+        expectEqual(found.items, Array([1, 2, 3].prefix(limit)))
         #expect(found.isTruncated == (limit < 3))
     }
 

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -11,13 +12,13 @@ import Testing
             "SMTP.Office365.com.", "smtps://smtp.gmail.com", "smtp-relay.gmail.com", "smtp.gmail.com.example",
         ]
         let providers = answers.map { MailStep.Server($0).flatMap { MailboxProvider(host: $0.address.host) } }
-        #expect(providers == [.microsoft, .google, nil, nil])
+        expectEqual(providers, [.microsoft, .google, nil, nil])
     }
 
     @Test func theOperatorsOwnMailboxIsNeitherProposedNorTakenWithoutConsent() throws {
         let refusing = Dialogue(terminal: { _, _ in "" }, say: { _ in })
-        #expect(MailStep.defaultSender(saved: nil, own, isMailbox: true, refusing) == nil)
-        #expect(MailStep.defaultSender(saved: nil, own, isMailbox: false, refusing) == own)
+        expectNil(MailStep.defaultSender(saved: nil, own, isMailbox: true, refusing))
+        expectEqual(MailStep.defaultSender(saved: nil, own, isMailbox: false, refusing), own)
         #expect(throws: Failure.self) { try MailStep.checkMailbox("Ada@example.org", isNot: own, refusing) }
         try MailStep.checkMailbox("gala@example.org", isNot: own, refusing)
         try MailStep.checkMailbox(own, isNot: own, Dialogue(terminal: { _, _ in "yes" }, say: { _ in }))
@@ -26,15 +27,15 @@ import Testing
     @Test func aScriptWithTheOperatorsOwnMailboxIsWarnedAndGoesOn() throws {
         var shown = ""
         let script = Dialogue(terminal: nil) { shown += $0 }
-        #expect(MailStep.defaultSender(saved: nil, own, isMailbox: true, script) == own)
+        expectEqual(MailStep.defaultSender(saved: nil, own, isMailbox: true, script), own)
         try MailStep.checkMailbox(own, isNot: own, script)
         #expect(shown.contains("sign-in links"))
     }
 
     @Test func microsoftsLimitsAreDividedAmongTheNodes() {
         let shares = [1, 3, 5].compactMap { MailboxProvider.microsoft.limits(nodes: $0) }
-        #expect(shares.map(\.perMinute) == [30, 10, 6])
-        #expect(shares.map(\.connections) == [3, 1, 1])
+        expectEqual(shares.map(\.perMinute), [30, 10, 6])
+        expectEqual(shares.map(\.connections), [3, 1, 1])
     }
 
     @Test func googlesSevenDaysAreNamedForARefreshToken() {

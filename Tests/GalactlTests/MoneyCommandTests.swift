@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -18,12 +19,12 @@ import Testing
     )
     func amountsAreReadInMajorUnits(text: String, currency: String, expected: Int64) throws {
         let amount = try #require(Amount(decimal: text, currency: currency))
-        #expect(amount.amount == expected)
-        #expect(Amount(decimal: amount.decimal, currency: currency) == amount)
+        expectEqual(amount.amount, expected)
+        expectEqual(Amount(decimal: amount.decimal, currency: currency), amount)
     }
 
     @Test(arguments: ["", "0", "-1", "+1", "12.345", "1,250", "12.", ".5", "1.2.3", "1e3", "99999999999999999999"])
-    func invalidAmountsAreRejected(text: String) { #expect(Amount(decimal: text, currency: "USD") == nil) }
+    func invalidAmountsAreRejected(text: String) { expectNil(Amount(decimal: text, currency: "USD")) }
 
     @Test(arguments: [true, false])
     func reconcileFailsOnlyIfADifferenceRemains(hasDifference: Bool) async throws {
@@ -46,7 +47,7 @@ import Testing
             """
         let node = try ScriptedNode { _ in (200, report) }
         try await run(["ledger"] + arguments, node)
-        #expect(node.received.count { $0.hasPrefix("POST /v1/ledger/reconciliation/\(arguments[0])") } == 1)
+        expectEqual(node.received.count { $0.hasPrefix("POST /v1/ledger/reconciliation/\(arguments[0])") }, 1)
     }
 
     @Test func finalizeRefusesWhileTheNodesHaveDifferentModes() async throws {
@@ -61,7 +62,7 @@ import Testing
         let failure = await #expect(throws: Failure.self) {
             try await run(["upgrade", "finalize", "--yes"], nodes[0], nodes[1])
         }
-        #expect(failure?.description.contains("different modes") == true)
+        expectEqual(failure?.description.contains("different modes"), true)
         #expect(!nodes.flatMap(\.received).contains { $0.hasPrefix("POST") })
     }
 }

@@ -24,10 +24,10 @@ import Testing
         var counts: [Int] = []
         try await ExportFile(Data(Self.export(keys: 501).utf8)).forEachBatch(maxKeys: 250) { body, keys in
             let sent = try JSONDecoder().decode([String: [[String: String]]].self, from: Data(body))
-            #expect(sent["items"]?.count == keys)
+            expectEqual(sent["items"]?.count, keys)
             counts.append(keys)
         }
-        #expect(counts == [250, 250, 1])
+        expectEqual(counts, [250, 250, 1])
     }
 
     @Test func aTransactionGetsAnIDUnlessItHasOne() throws {
@@ -46,17 +46,17 @@ import Testing
         func warning(clock: UInt64) -> String? {
             BackupTime.warning(about: now - 60_000, clusterTime: now, clock: clock...clock + 5_000)
         }
-        #expect(warning(clock: now + 999) == nil)
-        #expect(warning(clock: now - 5_999) == nil)
-        #expect(warning(clock: now + 40_000)?.contains(/40 s behind.*--at 2027-01-15T07:58:10/) == true)
-        #expect(warning(clock: now - 8_000)?.contains("3 s ahead") == true)
+        expectNil(warning(clock: now + 999))
+        expectNil(warning(clock: now - 5_999))
+        expectEqual(warning(clock: now + 40_000)?.contains(/40 s behind.*--at 2027-01-15T07:58:10/), true)
+        expectEqual(warning(clock: now - 8_000)?.contains("3 s ahead"), true)
     }
 
     @Test func noNameHidesAProcessFromTheWatchdog() {
         let pieces = ["", ")", "(", " ", "\n", ") S 1 1 ", "é"]
         for name in pieces.flatMap({ first in pieces.map { first + $0 } }) {
             let line = Array("42 (\(name)) S 17 23 23 0 -1".utf8)
-            #expect(ProcessTree.Member(stat: line[...]) == .init(id: 42, name: name, parent: 17, group: 23))
+            expectEqual(ProcessTree.Member(stat: line[...]), .init(id: 42, name: name, parent: 17, group: 23))
             for end in line.indices { #expect([nil, 42].contains(ProcessTree.Member(stat: line[..<end])?.id)) }
         }
     }
@@ -71,6 +71,6 @@ import Testing
         let error = #expect(throws: (any Error).self) {
             try Galactl.parseAsRoot(line.split(separator: " ").map(String.init))
         }
-        if let error { #expect(Galactl.exitCode(for: error) == .validationFailure) }
+        if let error { expectEqual(Galactl.exitCode(for: error), .validationFailure) }
     }
 }

@@ -49,15 +49,16 @@ import Testing
 
         let text = try PrivateFile.readText("\(root)/d/node.json")
         let written = try JSONDecoder().decode(SettingsFile.self, from: Data(text.utf8))
-        #expect(written["node", "id"] == .number(4))
-        #expect(written["node", "join"] == .flag(true))
-        #expect(written["node", "listen"] == .text("0.0.0.0:7101"))
-        #expect(written["cluster", "peers"] == .object(peers.mapValues { .text($0) }))
-        #expect(written["gateway", "url"] == template["gateway", "url"])
-        #expect(written["gateway", "secrets"] == .text("/etc/gala/gateway.json"))
+        expectEqual(written["node", "id"], .number(4))
+        expectEqual(written["node", "join"], .flag(true))
+        expectEqual(written["node", "listen"], .text("0.0.0.0:7101"))
+        expectEqual(written["cluster", "peers"], .object(peers.mapValues { .text($0) }))
+        expectEqual(written["gateway", "url"], template["gateway", "url"])
+        expectEqual(written["gateway", "secrets"], .text("/etc/gala/gateway.json"))
         let names = try FileManager.default.contentsOfDirectory(atPath: "\(root)/d").sorted()
-        #expect(
-            names == [
+        expectEqual(
+            names,
+            [
                 "accounts.json", "ca.pem", "gateway.json", "node.json", "node.key", "node.pem", "token-keys.json",
             ]
         )

@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -25,6 +26,6 @@ import Testing
 
     @Test func aMoveFailsIfItsTargetGetsNoVote() async {
         let failure = await #expect(throws: Failure.self) { try await move(reportedVoters: #"["1", "2", "3"]"#) }
-        #expect(failure?.description.contains("is not moving to node 4") == true)
+        expectEqual(failure?.description.contains("is not moving to node 4"), true)
     }
 }

@@ -1,5 +1,6 @@
 import GalaClient
 import NIOHTTP1
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -18,13 +19,13 @@ import Testing
         (options.requestTimeout, options.retryTimeout) = (.seconds(60), .zero)
         let client = try KeyValueClient(endpoints: [proxy.endpoint], namespace: "shop", apiKey: "k", options: options)
         let error = await #expect(throws: ClientError.self) { try await client.put("a", "b") }
-        #expect(error?.code == .outcomeUnknown)
+        expectEqual(error?.code, .outcomeUnknown)
         await #expect(throws: ClientError.self) { try await client.get("a") }
     }
 
     @Test func aProxysSizeLimitIsFinal() {
         let response = ClusterConnection.Response(endpoint: "", status: 413, headers: [:], body: [])
-        #expect(UnrecognizedResponse(response, path: "/v1/inbound") == nil)
+        expectNil(UnrecognizedResponse(response, path: "/v1/inbound"))
     }
 
     @Test(arguments: responses) func galactlRepeatsOnlyReads(status: Int, body: String) async throws {
@@ -32,9 +33,9 @@ import Testing
         defer { for node in nodes { node.end() } }
         let cluster = ClusterConnection(endpoints: nodes.map(\.endpoint), token: nil, timeoutSeconds: 60)
         let failure = await #expect(throws: Failure.self) { try await cluster.request(.POST, "/v1/users") }
-        #expect(failure?.description.hasSuffix("the outcome is unknown") == true)
+        expectEqual(failure?.description.hasSuffix("the outcome is unknown"), true)
         _ = try? await cluster.request(.GET, "/v1/users")
-        #expect(nodes[1].received == ["GET /v1/users"])
+        expectEqual(nodes[1].received, ["GET /v1/users"])
         await cluster.close()
     }
 }

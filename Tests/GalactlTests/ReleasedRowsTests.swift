@@ -37,7 +37,7 @@ import Testing
 
         let after = Dictionary(uniqueKeysWithValues: model.contents.map { ($0.key, $0.entry.content) })
         let undeclared = try after.keys.filter { try catalog.position(of: KeyReader($0)) == nil }
-        #expect(undeclared.map(Verification.text) == [])
+        expectEqual(undeclared.map(Verification.text), [])
         var changed = before.filter { after[$0.key] != $0.entry.content }
         for row in try changed.map({ try ScannedEntry($0) }) where row.table == .offlineGifts {
             var gift: OfflineGift = try row.record()
@@ -49,13 +49,13 @@ import Testing
         let old: ReconciliationProgress = try ScannedEntry(changed.remove(at: index)).record()
         let new = try await database.snapshot().record(ReconciliationProgress.self, at: ReconciliationKeys.progress)
         #expect(new?.record.begin != nil)
-        #expect(new?.record.cursor == old.cursor)
-        #expect(new?.record.totals == old.totals)
+        expectEqual(new?.record.cursor, old.cursor)
+        expectEqual(new?.record.totals, old.totals)
         // The one helper who has taken an order has thereby accepted their engagement.
         try #require(changed.count == 1, "\(changed.map { Verification.text($0.key) })")
         var engagement: Engagement = try ScannedEntry(changed[0]).record()
         engagement.isAccepted = true
-        #expect(after[changed[0].key] == .bytes(engagement.encoded))
+        expectEqual(after[changed[0].key], .bytes(engagement.encoded))
     }
 
     @Test func verificationNamesAMissingAndADanglingEntryOfEveryIndex() async throws {
@@ -73,8 +73,8 @@ import Testing
         try await model.addDecisionAndSecurityEntry()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
-            #expect(found?.missing == true, "\(index.name): \(String(describing: found))")
-            #expect(found?.dangling == true, "\(index.name): \(String(describing: found))")
+            expectEqual(found?.missing, true, "\(index.name): \(String(describing: found))")
+            expectEqual(found?.dangling, true, "\(index.name): \(String(describing: found))")
         }
     }
 
@@ -93,7 +93,8 @@ import Testing
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
         try await expectEqual(Database(model).snapshot().state(of: .offlineSums), .readable)
         let after = try await figures()
-        #expect(after == before)
+        expectEqual(after.accounts, before.accounts)
+        expectEqual(after.lines, before.lines)
         expect(!before.lines.isEmpty)
     }
 

@@ -113,7 +113,7 @@ import Testing
             root.path(of: "lost-backup"), "--report", "--token-file", root.path(of: "no-token"),
         ])
         let failure = await #expect(throws: Failure.self) { try await drill.run() }
-        #expect(failure?.description.contains("lost-backup") == true)
+        expectEqual(failure?.description.contains("lost-backup"), true)
     }
 
     @Test func aReportedDrillTakesTheClustersOwnHistory() async throws {

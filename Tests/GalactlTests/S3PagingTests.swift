@@ -17,7 +17,7 @@ import Testing
 
         func page(_ query: String) throws(Failure) -> S3Listing {
             let pairs = query.split(separator: "&").map { $0.split(separator: "=").map(String.init) }
-            #expect(pairs.map { $0[0] } == pairs.map { $0[0] }.sorted())
+            expectEqual(pairs.map { $0[0] }, pairs.map { $0[0] }.sorted())
             let fields = Dictionary(uniqueKeysWithValues: pairs.map { ($0[0], $0[1].removingPercentEncoding ?? "") })
             let (all, after) = (entries.map { "a/" + $0 }.sorted(), fields["start-after"] ?? "")
             let start =

@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -16,14 +17,14 @@ import Testing
 
     @Test func aListingHasFilesFoldersAndItsContinuation() {
         let page = S3Listing(Self.listing, prefix: "a/")
-        #expect(page?.names == ["one.log", "full"])
-        #expect(page?.next == "1u/+=")
-        #expect(S3Storage.escape("a.b~/+=") == "a.b~%2F%2B%3D")
+        expectEqual(page?.names, ["one.log", "full"])
+        expectEqual(page?.next, "1u/+=")
+        expectEqual(S3Storage.escape("a.b~/+="), "a.b~%2F%2B%3D")
     }
 
     @Test func aCutListingIsRejectedAndADamagedOneNamesNoOtherPath() {
         for index in Self.listing.indices {
-            #expect(S3Listing(Array(Self.listing[..<index]), prefix: "a/") == nil)
+            expectNil(S3Listing(Array(Self.listing[..<index]), prefix: "a/"))
             for byte in "<>/.\0".utf8 {
                 var damaged = Self.listing
                 damaged[index] = byte
@@ -45,12 +46,12 @@ import Testing
 
     @Test func aTokenWithAPlusSignIsSignedAsBotocoreSignsIt() {
         let field = fields("/b?continuation-token=1u%2F%2B%3D&list-type=2")["authorization"]
-        #expect(field?.hasSuffix("=5973304bdef360407057df36b994588dd3ea8d6b576424b3cf35bed252c28f50") == true)
+        expectEqual(field?.hasSuffix("=5973304bdef360407057df36b994588dd3ea8d6b576424b3cf35bed252c28f50"), true)
     }
 
     @Test func anUploadHasTheChecksumThatObjectLockRequires() {
-        #expect(fields("/b/a", body: Array("abc".utf8))["content-md5"] == "kAFQmDzST7DWlj99KOF/cg==")
-        #expect(fields("/b/a")["content-md5"] == nil)
+        expectEqual(fields("/b/a", body: Array("abc".utf8))["content-md5"], "kAFQmDzST7DWlj99KOF/cg==")
+        expectNil(fields("/b/a")["content-md5"])
     }
 
     @Test func onlyTransientRefusalsAreRepeated() {
@@ -65,7 +66,7 @@ import Testing
         }
         func expect(_ words: [String], _ versioning: S3Storage.Response, _ lifecycle: S3Storage.Response) {
             let warnings = S3Retention(prefix: "gala/", versioning: versioning, lifecycle: lifecycle).warnings
-            #expect(warnings.count == words.count, "\(warnings)")
+            expectEqual(warnings.count, words.count, "\(warnings)")
             #expect(zip(warnings, words).allSatisfy { $0.contains($1) }, "\(warnings)")
         }
         let (on, off) = (response(200, "<Status>Enabled</Status>"), response(200, "<VersioningConfiguration/>"))
@@ -91,8 +92,8 @@ import Testing
     @Test func anErrorShowsTheServersMessage() {
         let response = S3Storage.Response(limit: 1_000)
         response.status = 400
-        #expect(response.summary == "status 400")
+        expectEqual(response.summary, "status 400")
         response.body = Array("<Error><Code>InvalidRequest</Code><Message>No\u{1B}checksum</Message></Error>".utf8)
-        #expect(response.summary == "status 400 (InvalidRequest): No checksum")
+        expectEqual(response.summary, "status 400 (InvalidRequest): No checksum")
     }
 }

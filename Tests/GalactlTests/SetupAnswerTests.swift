@@ -32,14 +32,14 @@ import Testing
         var shown: [String] = []
         let dialogue = dialogue(typing: ["", " 7 "]) { shown.append($0) }
         try expectEqual(dialogue.ask("Size", "--size", "seven", rule: "a number") { Int($0) }, 7)
-        #expect(shown == ["!! The answer must be a number.", "!! The answer must be a number."])
+        expectEqual(shown, ["!! The answer must be a number.", "!! The answer must be a number."])
     }
 
     @Test func withoutATerminalTheErrorNamesFlagAndRule() {
         let error = #expect(throws: Failure.self) {
             try Dialogue(terminal: nil).ask("Size", "--size", "seven", default: "7", rule: "a number") { Int($0) }
         }
-        #expect(error?.description == "--size must be a number")
+        expectEqual(error?.description, "--size must be a number")
     }
 
     @Test func aFailedStepIsRepeatedWithItsAnswersAsDefaults() async throws {
@@ -49,7 +49,7 @@ import Testing
             guard try dialogue.secret("Password", "--file", file: nil) == "right" else { throw Failure.failed("no") }
             return name
         }
-        #expect(name == "ada")
+        expectEqual(name, "ada")
     }
 
     @Test func aStepEndsIfNoAnswerCanHelp() async {
@@ -63,15 +63,15 @@ import Testing
     }
 
     @Test func addressesAreNormalized() {
-        #expect(AddressStep.url("Give.Example.org") == "https://give.example.org")
-        #expect(AddressStep.url("https://a.example:443/") == "https://a.example")
-        #expect(AddressStep.url("a.example:8443") == "https://a.example:8443")
+        expectEqual(AddressStep.url("Give.Example.org"), "https://give.example.org")
+        expectEqual(AddressStep.url("https://a.example:443/"), "https://a.example")
+        expectEqual(AddressStep.url("a.example:8443"), "https://a.example:8443")
         for bad in ["", "http://a.example", "a.example/give", "a.example {", "a..example", "a:0", "a:70000"] {
-            #expect(AddressStep.url(bad) == nil, "\(bad)")
+            expectNil(AddressStep.url(bad), "\(bad)")
         }
-        #expect(AddressStep.proxies("10.0.0.0/8, ::1") == ["10.0.0.0/8", "::1"])
+        expectEqual(AddressStep.proxies("10.0.0.0/8, ::1"), ["10.0.0.0/8", "::1"])
         for bad in ["proxy.example", "0.0.0.0/0", "10.0.0.1/33", "10.0.0.1/"] {
-            #expect(AddressStep.proxies(bad) == nil)
+            expectNil(AddressStep.proxies(bad))
         }
     }
 
@@ -83,7 +83,7 @@ import Testing
     ])
     func onlyALocalRelayGoesWithoutTLS(answer: String, url: String, security: MailServer.Security) throws {
         let server = try #require(MailStep.Server(answer))
-        #expect(server.url == url)
+        expectEqual(server.url, url)
         try expectEqual(MailStep.client(server, nil, authority: nil).security, security)
     }
 
@@ -100,8 +100,8 @@ import Testing
 
     @Test func aRefusedPasswordIsExplainedInASentence() {
         let problem = "http://127.0.0.1:7001: invalid: The request contains invalid values. /password must be longer."
-        #expect(AdminStep.explanation(of: problem) == "The password must be longer.")
-        #expect(AdminStep.explanation(of: "did not respond in time") == "did not respond in time")
+        expectEqual(AdminStep.explanation(of: problem), "The password must be longer.")
+        expectEqual(AdminStep.explanation(of: "did not respond in time"), "did not respond in time")
     }
 
     @Test func anOAuthClientIsValidatedAsByTheNode() throws {
@@ -118,12 +118,12 @@ import Testing
             let ledger = LedgerMode(mode: mode, fixed: fixed, gatewayMode: mode, hasMoney: money, testMoney: nil)
             return try? StripeStep.endsRehearsal(isLiveKey: live, ledger)
         }
-        #expect(ends("test", live: true) == true)
-        #expect(ends("test", live: false) == false)
-        #expect(ends("live", live: true) == false)
-        #expect(ends("test", fixed: false, money: false, live: true) == false)
-        #expect(ends("live", live: false) == nil)
-        #expect(ends("test", fixed: false, live: true) == nil)
+        expectEqual(ends("test", live: true), true)
+        expectEqual(ends("test", live: false), false)
+        expectEqual(ends("live", live: true), false)
+        expectEqual(ends("test", fixed: false, money: false, live: true), false)
+        expectNil(ends("live", live: false))
+        expectNil(ends("test", fixed: false, live: true))
     }
 
     @Test func theSetUpAsksForARestrictedKeyAndNamesWhatGalaCannotPrevent() {
@@ -131,7 +131,7 @@ import Testing
         for key in ["rk_live_1", "sk_live_1"] {
             let text = StripeStep.cautions(for: key).joined()
             #expect(text.contains("hides their name") && text.contains("standalone fees"))
-            #expect(text.contains("requires a restricted key") == key.hasPrefix("sk_"))
+            expectEqual(text.contains("requires a restricted key"), key.hasPrefix("sk_"))
         }
     }
 
@@ -143,17 +143,17 @@ import Testing
     }
 
     @Test func backupsGoWhereTheServiceCanKeepThem() {
-        #expect(BackupStep.destination("/homeless//gala/") == "/homeless/gala")
+        expectEqual(BackupStep.destination("/homeless//gala/"), "/homeless/gala")
         for bad in ["backups", "/", "/tmp", "//home/ada", "/srv/../tmp", "/var/lib/gala/b"] {
-            #expect(BackupStep.destination(bad) == nil)
+            expectNil(BackupStep.destination(bad))
         }
     }
 
     @Test func anEnvironmentFileKeepsOtherLinesAndAnySecret() {
         var file = EnvironmentFile("# Ours\nKEEP='30'\nSECRET=old\n")
         file.set("SECRET", #"a "b" $c \"#)
-        #expect(file.text == "# Ours\nKEEP='30'\n" + #"SECRET="a \"b\" \$c \\""# + "\n")
-        #expect(file["SECRET"] == #"a "b" $c \"#)
-        #expect(file["KEEP"] == "30")
+        expectEqual(file.text, "# Ours\nKEEP='30'\n" + #"SECRET="a \"b\" \$c \\""# + "\n")
+        expectEqual(file["SECRET"], #"a "b" $c \"#)
+        expectEqual(file["KEEP"], "30")
     }
 }

@@ -121,13 +121,13 @@ import Testing
             machine.installation.text("/etc/caddy/Caddyfile"),
             "{\n\timport /etc/caddy/gala.d/*.options\n}\n\nblog.example {\n}\nimport /etc/caddy/gala.d/*.caddy\n"
         )
-        #expect(machine.commands.count { $0 == ["systemctl", "restart", "caddy"] } == 2)
+        expectEqual(machine.commands.count { $0 == ["systemctl", "restart", "caddy"] }, 2)
     }
 
     @Test func caddyKeepsTheOperatorsGlobalOptions() {
         let added = Caddy.addingGlobalOption("import x", to: "# Ours\n\n{ # all sites\n\tadmin off\n}\n")
-        #expect(added == "# Ours\n\n{ # all sites\n\timport x\n\tadmin off\n}\n")
-        #expect(Caddy.addingGlobalOption("import x", to: added) == added)
+        expectEqual(added, "# Ours\n\n{ # all sites\n\timport x\n\tadmin off\n}\n")
+        expectEqual(Caddy.addingGlobalOption("import x", to: added), added)
     }
 
     @Test(arguments: [true, false]) func anUpdateIsKeptOnlyIfCaddyStarts(starts: Bool) throws {
@@ -140,7 +140,7 @@ import Testing
         let update = Result { try Caddy(installation: installation).update() }
         if starts { try update.get() } else { #expect(throws: Failure.self) { try update.get() } }
         for path in files { #expect(try (installation.text(path) != "# old") == starts) }
-        #expect(Installation.execute(["stat", "--format=%a", machine.root + files[0]]).output == "640")
+        expectEqual(Installation.execute(["stat", "--format=%a", machine.root + files[0]]).output, "640")
     }
 
     @Test(arguments: [true, false]) func eachMachineUsesAndTrustsOnlyThePresentMembers(hasTLS: Bool) throws {
@@ -176,7 +176,10 @@ import Testing
         let nodes = [(id, "0.0.0.0:7101", "up"), ("2", "b.example:7101", "down"), ("3", "c.example:7101", "gone")]
             .map { ClusterView.Node(id: $0, address: $1, state: $2) }
         let view = ClusterView(cluster: "gala", answeredBy: id, nodes: nodes, partitions: [])
-        #expect(Machines.hosts(in: view, from: "https://asked.example:7001", settings) == [id: host, "2": "b.example"])
+        expectEqual(
+            Machines.hosts(in: view, from: "https://asked.example:7001", settings),
+            [id: host, "2": "b.example"]
+        )
     }
 
     @Test func aStoppedCaddyIsNotStartedOnlyToRemoveTheSite() throws {
@@ -203,8 +206,8 @@ import Testing
         machine.fails = { $0.contains("restart") }
         #expect(throws: Failure.self) { try machine.setUpBackups("--backup", "/srv/full") }
         let settings = EnvironmentFile(try machine.installation.text("/etc/gala/backup/settings") ?? "")
-        #expect(settings["BACKUP_DESTINATION"] == "s3://b/p")
-        #expect(settings["AWS_SECRET_ACCESS_KEY"] == "secret")
+        expectEqual(settings["BACKUP_DESTINATION"], "s3://b/p")
+        expectEqual(settings["AWS_SECRET_ACCESS_KEY"], "secret")
         _ = try BackupCipher.key(inFile: machine.root + #require(settings["BACKUP_KEY_FILE"]))
         #expect(!machine.commands.contains { $0.suffix(2) == ["unfollow", "s3://b/p"] })
     }
@@ -219,10 +222,10 @@ import Testing
         #expect(unfollowed.isEmpty && machine.commands.contains(["systemctl", "restart", "gala-backup-follow@second"]))
         #expect(throws: Failure.self) { try machine.setUpBackups("--second-backup", "/srv/a/") }
         try machine.setUpBackups("--backup", "/srv/b")
-        #expect(unfollowed == ["/srv/a"])
+        expectEqual(unfollowed, ["/srv/a"])
         #expect(!machine.installation.exists("/etc/gala/backup/settings@second"))
         try machine.setUpBackups("--second-backup", "/srv/c")
         try machine.setUpBackups("--second-backup", "none")
-        #expect(unfollowed == ["/srv/c"])
+        expectEqual(unfollowed, ["/srv/c"])
     }
 }

@@ -33,7 +33,7 @@ import Testing
         for (user, look) in [("amelie", "GET /v1/users?username=amelie"), ("7", "GET /v1/users/7")] {
             let done = try await signOut(user)
             try expectEqual(done.result.get().username, "amelie")
-            #expect(done.received == [look, "DELETE /v1/users/7/sessions"])
+            expectEqual(done.received, [look, "DELETE /v1/users/7/sessions"])
         }
     }
 
@@ -41,7 +41,7 @@ import Testing
         for user in ["berta", "8"] {
             let done = try await signOut(user)
             #expect(throws: Failure.self) { try done.result.get() }
-            #expect(done.received.count == 1)
+            expectEqual(done.received.count, 1)
         }
     }
 }

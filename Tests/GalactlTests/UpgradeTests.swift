@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -18,30 +19,31 @@ struct UpgradeTests {
 
     @Test func theStatusShowsTheRemainingSteps() {
         let waiting = view(1, [2, 1], .init(level: 2, underWay: false, obstacles: ["node 2 is old: change it"]))
-        #expect(
-            UpgradeState(waiting).text == """
-                the cluster is at feature level 1
+        expectEqual(
+            UpgradeState(waiting).text,
+            """
+            the cluster is at feature level 1
 
-                NODE  ADDRESS  STATE  KNOWS LEVEL
-                1     a:0      up     2
-                2     a:1      up     1
+            NODE  ADDRESS  STATE  KNOWS LEVEL
+            1     a:0      up     2
+            2     a:1      up     1
 
-                level 2 is blocked by:
-                  node 2 is old: change it
+            level 2 is blocked by:
+              node 2 is old: change it
 
-                """
+            """
         )
         let ready = view(1, [2, 2], .init(level: 2, underWay: false, obstacles: []))
         #expect(UpgradeState(ready).text.hasSuffix("level 2 is available: galactl upgrade finalize\n"))
-        #expect(ready.upgradeLine == "feature level 1; level 2 is available: galactl upgrade status")
-        #expect(view(2, [2, 2], nil).upgradeLine == nil)
+        expectEqual(ready.upgradeLine, "feature level 1; level 2 is available: galactl upgrade status")
+        expectNil(view(2, [2, 2], nil).upgradeLine)
     }
 
     @Test func aFirstReleaseNodeSupportsTheFirstLevel() {
         let old = view(nil, [nil, nil], nil)
-        #expect(UpgradeState(old).level == 1)
-        #expect(UpgradeState(old).nodes.map(\.level) == [1, nil])
-        #expect(old.upgradeLine == nil)
+        expectEqual(UpgradeState(old).level, 1)
+        expectEqual(UpgradeState(old).nodes.map(\.level), [1, nil])
+        expectNil(old.upgradeLine)
     }
 
     private static let old = #"{"cluster":"c","answeredBy":"1","nodes":[],"partitions":[]}"#
@@ -62,7 +64,7 @@ struct UpgradeTests {
         let old = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.old) : (404, "{}") }
         let new = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (204, "") }
         try await finalize(old, new)
-        #expect(new.received == ["GET /v1/cluster", "POST /v1/cluster/upgrade/finalize"])
+        expectEqual(new.received, ["GET /v1/cluster", "POST /v1/cluster/upgrade/finalize"])
     }
 
     @Test func aRejectionIsReportedImmediately() async throws {
@@ -70,7 +72,7 @@ struct UpgradeTests {
             #"{"type":"urn:gala:problem:refused","code":"refused","title":"No.","detail":"node 3 is down: start it"}"#
         let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (409, refusal) }
         let failure = await #expect(throws: Failure.self) { try await finalize(node) }
-        #expect(failure?.exitCode == 1)
-        #expect(failure?.description.contains("node 3 is down") == true)
+        expectEqual(failure?.exitCode, 1)
+        expectEqual(failure?.description.contains("node 3 is down"), true)
     }
 }

@@ -29,9 +29,9 @@ import Testing
         var seen: [String] = []
         let stream = ProgressStream(timeLimit: nil) { seen.append(String(decoding: $0, as: UTF8.self)) }
         let result = try await stream.read(body(Self.finished, chunkBytes: chunkBytes), since: .now)
-        #expect(result.status == 200)
-        #expect(result.body == Array(Self.report.utf8))
-        #expect(seen == [Self.progress])
+        expectEqual(result.status, 200)
+        expectEqual(result.body, Array(Self.report.utf8))
+        expectEqual(seen, [Self.progress])
     }
 
     @Test func aResponseThatIsCutAnywhereHasNoResult() async {

@@ -2,6 +2,7 @@ import DomainCore
 import IDGen
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @Suite struct ObscuredIDTests {
@@ -12,10 +13,10 @@ import Testing
         let source: any IdentifierSource = SnowflakeSource(Database(ModelBackend()), dependencies)
         let ids = [3, 511].map { SnowflakeID(milliseconds: 1_000, worker: $0, sequence: 64 + 17) }
         let obscured = try #require(SnowflakeID(rawValue: source.obscure(ids[0].rawValue)))
-        #expect(obscured.milliseconds == 1_000)
-        #expect(obscured.sequence % 64 == 17)
+        expectEqual(obscured.milliseconds, 1_000)
+        expectEqual(obscured.sequence % 64, 17)
         #expect(obscured.worker >= 512)
-        #expect(obscured.rawValue >> 6 & 0x7FFF == UInt64(random & 0x7FFF))
-        #expect(source.obscure(ids[1].rawValue) == obscured.rawValue)
+        expectEqual(obscured.rawValue >> 6 & 0x7FFF, UInt64(random & 0x7FFF))
+        expectEqual(source.obscure(ids[1].rawValue), obscured.rawValue)
     }
 }

@@ -102,7 +102,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             #expect(isInOrder)
         }
     }
-    #expect(seen.count == minted)
+    expectEqual(seen.count, minted)
     #expect(minted > 5_000)
 }
 
@@ -124,7 +124,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             for _ in 0..<50 { group.addTask { try await source.mint(300) } }
             return try await group.reduce(into: []) { $0 += $1 }
         }
-        #expect(Set(all).count == 15_000)
+        expectEqual(Set(all).count, 15_000)
     }
 
     @Test func idsMatchTheRequestedHomesInOrder() async throws {
@@ -136,7 +136,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             return try await group.reduce(into: []) { $0.append($1) }
         }
         #expect(all.filter { $0.map { Home(namedBy: TransferID($0)) } == homes }.count >= 20)
-        #expect(Set(all.joined()).count == 40 * 300)
+        expectEqual(Set(all.joined()).count, 40 * 300)
     }
 
     @Test func idsThatOneCallerRejectsServeTheNext() async throws {
@@ -148,12 +148,12 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             let found = source.exchange(id) { $0 / 64 % 8 == caller % 8 }
             chosen.append(try #require(found))
         }
-        #expect(Set(chosen).count == 24)
-        #expect(Set(chosen.map { $0 >> 22 }).count == 1)
+        expectEqual(Set(chosen).count, 24)
+        expectEqual(Set(chosen.map { $0 >> 22 }).count, 1)
         #expect(chosen.allSatisfy { $0 % 64 == 7 })
         backend.advance(by: .milliseconds(1))
         let later = try await source.mint(at: [Home(7)])[0]
-        #expect(source.exchange(later) { _ in true } == later + 64)
+        expectEqual(source.exchange(later) { _ in true }, later + 64)
     }
 
     @Test func twoSourcesNeverShareAWorker() async throws {
@@ -168,7 +168,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         backend.advance(by: .seconds(3_600))
         let other = try await source().mint(1)[0]
         let after = try await first.mint(1)[0]
-        #expect(SnowflakeID(rawValue: other)?.worker == SnowflakeID(rawValue: before)?.worker)
+        expectEqual(SnowflakeID(rawValue: other)?.worker, SnowflakeID(rawValue: before)?.worker)
         #expect(SnowflakeID(rawValue: after)?.worker != SnowflakeID(rawValue: other)?.worker)
         #expect(after > before)
     }
@@ -197,7 +197,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         let first = sleeps.withLockedValue { $0 }.prefix(3)
         #expect(first.allSatisfy { (.milliseconds(4_900)...Duration.milliseconds(5_000)).contains($0) })
         // No caller acquired another lease while this one was being renewed.
-        #expect(backend.contents.count == 1)
+        expectEqual(backend.contents.count, 1)
     }
 
     @Test func mintingFailsWhenTheStoreIsUnavailable() async throws {

@@ -27,8 +27,8 @@ import Testing
         }
         for key in ["c/0", "c/1"] {
             let found = try await record(key, shop)
-            #expect(found.created == result.timestamp)
-            #expect(found.writes == 1)
+            expectEqual(found.created, result.timestamp)
+            expectEqual(found.writes, 1)
         }
     }
 
@@ -40,16 +40,16 @@ import Testing
         _ = try await shop.revert(KeySelection(), to: first, cursor: nil, isPreview: false)
         let last = try await shop.put("a", "5", .lease(lease))
         let found = try await record("a", shop)
-        #expect(found.created == first)
-        #expect(found.modified == last)
-        #expect(found.writes == 5)
-        #expect(found.lease == lease)
+        expectEqual(found.created, first)
+        expectEqual(found.modified, last)
+        expectEqual(found.writes, 5)
+        expectEqual(found.lease, lease)
         try await shop.revokeLease(lease)
         let again = try await shop.put("a")
         let new = try await record("a", shop)
-        #expect(new.created == again)
-        #expect(new.writes == 1)
-        #expect(new.lease == nil)
+        expectEqual(new.created, again)
+        expectEqual(new.writes, 1)
+        expectNil(new.lease)
         expect(try await world.breaches.isEmpty)
     }
 
@@ -62,11 +62,11 @@ import Testing
         try await expectEqual(shop.export(KeySelection(), at: nil, cursor: nil).text, "a=1")
         try await expectEqual(watch.next(wait: .zero).texts, ["a=1"])
         let reads = try await shop.run { ($0.reads, $0.rangeReads) = ([b("a")], [(KeySelection(), 1)]) }.reads
-        #expect(reads?.entries.first??.text == "1")
-        #expect(reads?.ranges.first?.items.first?.entry.text == "1")
+        expectEqual(reads?.entries.first??.text, "1")
+        expectEqual(reads?.ranges.first?.items.first?.entry.text, "1")
         expect(try await shop.import([(b("a"), .bytes(b("1")))]).isEmpty)
-        #expect(shop.beginRead(of: b("a"), trace: "") { _ in } == nil)
-        #expect(shop.beginPut([], at: b("a"), timeout: .seconds(1), trace: "") { _ in } == nil)
+        expectNil(shop.beginRead(of: b("a"), trace: "") { _ in })
+        expectNil(shop.beginPut([], at: b("a"), timeout: .seconds(1), trace: "") { _ in })
     }
 
     @Test func concurrentPutsAreAllCounted() async throws {

@@ -28,7 +28,7 @@ import Testing
         let other = World(world.model)
         var worker = try await other.worker()
         try await other.pass(seconds: 1, &worker)
-        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+        expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 
     @Test(arguments: [5, 6] as [FeatureLevel])
@@ -42,7 +42,7 @@ import Testing
             _ = try await LeaseRemoval(world.service.database, shop.layout).revoke(lease, in: snapshot)
         }
         #expect(commits.joined().contains(shop.layout.closedLease(lease.id)) == (level == 6))
-        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+        expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 
     @Test(arguments: [false, true])
@@ -56,9 +56,9 @@ import Testing
         let commits = try await world.commits {
             if isRevoked { try await shop.revokeLease(lease) } else { try await world.pass(seconds: 1.5, &worker) }
         }
-        #expect(commits.map { $0.count { shop.layout.table(of: $0) == .data } } == [0, 240, 240, 120])
-        #expect(commits.map { $0.count { shop.layout.table(of: $0) == .locks } } == [0, 0, 0, 1])
-        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+        expectEqual(commits.map { $0.count { shop.layout.table(of: $0) == .data } }, [0, 240, 240, 120])
+        expectEqual(commits.map { $0.count { shop.layout.table(of: $0) == .locks } }, [0, 0, 0, 1])
+        expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 
     @Test func formerKeysDoNotMakeALeaseEndInBatches() async throws {
@@ -101,7 +101,7 @@ import Testing
             let puts = (0..<1_000).map { number in Task { try await shop.put("k\(number)", "1", .lease(lease)) } }
             for put in puts { _ = try await put.value }
         }
-        #expect(trips.count == 2_000)
+        expectEqual(trips.count, 2_000)
     }
 
     @Test func aLeaseThatCannotBeRemovedDelaysNoOtherLeaseOrKey() async throws {
@@ -132,7 +132,7 @@ import Testing
             if flooded.startJob(in: .due) != nil { hangingJobs += 1 }
             try await world.pass(seconds: 0.5, &worker)
         }
-        #expect(hangingJobs == 8)
+        expectEqual(hangingJobs, 8)
         try await shop.put("a", "1", .lease(shop.grant(1)))
         try await world.pass(seconds: 1.5, &worker)
         try await expectEqual(shop.contents, "")

@@ -25,7 +25,7 @@ import Testing
         try await expectEqual(watch.next(wait: .zero).texts, ["-a -b"])
         try await expectEqual(code { try await shop.renewLease(lease) }, .leaseNotFound)
         try await expectEqual(code { try await shop.put("a", "1", .lease(lease)) }, .leaseNotFound)
-        #expect(world.model.contents.compactMap { shop.layout.table(of: $0.key) } == [.leaseCount])
+        expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 
     @Test func aRenewalThatTheExpiringNodeHasNotSeenSavesTheLease() async throws {
@@ -44,7 +44,7 @@ import Testing
         for key in ["d", "e", "f"] { try await shop.put(key, "1", .seconds(1)) }
         let reads = world.model.reads
         for key in ["a", "d"] { try await shop.put(key, "2") }
-        #expect(world.model.reads == reads)
+        expectEqual(world.model.reads, reads)
         try await shop.put("b", "2", .lease(long))
         try await shop.put("e", "2", .seconds(3_600))
         var worker = try await world.worker()
@@ -100,7 +100,7 @@ import Testing
         }
         var worker = try await world.worker()
         try await expectEqual(world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count, 2)
-        #expect(shop.load.expiredLeases == 49)
+        expectEqual(shop.load.expiredLeases, 49)
     }
 
     // MARK: Clocks and outages
@@ -110,7 +110,7 @@ import Testing
         var timers = LeaseTimers(epoch: Timestamp(1))
         timers.observe(lease, at: .zero)
         let due = [10, 11, 12].map { timers.takeDue(at: .zero + .seconds($0)) }
-        #expect(due == [[], [lease], []])
+        expectEqual(due, [[], [lease], []])
     }
 
     @Test func anOutageGrantsOneBoundedGrace() async throws {

@@ -1,6 +1,7 @@
 import KVStore
 import ModelStore
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -48,6 +49,6 @@ import Testing
 
         model.advance(by: .seconds(5))
         await governor.step()
-        #expect(throttle.spacing == nil)
+        expectNil(throttle.spacing)
     }
 }

@@ -90,7 +90,7 @@ import Testing
                 try await shop.write(fencedBy: token)
                 try await shop.unlock(b("job"), token: token)
             }
-            #expect(trips.count == reads + 3)
+            expectEqual(trips.count, reads + 3)
         }
         try await expectEqual(world.breaches, [])
     }

@@ -19,7 +19,7 @@ import Testing
         try await expectEqual(world.breaches, [])
         world.model.advance(by: .seconds(200))
         try await world.service.purge(try #require(world.service.lastCatalog.deleted.first))
-        #expect(world.model.contents.count == 2, "only the epoch and the new namespace remain")
+        expectEqual(world.model.contents.count, 2, "only the epoch and the new namespace remain")
     }
 
     @Test func namesLimitsAndTheLevelAreChecked() async throws {
@@ -51,7 +51,7 @@ import Testing
             }
             try await shop.revokeLease(lease)
         }
-        #expect(spans == [1, 1, 1, 1])
+        expectEqual(spans, [1, 1, 1, 1])
     }
 
     @Test func keyOperationsCannotReachTheServicesRowsOrOtherNamespaces() async throws {
@@ -70,7 +70,7 @@ import Testing
             try await expectEqual(shop.keys.delete(selection).reads?.deleted, [0])
         }
         try await expectEqual(watch.next(wait: .zero).texts, [])
-        #expect(world.model.contents == rows)
+        expectEqual(world.model.contents, rows)
     }
 
     @Test(arguments: [false, true])
@@ -92,8 +92,8 @@ import Testing
         let first = try await keys.list(KeySelection(), isReversed: isReversed, limit: 1)
         try await shop.put("b/15")
         let second = try await keys.list(KeySelection(), at: first.at, cursor: first.next, isReversed: isReversed)
-        #expect("\(first.text) \(second.text)" == all)
-        #expect(second.next == nil)
+        expectEqual("\(first.text) \(second.text)", all)
+        expectNil(second.next)
         try await expectEqual(keys.list(KeySelection(prefix: b("c")), isReversed: isReversed).text, "")
         try await expectEqual(code { try await keys.get(b("b")) }, .outsidePrefix)
         try await expectEqual(keys.delete(KeySelection()).reads?.deleted, [3])
@@ -128,12 +128,12 @@ import Testing
         let (world, shop) = try await World.make(quotaBytes: 5_000)
         for _ in 0..<6 { try await shop.put("a", String(repeating: "x", count: 1_000)) }
         let full = try await world.measured()
-        #expect(full.namespace.usage.keys == 1)
+        expectEqual(full.namespace.usage.keys, 1)
         #expect(full.namespace.usage.liveBytes < 1_100)
         try await expectEqual(code { try await full.put("b") }, .quotaExceeded)
         world.model.advance(by: .seconds(3_601))
         let later = try await world.measured()
-        #expect(later.namespace.usage.bytes == later.namespace.usage.liveBytes)
+        expectEqual(later.namespace.usage.bytes, later.namespace.usage.liveBytes)
         try await later.put("b")
     }
 
@@ -148,7 +148,7 @@ import Testing
         try await expectEqual(code { try await full.add(1, to: "n") }, .quotaExceeded)
         try await expectEqual(code { try await full.grant() }, .quotaExceeded)
         try await expectEqual(code { try await full.import([(b("b"), .bytes([]))]) }, .quotaExceeded)
-        #expect(full.beginPut([], at: [1], timeout: .seconds(1), trace: "") { _ in } == nil)
+        expectNil(full.beginPut([], at: [1], timeout: .seconds(1), trace: "") { _ in })
         try await expectEqual(full.run(id: "t") { $0.writes = [write] }.timestamp, first.timestamp)
         _ = try await full.renewLease(lease)
         try await full.keys.delete(b("a"))
@@ -183,9 +183,9 @@ import Testing
             try await world.service.open("other").put("a")
             withExtendedLifetime(held) {}
         }
-        #expect(shop.load.bytesInFlight == 0)
-        #expect(shop.load.waiters == 0)
-        #expect(shop.load.shedRequests == 2)
+        expectEqual(shop.load.bytesInFlight, 0)
+        expectEqual(shop.load.waiters, 0)
+        expectEqual(shop.load.shedRequests, 2)
     }
 
     @Test func aThrottledNamespaceIsShedBySizeExceptForRenewals() async throws {
@@ -196,12 +196,12 @@ import Testing
         _ = try await shop.runtime.admit(bytes: 4 << 20)
         _ = try await shop.renewLease(lease)
         try await world.service.open("other").put("a")
-        #expect(shop.beginRead(of: [1], trace: "") { _ in } == nil)
+        expectNil(shop.beginRead(of: [1], trace: "") { _ in })
         try await expectEqual(code { try await shop.put("a") }, .overloaded)
         world.model.advance(by: .seconds(1))
         try await shop.put("a")
-        #expect(shop.load.shedRequests == 1)
-        #expect(shop.load.delayedRequests == 1)
+        expectEqual(shop.load.shedRequests, 1)
+        expectEqual(shop.load.delayedRequests, 1)
     }
 
     // MARK: Verification

@@ -33,8 +33,8 @@ import Testing
         try await world.service.flushUsage()
         let full = try await world.shop
         let error = await #expect(throws: ServiceError.self) { try await write(id: "long", in: full) }
-        #expect(error?.code == .quotaExceeded)
-        #expect(error?.detail.contains("outcomes") == true)
+        expectEqual(error?.code, .quotaExceeded)
+        expectEqual(error?.detail.contains("outcomes"), true)
         try await write(id: "first", in: full)
         try await write(id: "short", seconds: 600, in: full)
         try await write(.delete, id: "deletion", in: full)
@@ -72,8 +72,8 @@ import Testing
                 world.model.advance(by: .seconds(10))
             }
         }
-        #expect(usages[19].bytes == usages[10].bytes)
-        #expect(usages[19].outcomeBytes == usages[10].outcomeBytes)
+        expectEqual(usages[19].bytes, usages[10].bytes)
+        expectEqual(usages[19].outcomeBytes, usages[10].outcomeBytes)
         #expect((1..<(1 << 30) / 2_000).contains(usages[19].outcomeBytes))
     }
 
@@ -81,10 +81,10 @@ import Testing
         let (world, shop) = try await World.make()
         for id in ["1", "2"] { try await write(id: id, in: shop) }
         let before = try await world.measured().namespace.usage
-        #expect([before.keyBytes, before.historyBytes, before.outcomeBytes] == [34, 34, 136])
+        expectEqual([before.keyBytes, before.historyBytes, before.outcomeBytes], [34, 34, 136])
         try await shop.take("job", shop.grant())
         let after = try await world.measured().namespace.usage
-        #expect(after.keyBytes == 34)
+        expectEqual(after.keyBytes, 34)
         #expect(after.leaseBytes > 0)
         #expect(after.lockBytes > 0)
     }

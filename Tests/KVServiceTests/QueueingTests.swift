@@ -26,7 +26,7 @@ import Testing
     @Test func anotherNamespaceGetsCreditForOneLargeRequest() {
         let pool = SharedPool(maxShare: 9, guaranteesOneRequest: true)
         let shares = [pool.take(9, for: owner), pool.take(6, for: NamespaceID(2)), pool.take(1, for: NamespaceID(2))]
-        #expect(shares.map { $0 != nil } == [true, true, false])
+        expectEqual(shares.map { $0 != nil }, [true, true, false])
     }
 
     @Test func aRequestWaitsForAdmissionAndDelaysNoOtherNamespace() async throws {
@@ -36,7 +36,7 @@ import Testing
             world.model.advance(by: .seconds(60))
             shop.runtime.noteSuccess()
         }
-        #expect(code == nil)
+        expectNil(code)
     }
 
     @Test func waitsDoNotAddUpWhileNoRequestSucceeds() async throws {
@@ -48,7 +48,7 @@ import Testing
             _ = try await world.service.delete("shop")
             try await world.service.refresh()
         }
-        #expect(code == .namespaceNotFound)
+        expectEqual(code, .namespaceNotFound)
     }
 
     @Test func aThrottledRequestOrWatchWaitsForItsTurn() async throws {
@@ -58,7 +58,7 @@ import Testing
         try await shop.queueing().put("a")
         _ = try await shop.runtime.admit(bytes: 4 << 20)
         _ = try await shop.queueing().watch(KeySelection(), after: nil)
-        #expect(shop.load.shedRequests == 0)
+        expectEqual(shop.load.shedRequests, 0)
         #expect(shop.load.delayedRequests >= 2)
     }
 

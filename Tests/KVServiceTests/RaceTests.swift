@@ -33,7 +33,7 @@ import Testing
                 #expect(step > 2, "a put has come between the read and the write")
                 return
             }
-            #expect(transfers.map(\.action) == [.skip])
+            expectEqual(transfers.map(\.action), [.skip])
             try await expectEqual(shop.lease(lease).keys, [b("a")])
         }
     }
@@ -50,7 +50,7 @@ import Testing
         world.model.advance(by: NamespaceService.purgeDelay)
         let trips = try await world.model.trips { try await world.service.purge(world.service.lastCatalog.deleted[0]) }
         let first = trips.compactMap { if case .commit(let keys) = $0 { keys } else { nil } }.first
-        #expect(first?.map { paused.layout.table(of: $0) } == [.leases, .leases])
+        expectEqual(first?.map { paused.layout.table(of: $0) }, [.leases, .leases])
         try await expectEqual(code { try await watch.next(wait: .zero) }, .namespaceNotFound)
         try await expectEqual(code { try await paused.contents }, .namespaceNotFound)
         try await expectEqual(paused.stayQueued(waiter), .leaseNotFound)

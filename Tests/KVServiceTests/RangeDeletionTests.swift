@@ -23,7 +23,7 @@ struct RangeDeletionTests {
         case .lateCommit: world.model.failures.unknownWithLateEffect = 1_000
         }
         let failed = try? await deletion.deleteBatch()
-        #expect(failed == nil)
+        expectNil(failed)
         #expect(deletion.mayHaveDeleted == (failure != .noLeader))
         world.model.failures = .none
         for key in ["a/0", "a/99", "a/new"] { try await shop.put(key, "2") }
@@ -32,7 +32,7 @@ struct RangeDeletionTests {
         var count = 0
         while !deletion.isFinished { count += try await deletion.deleteBatch().count }
         try await expectEqual(shop.contents, "a/0=2 a/99=2 a/new=2 outside=1")
-        #expect(count == 598)
+        expectEqual(count, 598)
     }
 
     @Test func eachDeletionIsConditionalAndBatchesShrinkOnAFullDisk() async throws {

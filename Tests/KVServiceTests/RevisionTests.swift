@@ -131,12 +131,12 @@ struct RevisionTests {
         let commits = try await watch.nextEnvelopes(wait: .zero).commits
         let trips = try await world.model.trips {
             let previous = try await shop.previousRecords(of: commits[..<4]) { _ in }
-            #expect(previous.map { $0[0].map { text($0.value) } } == ["0", nil, "1", "2"])
+            expectEqual(previous.map { $0[0].map { text($0.value) } }, ["0", nil, "1", "2"])
         }
-        #expect(trips.count == 1)
+        expectEqual(trips.count, 1)
         var reserved = 0
         let large = try await shop.previousRecords(of: commits[4...]) { reserved += $0 }
-        #expect(large.map { $0[0]?.value.count } == Array(repeating: 1_000_000, count: 4))
+        expectEqual(large.map { $0[0]?.value.count }, Array(repeating: 1_000_000, count: 4))
         #expect(reserved > 4_000_000)
     }
 
@@ -158,7 +158,7 @@ struct RevisionTests {
             var latest = try await shop.put("a", "0")
             for round in 0..<20 {
                 try await group.reportProgress(of: shop) { revision in
-                    #expect(revision == latest)
+                    expectEqual(revision, latest)
                     latest = try await shop.put("a", "\(round + 1)")
                     for _ in 0..<20 { await Task.yield() }
                     expectEqual(log.events.withLock { $0.last }, "a=\(round)")

@@ -16,7 +16,7 @@ import Testing
     @Test func eachNamespaceLeavesAQuarterOfWhatItFinds() {
         let pool = SharedPool(maxShare: 192)
         let shares = (1...4).map { takeAll(of: pool, for: NamespaceID($0)) }
-        #expect(shares.map(\.count) == [192, 48, 12, 3])
+        expectEqual(shares.map(\.count), [192, 48, 12, 3])
     }
 
     @Test func theSharesOfBusyNamespacesConverge() {
@@ -27,8 +27,8 @@ import Testing
             early += takeAll(of: pool, for: first)
             late += takeAll(of: pool, for: second)
         }
-        #expect(early.count == 120)
-        #expect(late.count == 120)
+        expectEqual(early.count, 120)
+        expectEqual(late.count, 120)
     }
 
     @Test func aReadWaitsForMemoryBeforeItBeginsAndDelaysNoOtherNamespace() async throws {
@@ -40,13 +40,13 @@ import Testing
         let rows = world.model.rowsRead
         async let contents = shop.contents
         await until { pool.take(0, for: id) == nil }
-        #expect(world.model.rowsRead == rows)
-        #expect(shop.beginRead(of: b("a"), trace: "") { _ in } == nil)
+        expectEqual(world.model.rowsRead, rows)
+        expectNil(shop.beginRead(of: b("a"), trace: "") { _ in })
         try await expectEqual(world.service.open("other").contents, "")
         held.removeAll()
         let text = try await contents
-        #expect(text == "a=1")
-        #expect(pool.held(by: id) == 0)
+        expectEqual(text, "a=1")
+        expectEqual(pool.held(by: id), 0)
     }
 
     @Test func aTransactionReturnsTheMemoryOfItsReadsBeforeItCommits() async throws {
@@ -57,7 +57,7 @@ import Testing
         _ = try await shop.keys.execute(request) { _ in
             held.append(world.service.shared.pools.reads.held(by: shop.namespace.id))
         }
-        #expect(held == [0])
+        expectEqual(held, [0])
     }
 
     @Test func oneNamespacesWatchesLeaveWaitersForOthers() async throws {
@@ -66,7 +66,7 @@ import Testing
         var watches: [Watch] = []
         for _ in 0..<9 { watches.append(try await shop.watch(KeySelection(), after: nil)) }
         let error = await #expect(throws: ServiceError.self) { try await shop.watch(KeySelection(), after: nil) }
-        #expect(error?.detail.contains("watches and waits for locks: at most 9") == true)
+        expectEqual(error?.detail.contains("watches and waits for locks: at most 9"), true)
         let other = try await world.service.open("other")
         watches.append(try await other.watch(KeySelection(), after: nil))
         try await other.take("job", other.grant())
@@ -78,10 +78,10 @@ import Testing
         _ = try await world.service.create("other")
         let (other, connection) = (try await world.service.open("other"), ObjectIdentifier(world))
         try expectEqual([shop, shop, other].map { try $0.shares.admit(connection: connection) }, [true, false, false])
-        #expect(shop.load.connections == 0)
-        #expect(other.load.connections == 1)
+        expectEqual(shop.load.connections, 0)
+        expectEqual(other.load.connections, 1)
         shop.shares.release(connection: connection)
-        #expect(other.load.connections == 0)
+        expectEqual(other.load.connections, 0)
     }
 
     @Test func watchersOfTheSameEventsAreChargedOnce() async throws {
@@ -97,6 +97,6 @@ import Testing
         try await expectEqual(code { try await hold("") }, .overloaded)
         #expect((100_000..<101_000).contains(shop.load.heldBytes))
         held.removeAll()
-        #expect(shop.load.heldBytes == 0)
+        expectEqual(shop.load.heldBytes, 0)
     }
 }

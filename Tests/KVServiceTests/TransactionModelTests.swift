@@ -1,6 +1,7 @@
 import KVStore
 import ModelStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -26,7 +27,7 @@ import Testing
         }
         #expect(outcomes.isSuperset(of: [nil, .checkFailed, .wrongType, .outsidePrefix, .staleToken, .leaseNotFound]))
         let breaches = try await world.breaches
-        #expect(breaches == [])
+        expectEqual(breaches, [])
     }
 
     private func replaceLease(of model: inout SequentialModel, _ shop: NamespaceView) async throws {
@@ -55,11 +56,11 @@ import Testing
         try #require(codes.allSatisfy { $0.map(refusals.contains) ?? refusals.isEmpty }, "\(refusals): \(request)")
         for result in results {
             let reads = try #require(result.reads)
-            #expect(result.timestamp == results[0].timestamp)
-            #expect(reads.entries == request.reads.map { model.keys[$0] })
-            #expect(reads.deleted == request.rangeDeletions.map { model.visible($0).count })
-            #expect(reads.ranges.map(\.items) == request.rangeReads.map { Array(model.visible($0).prefix($1)) })
-            #expect(reads.ranges.map(\.hasMore) == request.rangeReads.map { model.visible($0).count > $1 })
+            expectEqual(result.timestamp, results[0].timestamp)
+            expectEqual(reads.entries, request.reads.map { model.keys[$0] })
+            expectEqual(reads.deleted, request.rangeDeletions.map { model.visible($0).count })
+            expectEqual(reads.ranges.map(\.items), request.rangeReads.map { Array(model.visible($0).prefix($1)) })
+            expectEqual(reads.ranges.map(\.hasMore), request.rangeReads.map { model.visible($0).count > $1 })
         }
         if refusals.isEmpty { model = after }
         return codes[0]

@@ -22,13 +22,13 @@ import Testing
         world.model.failures = .none
         try await shop.put("a", "new")
         let again = try await send()
-        #expect(again.reads?.entries.map { $0?.text } == ["old"])
-        #expect(again.reads?.deleted == [1])
-        #expect(again.reads?.ranges.first?.items.count == 1)
+        expectEqual(again.reads?.entries.map { $0?.text }, ["old"])
+        expectEqual(again.reads?.deleted, [1])
+        expectEqual(again.reads?.ranges.first?.items.count, 1)
         world.model.forget(before: try await world.now)
         let late = try await send()
-        #expect(late.timestamp == again.timestamp)
-        #expect(late.reads == nil)
+        expectEqual(late.timestamp, again.timestamp)
+        expectNil(late.reads)
         try await expectEqual(shop.contents, "a=new n=#1")
     }
 
@@ -67,7 +67,7 @@ import Testing
         let (before, commits) = (try await world.now, world.model.commits)
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await expectEqual(code { try await shop.keys.delete(KeySelection()) }, .limitExceeded)
-        #expect(world.model.commits == commits)
+        expectEqual(world.model.commits, commits)
         try await expectEqual(shop.keys.delete(KeySelection(start: b("a1"), end: b("a9"))).reads?.deleted, [889])
         try await expectEqual(watch.next(wait: .zero).commits.map(\.events.count), [889])
         expect(try await shop.keys.get(b("a1"), at: before) != nil)
@@ -81,7 +81,7 @@ import Testing
             request.rangeDeletions = [KeySelection(prefix: b("c/"))]
             request.writes = [.init(key: b("c/n"), .add(.init(1, ceiling: 1))), .init(key: b("c/v"), .insert(b("2")))]
         }
-        #expect(result.reads?.deleted == [2])
+        expectEqual(result.reads?.deleted, [2])
         try await expectEqual(shop.contents, "c/n=#1 c/v=2")
     }
 
@@ -133,7 +133,7 @@ import Testing
         try await shop.add(.min, to: "n")
         try await shop.add(0, to: "zero")
         let page = try await shop.export(KeySelection(), at: nil, cursor: nil)
-        #expect(page.text == "detached=1 n=#\(Int64.min) zero=#0")
+        expectEqual(page.text, "detached=1 n=#\(Int64.min) zero=#0")
         _ = try await world.service.create("copy")
         let copy = try await world.service.open("copy")
         try await copy.add(1, to: "detached")
@@ -165,7 +165,7 @@ import Testing
                 let page = try await shop.revert(KeySelection(), to: past, cursor: cursor, isPreview: isPreview)
                 (actions, cursor) = (actions + page.transfers.map(\.action), page.next)
             } while cursor != nil
-            #expect(actions == Array(repeating: .delete, count: 300) + [.put, .put, .skip, .put, .skip])
+            expectEqual(actions, Array(repeating: .delete, count: 300) + [.put, .put, .skip, .put, .skip])
             #expect((world.model.commits == commits) == isPreview)
         }
         try await expectEqual(shop.contents, "changed=1 deleted=1 leased=1 n=#5 same=1")

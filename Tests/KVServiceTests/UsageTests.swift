@@ -43,9 +43,9 @@ import Testing
         try await world.exactUsage()
         world.model.advance(by: .seconds(49 * 3_600))
         let usage = try await world.exactUsage()
-        #expect(usage.keys == 0)
+        expectEqual(usage.keys, 0)
         #expect(usage.bytes < 100)
-        #expect(usage.outcomeBytes == 0)
+        expectEqual(usage.outcomeBytes, 0)
         try await expectEqual(world.breaches, [])
     }
 
@@ -98,12 +98,12 @@ import Testing
     @Test func aKeyHasOneExpiryAndItsDeletionFreesIt() async throws {
         let (world, shop) = try await World.make()
         for _ in 0..<5 { try await shop.put(count: 10, prefix: "k", month) }
-        #expect(world.expiries(of: shop) == 10)
+        expectEqual(world.expiries(of: shop), 10)
         try await world.exactUsage()
         try await shop.keys.delete(b("k0"))
         try await shop.put("k1")
         try await world.exactUsage()
-        #expect(world.expiries(of: shop) == 8)
+        expectEqual(world.expiries(of: shop), 8)
     }
 
     @Test func expiriesFromLevel6AreCollected() async throws {
@@ -111,10 +111,10 @@ import Testing
         world.model.level = 6
         for _ in 0..<3 { try await shop.put(count: 100, prefix: "k", month) }
         try await shop.put(count: 300, prefix: "permanent")
-        #expect(world.expiries(of: shop) == 300)
+        expectEqual(world.expiries(of: shop), 300)
         world.model.level = .newest
         try await expectEqual(world.exactUsage().keys, 400)
-        #expect(world.expiries(of: shop) == 100)
+        expectEqual(world.expiries(of: shop), 100)
     }
 
     @Test func theLargestTransactionCanStillReplaceItsTTLs() async throws {
@@ -123,7 +123,7 @@ import Testing
             try await shop.run { $0.writes = (0..<333).map { .init(key: b("k\($0)"), .put([]), lifetime: month) } }
             try await world.exactUsage()
         }
-        #expect(world.expiries(of: shop) == 333)
+        expectEqual(world.expiries(of: shop), 333)
     }
 
     @Test func overTheQuotaDeletingAnAbsentKeyCommitsNothing() async throws {
@@ -133,7 +133,7 @@ import Testing
         let (commits, absent) = (world.model.commits, [UInt8](repeating: 1, count: 4_096))
         try await full.keys.delete(absent)
         try await full.keys.delete(absent, if: .isAbsent)
-        #expect(world.model.commits == commits)
+        expectEqual(world.model.commits, commits)
         try await expectEqual(code { try await full.keys.delete(absent, if: .exists) }, .checkFailed)
         try await expectEqual(world.exactUsage().bytes, full.namespace.usage.bytes)
         try await full.run(id: "t") { $0.checks = [.init(key: absent, .isAbsent)] }

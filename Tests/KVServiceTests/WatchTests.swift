@@ -16,7 +16,7 @@ import Testing
         try await shop.run { $0.writes = [.init(key: b("a2"), .add(.init(3))), .init(key: b("a1"), .delete)] }
         var watch = try await shop.limited(to: b("a")).watch(KeySelection(), after: shop.cursor(at: listed.at))
         let page = try await watch.next(wait: wait)
-        #expect(page.texts == ["a1=1", "a1=2", "-a1 a2=#3"])
+        expectEqual(page.texts, ["a1=1", "a1=2", "-a1 a2=#3"])
         let cursor = WatchCursor(watch.cursor(after: page.commits[0]).description)
         var resumed = try await shop.watch(KeySelection(key: b("a1")), after: cursor)
         try await expectEqual(resumed.next(wait: wait).texts, ["a1=2", "-a1"])
@@ -49,7 +49,7 @@ import Testing
         }
         let beside = try await costOfAPoll()
         #expect(alone > .zero)
-        #expect(beside == alone)
+        expectEqual(beside, alone)
     }
 
     @Test func aCommitThatMayNeverFitIsNotReportedAsOverload() async throws {
@@ -122,7 +122,7 @@ import Testing
         }
         var seen: [Timestamp] = []
         while seen.last != versions.last { seen += try await slow.next(wait: .seconds(5)).commits.map(\.timestamp) }
-        #expect(seen == versions)
+        expectEqual(seen, versions)
     }
 
     @Test func aWatchContinuesAfterAnOutage() async throws {

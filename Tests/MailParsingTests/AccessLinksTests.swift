@@ -1,5 +1,6 @@
 import FoundationEssentials
 import MailParsing
+import TestAssertions
 import Testing
 
 @Suite struct AccessLinksTests {
@@ -32,7 +33,7 @@ import Testing
         let pairs = zip(Self.spellings(of: token), Self.spellings(of: String(repeating: "x", count: 43)))
         for var (mail, expected) in pairs {
             for _ in 0..<3 {
-                #expect(AccessLinks.masked(text: mail) == expected)
+                expectEqual(AccessLinks.masked(text: mail), expected)
                 mail = "Content-Transfer-Encoding: base64\r\n\r\n\(Self.base64(mail))\r\n--part--"
                 expected = "Content-Transfer-Encoding: base64\r\n\r\n\(Self.base64(expected))\r\n--part--"
             }
@@ -42,25 +43,25 @@ import Testing
     @Test func aLinkWithEntitiesIsMaskedInTheText() async throws {
         let html = "Content-Type: text/html\n\n&#x2F;rsvps&#x2F;" + String(repeating: "a", count: 42)
         let mail = try #require(try await MailParser.shared.parse(Array(html.utf8))).mail
-        #expect(mail.text == "/rsvps/" + String(repeating: "x", count: 42))
-        #expect(mail.reply.text == mail.text)
+        expectEqual(mail.text, "/rsvps/" + String(repeating: "x", count: 42))
+        expectEqual(mail.reply.text, mail.text)
     }
 
     @Test func otherLinksStay() {
         let text = "https://example.net/rsvps/new\n\nhttps://example.net/file?token=0123456789012345678901234567890"
-        #expect(AccessLinks.masked(text: text) == text)
+        expectEqual(AccessLinks.masked(text: text), text)
     }
 
     @Test func anotherSitesInvitationStays() {
         let text = "https://example.net/rsvps/summer-gala-dinner-2027-london"
-        #expect(AccessLinks.masked(text: text) == text)
+        expectEqual(AccessLinks.masked(text: text), text)
         let wrapped = "/rsvps/" + String(repeating: "a", count: 30) + "\n-- "
         #expect(!AccessLinks.masked(text: wrapped).contains("a"))
     }
 
     @Test func aTruncatedMailKeepsItsLength() {
         for mail in Self.spellings(of: String(repeating: "a", count: 43)).map({ Array($0.utf8) }) {
-            for end in mail.indices { #expect(AccessLinks.masked(Array(mail[..<end])).count == end) }
+            for end in mail.indices { expectEqual(AccessLinks.masked(Array(mail[..<end])).count, end) }
         }
     }
 }

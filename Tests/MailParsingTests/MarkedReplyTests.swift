@@ -1,4 +1,5 @@
 import MailParsing
+import TestAssertions
 import Testing
 
 /// A reply is cut only at the marker.
@@ -12,7 +13,7 @@ import Testing
     ])
     func keepsAllThatTheSenderWrote(history: String) {
         let reply = MarkedReply(history.isEmpty ? Self.transfer : Self.transfer + "\n\n" + history, marker: "MARK")
-        #expect(reply.text == Self.transfer)
+        expectEqual(reply.text, Self.transfer)
         #expect(!reply.isDoubtful)
     }
 
@@ -21,7 +22,7 @@ import Testing
             "On Monday, Gala wrote:\n> MARK\n> When?\n\nToday.\n\n> Where?\n\nHere.",
             marker: "MARK"
         )
-        #expect(reply.text == "Today.\n\nHere.")
+        expectEqual(reply.text, "Today.\n\nHere.")
         #expect(!reply.isDoubtful)
     }
 

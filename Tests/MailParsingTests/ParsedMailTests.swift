@@ -41,41 +41,41 @@ import Testing
         let withCRLF = bytes.flatMap { $0 == 10 ? [13, 10] : [$0] }
         let piped = Array("From ada@example.org  Mon Mar  1 10:15:00 2027\n".utf8) + bytes
         for mail in [bytes, withCRLF, piped].map(ParsedMail.init) {
-            #expect(mail.reply.text == text)
-            #expect(mail.messageID == "\(name)@example.org")
+            expectEqual(mail.reply.text, text)
+            expectEqual(mail.messageID, "\(name)@example.org")
             #expect(!mail.isAutomatic && !mail.isReport)
-            #expect(mail.reply.hasUnmarkedQuote == name.hasPrefix("outlook"))
+            expectEqual(mail.reply.hasUnmarkedQuote, name.hasPrefix("outlook"))
         }
     }
 
     @Test func decodesTheHeader() throws {
         let mail = ParsedMail(try Self.fixture("outlook-html-only"))
-        #expect(mail.from == .init(name: "Müller, Jürgen", address: "Juergen.Mueller@Example.org"))
-        #expect(mail.subject == "AW: [#1001] Spendenbestätigung – 2026")
-        #expect(mail.references == ["answer@gala.example.org", "answer@gala.example.org", "first@example.org"])
+        expectEqual(mail.from, .init(name: "Müller, Jürgen", address: "Juergen.Mueller@Example.org"))
+        expectEqual(mail.subject, "AW: [#1001] Spendenbestätigung – 2026")
+        expectEqual(mail.references, ["answer@gala.example.org", "answer@gala.example.org", "first@example.org"])
         #expect(mail.text.hasSuffix("Which gift do you mean?"))
         let group = Self.mail("To: Team: a@example.org, b@example.org;\nDelivered-To: c@example.org\nMessage-ID: bare")
-        #expect(group.recipients == ["a@example.org", "b@example.org", "c@example.org"])
-        #expect(group.messageID == "bare")
-        #expect(ParsedMail(Array("Subject: Gr".utf8) + [0xFC, 0xDF] + Array("e\n\n".utf8)).subject == "Grüße")
+        expectEqual(group.recipients, ["a@example.org", "b@example.org", "c@example.org"])
+        expectEqual(group.messageID, "bare")
+        expectEqual(ParsedMail(Array("Subject: Gr".utf8) + [0xFC, 0xDF] + Array("e\n\n".utf8)).subject, "Grüße")
     }
 
     @Test func decodesEachPaddedWord() {
         let words = "=?UTF-8?B?R3LDvMOfZSBhdXMgS8O2bG4=?=\n =?utf-8?b?IHVuZCBaw7xyaWNo?="
         let text = "Grüße aus Köln und Zürich"
-        #expect(Self.mail("Subject: Re: \(words) ok?").subject == "Re: \(text) ok?")
-        #expect(Self.mail("Reply-To: \(words) <a@example.org>").replyTo?.name == text)
-        #expect(Self.mail("Content-Disposition: attachment; filename=\"\(words)\"").files.map(\.name) == [text])
-        #expect(Self.mail("Subject: =?UTF-8?B?S8M=?= =?UTF-8?B?tmxu?=").subject == "Köln")
+        expectEqual(Self.mail("Subject: Re: \(words) ok?").subject, "Re: \(text) ok?")
+        expectEqual(Self.mail("Reply-To: \(words) <a@example.org>").replyTo?.name, text)
+        expectEqual(Self.mail("Content-Disposition: attachment; filename=\"\(words)\"").files.map(\.name), [text])
+        expectEqual(Self.mail("Subject: =?UTF-8?B?S8M=?= =?UTF-8?B?tmxu?=").subject, "Köln")
     }
 
     @Test(arguments: ["Ada King", "King, Ada"]) func readsASenderWithoutAngleBrackets(name: String) {
         let mail = ParsedMail(Array("From: \(name) ada@example.org\n\nHello".utf8))
-        #expect(mail.from == .init(name: name, address: "ada@example.org"))
+        expectEqual(mail.from, .init(name: name, address: "ada@example.org"))
     }
 
     @Test func ignoresTheReplyAddressOfAList() {
-        #expect(Self.mail("Reply-To: all@example.org\nList-Post: <mailto:all@example.org>").replyTo == nil)
+        expectNil(Self.mail("Reply-To: all@example.org\nList-Post: <mailto:all@example.org>").replyTo)
     }
 
     @Test func findsFilesAndTheirNames() throws {
@@ -91,14 +91,14 @@ import Testing
         let inner = String(decoding: try Self.fixture("postfix-bounce"), as: UTF8.self)
         let body = "--x\n\nSee this.\n--x\nContent-Type: message/rfc822\n\n\(inner)\n--x--\n"
         let mail = Self.mail("Content-Type: multipart/mixed; boundary=x", body)
-        #expect(mail.text == "See this.")
+        expectEqual(mail.text, "See this.")
         #expect(!mail.isReport)
-        #expect(mail.files == [.init(name: "part-1.eml", mediaType: "message/rfc822", content: Array(inner.utf8))])
+        expectEqual(mail.files, [.init(name: "part-1.eml", mediaType: "message/rfc822", content: Array(inner.utf8))])
     }
 
     @Test func findsACalendarReply() throws {
         let mail = ParsedMail(try Self.fixture("outlook-calendar-reply"))
-        #expect(mail.recipients == ["gala+mfrggzdf@example.org"])
+        expectEqual(mail.recipients, ["gala+mfrggzdf@example.org"])
         try #require(mail.calendars.count == 1)
         #expect(mail.calendars[0].contains("PARTSTAT=ACCEPTED;CN=Jürgen:"))
     }
@@ -111,7 +111,7 @@ import Testing
             ("ks_c_5601-1987", [0xB0, 0xA1], "가"),
         ]
         for (charset, bytes, text) in samples {
-            #expect(ParsedMail(Array("Content-Type: text/plain; charset=\(charset)\n\n".utf8) + bytes).text == text)
+            expectEqual(ParsedMail(Array("Content-Type: text/plain; charset=\(charset)\n\n".utf8) + bytes).text, text)
         }
     }
 
@@ -120,7 +120,7 @@ import Testing
             <script>alert(1)</script><div style="display: none">preview</div><p>a &lt;b&gt;</p><pre>x
               y</pre><table><tr><td>1</td><td>2</td></tr></table><a href="javascript:alert(1)">z</a>
             """
-        #expect(Self.mail("Content-Type: text/html", html).text == "a <b>\n\nx\n  y\n\n1 2\n\nz")
+        expectEqual(Self.mail("Content-Type: text/html", html).text, "a <b>\n\nx\n  y\n\n1 2\n\nz")
     }
 
     // MARK: Quoted history
@@ -134,10 +134,10 @@ import Testing
         "*De :* Gala <gala@example.org>\n*Envoyé :* lundi 1 mars 2027 09:02\n\nOld",
         "Van: Gala\nAan: Ada\nDatum: maandag\n\nOld",
     ])
-    func removesQuotedHistory(history: String) { #expect(Self.mail("", "New\n\n" + history).reply.text == "New") }
+    func removesQuotedHistory(history: String) { expectEqual(Self.mail("", "New\n\n" + history).reply.text, "New") }
 
     @Test func keepsTheSignatureBelowTheHistory() {
-        #expect(Self.mail("", "New\n\nOn Monday, Gala wrote:\n> Old\n\n-- \nAda").reply.text == "New\n\n--\nAda")
+        expectEqual(Self.mail("", "New\n\nOn Monday, Gala wrote:\n> Old\n\n-- \nAda").reply.text, "New\n\n--\nAda")
     }
 
     @Test(arguments: [
@@ -145,11 +145,11 @@ import Testing
         "From: Berlin\nTo: Paris\nWhich train?",
         "Hello,\n\nPlease send it to new@example.org with this text:\n> For the new roof", "It fails.\n> Error 7799",
     ])
-    func keepsTextThatIsNotQuotedHistory(text: String) { #expect(Self.mail("", text).reply.text == text) }
+    func keepsTextThatIsNotQuotedHistory(text: String) { expectEqual(Self.mail("", text).reply.text, text) }
 
     @Test func keepsAFinalBlockquoteWithoutAttribution() {
         let mail = Self.mail("Content-Type: text/html", "<div>It fails.</div><blockquote>Error 7799</blockquote>")
-        #expect(mail.reply.text == "It fails.\n> Error 7799")
+        expectEqual(mail.reply.text, "It fails.\n> Error 7799")
     }
 
     @Test func keepsAForwardedMail() throws {
@@ -188,21 +188,21 @@ import Testing
     // MARK: Malformed mail
 
     @Test func readsAMultipartWhoseBoundaryIsMissing() {
-        #expect(Self.mail("Content-Type: multipart/mixed; boundary=x").text == "Hello")
-        #expect(Self.mail("Content-Type: multipart/mixed").text == "Hello")
+        expectEqual(Self.mail("Content-Type: multipart/mixed; boundary=x").text, "Hello")
+        expectEqual(Self.mail("Content-Type: multipart/mixed").text, "Hello")
     }
 
     @Test func attachesAMailOfTooManyParts() {
         let mail = Self.mail("Content-Type: multipart/mixed; boundary=x", String(repeating: "--x\n\n", count: 2_001))
-        #expect(mail.from?.address == "ada@example.org")
-        #expect(mail.files.map(\.name) == ["mail.eml"])
+        expectEqual(mail.from?.address, "ada@example.org")
+        expectEqual(mail.files.map(\.name), ["mail.eml"])
     }
 
     @Test func survivesDeepNesting() {
         let levels = (0..<1_500).map { "Content-Type: multipart/mixed; boundary=b\($0)\n\n--b\($0)\n" }
         #expect(ParsedMail(Array(("From: a@example.org\n" + levels.joined()).utf8)).from != nil)
-        #expect(Self.mail("To: " + String(repeating: "a:", count: 10_000)).text == "Hello")
-        #expect(Self.mail("Content-Type: text/html", "a" + String(repeating: "<div>", count: 5_000)).text == "a")
+        expectEqual(Self.mail("To: " + String(repeating: "a:", count: 10_000)).text, "Hello")
+        expectEqual(Self.mail("Content-Type: text/html", "a" + String(repeating: "<div>", count: 5_000)).text, "a")
     }
 
     @Test func survivesDamagedMail() throws {
@@ -224,7 +224,7 @@ import Testing
                 bytes.replaceSubrange(index..<min(bytes.count, index + length), with: insertion)
             }
             let mail = ParsedMail(bytes)
-            #expect(mail.reply.text.isEmpty == mail.text.isEmpty, "round \(round)")
+            expectEqual(mail.reply.text.isEmpty, mail.text.isEmpty, "round \(round)")
             #expect(mail.files.reduce(0) { $0 + $1.content.count } <= bytes.count, "round \(round)")
             if mail.from != nil { withSender += 1 }
         }

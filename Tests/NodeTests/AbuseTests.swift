@@ -1,5 +1,6 @@
 import Glibc
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -63,7 +64,7 @@ struct AbuseTests {
                 if count >= 16 { #expect(connection.isEnded()) }
             }
             try await eventually("they are refused") { node.metrics.connectionsRefused >= 4 }
-            #expect(node.metrics.connectionsAccepted == 0)
+            expectEqual(node.metrics.connectionsAccepted, 0)
             try await cluster.start(NodeID(2))
             try await eventually("the node still takes connections") { node.metrics.connectionsAccepted > 0 }
             await cluster.stopAll()
@@ -154,7 +155,7 @@ struct AbuseTests {
             $0 == .misaddressed(from: NodeID(5), to: NodeID(1))
         }
         try await expect(node, fails: 2, "other frames are refused") { $0 == .unexpectedFrame }
-        #expect(node.metrics.messagesReceived == 0)
+        expectEqual(node.metrics.messagesReceived, 0)
         #expect(try await isAlive(node))
         await cluster.stopAll()
     }
@@ -168,7 +169,7 @@ struct AbuseTests {
         #expect(try await isAlive(node))
         try await cluster.start(NodeID(2))
         try await eventually("the peer is let in") { cluster.nodes[NodeID(2)]?.metrics.connects ?? 0 > 0 }
-        #expect(crowd.count == 100)
+        expectEqual(crowd.count, 100)
         await cluster.stopAll()
     }
 
@@ -238,7 +239,7 @@ struct AbuseTests {
         #expect(deaf.calls >= 1)
         await transport.stop()
         await thread.ended()
-        #expect(transport.waitingBytes(NodeID(2), .bulk) == 0)
+        expectEqual(transport.waitingBytes(NodeID(2), .bulk), 0)
         try await deaf.stop()
     }
 }

@@ -70,14 +70,14 @@ struct CertificateMaintenanceTests {
         for _ in 1...2 { _ = try maintenance().trustNewAuthority() }
         for node in nodes { try node.verify() }
         let listed = try CertificateSummary.list(in: directory.path).map { "\($0.file) \($0.state)" }
-        #expect(listed == ["ca.pem good", "ca.pem good", "node-1.pem good", "2/node.pem good"])
+        expectEqual(listed, ["ca.pem good", "ca.pem good", "node-1.pem good", "2/node.pem good"])
         #expect(throws: MaintenanceError.self) { try maintenance().retireOldAuthority() }
         for count in [2, 0] { try expectEqual(maintenance().issueFromNewAuthority().count, count) }
         for _ in 1...2 { _ = try maintenance().retireOldAuthority() }
         for node in nodes {
             try node.verify()
             #expect(hasAllHosts(node))
-            #expect(TrustRoots(file: node.authority).authorities.count == 1)
+            expectEqual(TrustRoots(file: node.authority).authorities.count, 1)
             expect(try !keys.contains(node.contents().key))
         }
     }

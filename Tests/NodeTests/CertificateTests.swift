@@ -25,7 +25,7 @@ struct CertificateTests {
         let files = try CertificateAuthority.create(in: directory.path).issue(node: 5, in: directory.path)
         for path in [files.certificate, files.key, files.authority, "\(directory.path)/ca.key"] {
             let attributes = try FileManager.default.attributesOfItem(atPath: path)
-            #expect(attributes[.posixPermissions] as? Int == 0o600)
+            expectEqual(attributes[.posixPermissions] as? Int, 0o600)
         }
     }
 
@@ -36,7 +36,7 @@ struct CertificateTests {
         let files = try authority.issue(node: 5, hosts: ["gala.example"], in: directory.path)
         let certificate = try #require(try NIOSSLCertificate.fromPEMFile(files.certificate).first)
         let names = NodeCertificate.hostNames(in: try certificate.toDERBytes())
-        #expect(names == ["node-5", "localhost", "gala.example"])
+        expectEqual(names, ["node-5", "localhost", "gala.example"])
         #expect(NodeCertificate.hostNames(in: [1, 2, 3]).isEmpty)
     }
 
@@ -47,12 +47,12 @@ struct CertificateTests {
         let one = try authority.issue(node: 1, in: directory.path)
         let two = try authority.issue(node: 2, in: directory.path)
         let good = CertificateFileCheck.faults(certificate: one.certificate, key: one.key, authority: one.authority)
-        #expect(good == [])
+        expectEqual(good, [])
         let mixed = CertificateFileCheck.faults(certificate: one.certificate, key: two.key, authority: one.authority)
-        #expect(mixed.map(\.file) == [.key])
-        #expect(mixed.map(\.rule) == ["\(two.key) does not belong to the certificate in \(one.certificate)"])
+        expectEqual(mixed.map(\.file), [.key])
+        expectEqual(mixed.map(\.rule), ["\(two.key) does not belong to the certificate in \(one.certificate)"])
         let none = CertificateFileCheck.faults(certificate: one.key, key: "\(directory.path)/none", authority: one.key)
-        #expect(none.map(\.file) == [.certificate, .key, .authority])
+        expectEqual(none.map(\.file), [.certificate, .key, .authority])
     }
 
     @Test("a certificate is reissued if it expires soon, or has other names or another authority")
@@ -64,7 +64,7 @@ struct CertificateTests {
         let first = try files.contents()
         _ = try authority.issue(node: 5, in: directory.path, now: now + 790 * 86_400)
         let kept = try files.contents()
-        #expect(kept == first)
+        expectEqual(kept, first)
         _ = try authority.issue(node: 5, in: directory.path, now: now + 800 * 86_400)
         let second = try files.contents()
         #expect(second.certificate != first.certificate)
@@ -106,14 +106,15 @@ struct CertificateTests {
         try Data("nothing".utf8).write(to: URL(filePath: path + "/node-7.pem"))
 
         let found = try CertificateSummary.list(in: path, now: now)
-        #expect(
-            found.map { "\($0.file) \($0.state)" } == [
+        expectEqual(
+            found.map { "\($0.file) \($0.state)" },
+            [
                 "ca.pem good", "node-1.pem good", "node-2.pem ending", "node-3.pem expired", "node-4.pem early",
                 "node-5.pem foreign", "node-6.pem keyless", "node-7.pem unreadable",
             ]
         )
-        #expect(found.map { $0.daysLeft(now: now) } == [2_750, 825, 25, -5, 826, 825, 825, nil])
-        #expect(found[1].names == ["node-1", "localhost", "127.0.0.1", "10.0.0.7", "fd00::7"])
+        expectEqual(found.map { $0.daysLeft(now: now) }, [2_750, 825, 25, -5, 826, 825, 825, nil])
+        expectEqual(found[1].names, ["node-1", "localhost", "127.0.0.1", "10.0.0.7", "fd00::7"])
         #expect(found[7].names.isEmpty)
     }
 
@@ -127,11 +128,11 @@ struct CertificateTests {
         let chain = try [node.certificate, path + "/ca.pem"].map { try String(contentsOfFile: $0, encoding: .utf8) }
         try Data((chain[1] + chain[0]).utf8).write(to: URL(filePath: path + "/chain.pem"))
         let end = try #require(CertificateSummary.end(ofFile: node.certificate))
-        #expect(CertificateSummary.end(ofFile: path + "/chain.pem") == end)
+        expectEqual(CertificateSummary.end(ofFile: path + "/chain.pem"), end)
         try expectComparison(#require(CertificateSummary.end(ofFile: path + "/ca.pem")), >, end)
         try Data("nothing".utf8).write(to: URL(filePath: path + "/none.pem"))
-        #expect(CertificateSummary.end(ofFile: path + "/none.pem") == nil)
-        #expect(CertificateSummary.end(ofFile: path + "/missing.pem") == nil)
+        expectNil(CertificateSummary.end(ofFile: path + "/none.pem"))
+        expectNil(CertificateSummary.end(ofFile: path + "/missing.pem"))
     }
 
     @Test("there is no list without an authority")

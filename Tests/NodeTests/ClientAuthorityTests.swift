@@ -16,7 +16,7 @@ struct ClientAuthorityTests {
         try expectEqual(ClientCertificate(derEncoded: bytes(client.certificate))?.apiKey, 7)
         try expectNil(ClientCertificate(derEncoded: bytes(node.certificate))?.apiKey)
         expect(try NodeCertificate.hostNames(in: bytes(client.certificate)).isEmpty)
-        #expect(CertificateValidity(authorityFile: node.authority, signing: client.certificate) == nil)
+        expectNil(CertificateValidity(authorityFile: node.authority, signing: client.certificate))
     }
 
     @Test func aCertificateIsKeptUntilItsLastMonth() throws {
@@ -29,9 +29,9 @@ struct ClientAuthorityTests {
     @Test func theNodesAuthorityIsRefusedForClients() throws {
         let nodes = try CertificateAuthority.create(in: directory.path).certificateFile
         let clients = try ClientAuthority.create(in: directory.path).certificateFile
-        #expect(ClientAuthority.defect(ofFile: clients, nodeAuthority: nodes) == nil)
-        #expect(ClientAuthority.defect(ofFile: nodes, nodeAuthority: nodes)?.contains("create-client-ca") == true)
-        #expect(ClientAuthority.defect(ofFile: "/dev/null", nodeAuthority: nil)?.contains("no readable") == true)
+        expectNil(ClientAuthority.defect(ofFile: clients, nodeAuthority: nodes))
+        expectEqual(ClientAuthority.defect(ofFile: nodes, nodeAuthority: nodes)?.contains("create-client-ca"), true)
+        expectEqual(ClientAuthority.defect(ofFile: "/dev/null", nodeAuthority: nil)?.contains("no readable"), true)
     }
 
     @Test func theListChecksEachCertificateAgainstItsOwnAuthority() throws {

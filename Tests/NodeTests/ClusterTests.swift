@@ -106,7 +106,7 @@ struct ClusterTests {
                     }
                 }
             }
-            #expect(response == .decided(.applied))
+            expectEqual(response, .decided(.applied))
         }
         // If leadership has moved meanwhile, another node proposed the command.
         let stayed = try await cluster.leader() == leader
@@ -148,14 +148,14 @@ struct ClusterTests {
         let refusal = try await node.asking { loop, reply in
             loop.create(TestCluster.partition, initial: Configuration(voters: [NodeID(1)]), reply: reply)
         }
-        #expect(refusal == nil)
+        expectNil(refusal)
         try await eventually("it writes") {
             guard case .decided? = try? await node.put(CommandID(1), [1], [1]) else { return false }
             return true
         }
         fails.turnOn()
         try await expectEqual(node.put(CommandID(2), [1], [2]), .unknown)
-        #expect(codes.withLock { $0 } == [Node.failureCode])
+        expectEqual(codes.withLock { $0 }, [Node.failureCode])
         await #expect(throws: NodeStopped.self) { try await node.withLoop { _ in } }
         await node.stop()
     }

@@ -26,7 +26,7 @@ struct LoopThreadTests {
             }
         }
         await loop.ended()
-        #expect(notes.lines == Array(0..<10_000))
+        expectEqual(notes.lines, Array(0..<10_000))
         #expect(notes.isOnLoop)
     }
 
@@ -50,7 +50,7 @@ struct LoopThreadTests {
         gate.withLock { $0 = true }
         gate.signal()
         await loop.ended()
-        #expect(notes.lines == [0, 1, 2])
+        expectEqual(notes.lines, [0, 1, 2])
     }
 
     @Test("a timer does not wait for the end of a long batch from other threads")
@@ -74,7 +74,7 @@ struct LoopThreadTests {
         gate.withLock { $0 = true }
         gate.signal()
         await loop.ended()
-        #expect(notes.lines.filter { $0 >= 0 } == Array(0..<4))
+        expectEqual(notes.lines.filter { $0 >= 0 }, Array(0..<4))
         #expect(notes.lines.prefix(2).contains(-1))
     }
 
@@ -96,7 +96,7 @@ struct LoopThreadTests {
             }
         }
         await loop.ended()
-        #expect(notes.lines == [0, 1, 2, 3])
+        expectEqual(notes.lines, [0, 1, 2, 3])
     }
 
     @Test("responses are delivered together and in order, on the callers' event loops")
@@ -105,8 +105,8 @@ struct LoopThreadTests {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
         let callers = [group.next(), group.next()]
         let replies = ReplyBatches(loop)
-        #expect(replies.caller == nil)
-        expect(try await loop.eventLoop.submit { replies.caller == nil }.get())
+        expectNil(replies.caller)
+        expectNil(try await loop.eventLoop.submit { replies.caller.map { "\($0)" } }.get())
         expect(try await callers[1].submit { replies.caller === callers[1] }.get())
         let given = Monitor<[[Int]]>([[], []])
         loop.enqueue {
@@ -122,8 +122,8 @@ struct LoopThreadTests {
         await loop.ended()
         try await group.shutdownGracefully()
         let numbers = given.withLock { $0 }
-        #expect(numbers[0] == Array(stride(from: 0, to: 100, by: 2)))
-        #expect(numbers[1] == Array(stride(from: 1, to: 100, by: 2)))
+        expectEqual(numbers[0], Array(stride(from: 0, to: 100, by: 2)))
+        expectEqual(numbers[1], Array(stride(from: 1, to: 100, by: 2)))
     }
 
     @Test("timers fire in deadline order, and never early")
@@ -142,7 +142,7 @@ struct LoopThreadTests {
         }
         #expect(monotonicNanoseconds() - start >= 1_500_000_000)
         await loop.ended()
-        #expect(notes.lines == [1, 2, 3])
+        expectEqual(notes.lines, [1, 2, 3])
     }
 
     @Test("a timer that overruns its interval does not starve other actions", .timeLimit(.minutes(1)))
@@ -166,7 +166,7 @@ struct LoopThreadTests {
             }
         }
         await loop.ended()
-        #expect(notes.lines == [1])
+        expectEqual(notes.lines, [1])
     }
 
     @Test("connections are polled between long rounds")
@@ -214,7 +214,7 @@ struct LoopThreadTests {
         }
         // Shutdown waits for submitted work and its completions.
         await loop.ended()
-        #expect(notes.lines == Array(0..<100))
+        expectEqual(notes.lines, Array(0..<100))
         #expect(notes.isOnLoop)
     }
 
@@ -244,10 +244,10 @@ struct LoopThreadTests {
             }
         }
         await loop.ended()
-        #expect(notes.lines.count == 16_000)
+        expectEqual(notes.lines.count, 16_000)
         for thread in 0..<8 {
             let own = notes.lines.filter { $0 / 10_000 == thread }
-            #expect(own == own.sorted())
+            expectEqual(own, own.sorted())
         }
     }
 }

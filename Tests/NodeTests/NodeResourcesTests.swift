@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -7,8 +8,8 @@ import Testing
 @Suite struct NodeResourcesTests {
     @Test(arguments: [512 << 20, 1 << 30]) func aSmallNodeStaysSmallOnALargeMachine(memoryBytes: Int) {
         let resources = NodeResources(memoryBytes: memoryBytes, cores: 64, tableDescriptors: 1_000_000)
-        #expect(resources.blockCacheBytes == 128 << 20)
-        #expect(resources.compactionThreads == 1)
+        expectEqual(resources.blockCacheBytes, 128 << 20)
+        expectEqual(resources.compactionThreads, 1)
         #expect(resources.openTables <= 8_192)
     }
 
@@ -16,9 +17,9 @@ import Testing
         var configuration = try TestCluster(1).configuration(of: .init(1))
         configuration.sizeEngine(for: NodeResources(memoryBytes: 17 << 30, cores: 6, tableDescriptors: 700))
         let options = configuration.engineOptions
-        #expect(options.blockCacheBytes == 4_224 << 20)
-        #expect(options.backgroundJobs == 4)
-        #expect(options.openFiles == 700)
+        expectEqual(options.blockCacheBytes, 4_224 << 20)
+        expectEqual(options.backgroundJobs, 4)
+        expectEqual(options.openFiles, 700)
     }
 
     @Test(
@@ -35,7 +36,7 @@ import Testing
             path == "/proc/self/cgroup"
                 ? [membership] : files.filter { "/sys/fs/cgroup/\($0.key)" == path }.map(\.value)
         }
-        #expect(limit == expected)
+        expectEqual(limit, expected)
     }
 
     @Test func theProcessHasALimit() { #expect((1 << 26..<1 << 50).contains(MemoryLimit.ofProcess())) }

@@ -20,7 +20,7 @@ import Testing
         }
         for id in cluster.ids { await cluster.abandon(id) }
         let quarantine = EngineQuarantine(directory: "\(cluster.directory.path)/node-1")
-        #expect(mkdir(quarantine.path, 0o700) == 0)
+        expectEqual(mkdir(quarantine.path, 0o700), 0)
 
         let alone = try await cluster.start(NodeID(1))
         expect(try await alone.withLoop { $0.hasCompleteReplicas })

@@ -39,7 +39,7 @@ struct ScrubberTests {
             return
         }
         await expectEqual(events.next(), .completed(damagedTables: 1))
-        #expect(counters.snapshot.damagedTables == 1)
+        expectEqual(counters.snapshot.damagedTables, 1)
         #expect(counters.snapshot.scrubs >= 2)
         try expectEqual(engine.value(of: [1]), [2])
     }
@@ -51,7 +51,7 @@ struct ScrubberTests {
             events.withLock { $0.append(event) }
         }
         scrubber.stop()
-        #expect(events.withLock { $0 } == [])
+        expectEqual(events.withLock { $0 }, [])
         #expect(counters.snapshot.scrubbedBytes > 0)
         try engine.close()
     }

@@ -1,5 +1,6 @@
 import NIOCore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -42,7 +43,7 @@ struct SharedFrameTests {
             eventLoop.execute { transport.send([message]) }
         }
         try await eventually("both have left") { counters.messagesSent.value == 3 }
-        #expect(counters.flushes.value == 2)
+        expectEqual(counters.flushes.value, 2)
         await transport.stop()
         await thread.ended()
         try await peer.stop()

@@ -2,6 +2,7 @@ import Glibc
 import KVStore
 import Logging
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -20,7 +21,7 @@ import Testing
             case .lostQuorums: for _ in 0..<20 { history.noteLostQuorum(at: now) }
             }
         }
-        #expect(history.report(at: 70 * second).lastingCauses == [cause])
+        expectEqual(history.report(at: 70 * second).lastingCauses, [cause])
         #expect(history.report(at: 130 * second).lastingCauses.isEmpty)
     }
 
@@ -28,11 +29,11 @@ import Testing
         var history = StallHistory(start: 5 * second)
         history.notePause(from: 0, to: 12 * second)
         history.notePause(from: 8 * second, to: 13 * second)
-        #expect(history.report(at: 13 * second).longestRecentPause == .seconds(7))
+        expectEqual(history.report(at: 13 * second).longestRecentPause, .seconds(7))
         let later = history.report(at: 200 * second)
-        #expect(later.pausedTime == .seconds(8))
-        #expect(later.longestPause == .seconds(7))
-        #expect(later.longestRecentPause == .zero)
+        expectEqual(later.pausedTime, .seconds(8))
+        expectEqual(later.longestPause, .seconds(7))
+        expectEqual(later.longestRecentPause, .zero)
     }
 
     @Test func aNodeCountsItsPausesAndElections() async throws {
@@ -49,13 +50,13 @@ import Testing
         let counters = NodeCounters()
         counters.count(.steppedDown(Term(1), .laterTerm))
         counters.count(.steppedDown(Term(2), .quorumLost))
-        #expect(counters.snapshot.stalls.lostQuorums == 1)
-        #expect(counters.snapshot.elections == 0)
+        expectEqual(counters.snapshot.stalls.lostQuorums, 1)
+        expectEqual(counters.snapshot.elections, 0)
     }
 
     @Test func logFieldsNameNodesAndNotReplicas() {
         let replica = NodeID(node: NodeID(1), generation: 1)
-        #expect(Notice.leaderChanged(replica).fields == ["leader": "1"])
-        #expect(Notice.configurationAdopted(Configuration(voters: [NodeID(2), replica])).fields == ["voters": "1,2"])
+        expectEqual(Notice.leaderChanged(replica).fields, ["leader": "1"])
+        expectEqual(Notice.configurationAdopted(Configuration(voters: [NodeID(2), replica])).fields, ["voters": "1,2"])
     }
 }

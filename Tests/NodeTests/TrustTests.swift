@@ -2,6 +2,7 @@ import FoundationEssentials
 import GalaCertificates
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode
@@ -22,8 +23,8 @@ struct TrustTests {
         try await cluster.start(NodeID(2))
         try await eventually(what) { cluster.nodes.values.contains { $0.hasFailed(matches) } }
         for node in cluster.nodes.values {
-            #expect(node.metrics.connects == 0)
-            #expect(node.metrics.messagesReceived == 0)
+            expectEqual(node.metrics.connects, 0)
+            expectEqual(node.metrics.messagesReceived, 0)
         }
         await cluster.stopAll()
     }
@@ -110,7 +111,7 @@ struct TrustTests {
         cluster.adjust = { $0.security = .mutualTLS(wrong) }
         let second = try await cluster.start(NodeID(2))
         try await eventually("it is refused") { second.hasFailed { if case .notTrusted = $0 { true } else { false } } }
-        #expect(second.metrics.connects == 0)
+        expectEqual(second.metrics.connects, 0)
         let right = try cluster.authority.issue(node: 2, in: "\(cluster.directory.path)/certificates")
         for (from, to) in [
             (right.key, wrong.key), (right.certificate, wrong.certificate), (right.authority, wrong.authority),

@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import TestAssertions
 import Testing
 
 @testable import API
@@ -18,8 +19,8 @@ import Testing
     @Test func theReportHasAMailServersFormat() throws {
         let report = try #require(BounceReport(Bouncer.report(Self.mail, "bounce@example.org")))
         #expect(report.isUnknownMailbox)
-        #expect(report.proof == "abc")
-        #expect(report.reason == "5.1.1 smtp; 550 5.1.1 no such mailbox")
+        expectEqual(report.proof, "abc")
+        expectEqual(report.reason, "5.1.1 smtp; 550 5.1.1 no such mailbox")
         #expect(Bouncer.isDead("BOUNCE+1@example.org") && !Bouncer.isDead("ada+bounce@example.org"))
     }
 

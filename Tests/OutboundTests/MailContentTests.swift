@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -30,12 +31,13 @@ import Testing
 
     @Test func textAndLinksAreDecoded() {
         let content = MailContent(Array(Self.mail.replacing("\n", with: "\r\n").utf8))
-        #expect(content.headers.first?.value == "Café über & <b>")
-        #expect(content.headers.dropFirst().first?.value == "Gala <gala@example.org>")
-        #expect(content.text == "Hello Äda, see https://example.org/a#token=abcdef. Or (http://127.0.0.1:7001/b).")
-        #expect(content.html == "<a href=\"https://example.org/c?x=1&amp;y=2\">c</a>")
-        #expect(
-            content.links == [
+        expectEqual(content.headers.first?.value, "Café über & <b>")
+        expectEqual(content.headers.dropFirst().first?.value, "Gala <gala@example.org>")
+        expectEqual(content.text, "Hello Äda, see https://example.org/a#token=abcdef. Or (http://127.0.0.1:7001/b).")
+        expectEqual(content.html, "<a href=\"https://example.org/c?x=1&amp;y=2\">c</a>")
+        expectEqual(
+            content.links,
+            [
                 "https://example.org/a#token=abcdef", "http://127.0.0.1:7001/b", "https://example.org/c?x=1&y=2",
             ]
         )
@@ -43,7 +45,7 @@ import Testing
 
     @Test func htmlAloneIsReadAsText() {
         let content = MailContent(Array("Content-Type: text/html\r\n\r\n<p>1 &lt; 2</p><script>".utf8))
-        #expect(content.text == "1 < 2")
+        expectEqual(content.text, "1 < 2")
         #expect(MailContent(Array("no header".utf8)).text.isEmpty)
         #expect(MailContent([]).headers.isEmpty)
     }

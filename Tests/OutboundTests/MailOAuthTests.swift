@@ -61,9 +61,9 @@ import Testing
 
     @Test func oneTokenServesSeveralLogins() async throws {
         let (last, mail, oauth) = try await send(Self.accepting)
-        #expect(last.result == .done)
-        #expect(mail.connections == 2)
-        #expect(oauth.connections == 1)
+        expectEqual(last.result, .done)
+        expectEqual(mail.connections, 2)
+        expectEqual(oauth.connections, 1)
         #expect(
             oauth.received.hasSuffix("grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
         )
@@ -74,8 +74,8 @@ import Testing
     @Test func anExpiringTokenIsRenewedWithTheLatestRefreshToken() async throws {
         let response = #"{"access_token": "t0ken", "expires_in": 30, "refresh_token": "second"}"#
         let (last, _, oauth) = try await send(Self.accepting, response: response, refreshToken: "first")
-        #expect(last.result == .done)
-        #expect(oauth.connections == 2)
+        expectEqual(last.result, .done)
+        expectEqual(oauth.connections, 2)
         #expect(oauth.received.contains("refresh_token=first") && oauth.received.contains("refresh_token=second"))
     }
 
@@ -83,7 +83,7 @@ import Testing
     private func presented(by configured: String, next: String, _ database: Database) async throws -> String? {
         let response = #"{"access_token": "t0ken", "expires_in": 3599, "refresh_token": "\#(next)"}"#
         let sent = try await send(Self.accepting, response: response, refreshToken: configured, database: database)
-        #expect(sent.last.result == .done)
+        expectEqual(sent.last.result, .done)
         return sent.oauth.received.firstMatch(of: #/&refresh_token=([^&]*)/#).map { String($0.1) }
     }
 
@@ -94,7 +94,7 @@ import Testing
         try await expectEqual(presented(by: "first", next: "", database), "third")
         try await expectEqual(presented(by: "first", next: "third", database), "third")
         let rows = try await database.snapshot().scan(DomainKey.everything, limit: 10).entries
-        #expect(rows.count == 1)
+        expectEqual(rows.count, 1)
         for row in rows {
             guard case .bytes(let value) = row.entry.content else { throw CancellationError() }
             #expect(["first", "third"].allSatisfy { (row.key + value).firstRange(of: Array($0.utf8)) == nil })
@@ -118,17 +118,17 @@ import Testing
 
     @Test func aRefusedCachedTokenIsReplacedOnceAndNeverShown() async throws {
         let (last, mail, oauth) = try await send(Self.refusing, isTraced: true)
-        #expect(mail.connections == 3)
-        #expect(oauth.connections == 2)
-        #expect(last.result.reason == MailDeferral.loginPrefix + "535 5.7.3 [hidden] is wrong")
+        expectEqual(mail.connections, 3)
+        expectEqual(oauth.connections, 2)
+        expectEqual(last.result.reason, MailDeferral.loginPrefix + "535 5.7.3 [hidden] is wrong")
         #expect(last.dialogue.contains("C: [hidden]") && !last.dialogue.joined().contains("t0ken"))
     }
 
     @Test func aRefusedClientIsExplainedAndNotTriedForEachMail() async throws {
         let response = #"{"error": "invalid_client", "error_description": "s&cret has expired.\r\nTrace ID: 1"}"#
         let (last, mail, oauth) = try await send(Self.accepting, status: 401, response: response)
-        #expect(last.result.reason == MailDeferral.tokenPrefix + "HTTP 401, invalid_client, [hidden] has expired.")
-        #expect(mail.connections == 0)
-        #expect(oauth.connections == 1)
+        expectEqual(last.result.reason, MailDeferral.tokenPrefix + "HTTP 401, invalid_client, [hidden] has expired.")
+        expectEqual(mail.connections, 0)
+        expectEqual(oauth.connections, 1)
     }
 }

@@ -34,7 +34,7 @@ import Testing
         // Simulates the call's timeout.
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
-        #expect(isUnanswered(end) == hasMail, "\(end)")
+        expectEqual(isUnanswered(end), hasMail, "\(end)")
         #expect(isRefusedForNow(end) != hasMail, "\(end)")
         await server.stop()
     }
@@ -43,7 +43,7 @@ import Testing
         let server = try await ScriptedServer.start(Self.conversation[..<place] + [.close])
         let outside = outside(server.port)
         let end = await outside.send(mail())
-        #expect(isUnanswered(end) == hasMail, "\(end)")
+        expectEqual(isUnanswered(end), hasMail, "\(end)")
         #expect(isRefusedForNow(end) != hasMail, "\(end)")
         await outside.shutDown()
         await server.stop()
@@ -110,9 +110,9 @@ import Testing
         await expectEqual(outside.send(mail()), .done)
         await expectEqual(outside.send(mail()), .refusedForGood(reason: "550 5.1.1 no", isRecipient: true))
         await expectEqual(outside.send(mail()), .done)
-        #expect(server.seen.connections == 1)
+        expectEqual(server.seen.connections, 1)
         await expectEqual(outside.send(mail()), .done)
-        #expect(server.seen.connections == 2)
+        expectEqual(server.seen.connections, 2)
         await outside.shutDown()
         await server.stop()
     }
@@ -124,7 +124,7 @@ import Testing
         let mail = OutgoingMail(sender: "a@example.org", recipient: address, message: [])
         let expected = CallResult.refusedForGood(reason: "the recipient is no mail address")
         await expectEqual(outside.send(mail), expected)
-        #expect(server.seen.connections == 0)
+        expectEqual(server.seen.connections, 0)
         await outside.shutDown()
         await server.stop()
     }

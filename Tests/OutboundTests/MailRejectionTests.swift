@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import Outbound
@@ -61,7 +62,7 @@ import Testing
 
     @Test(arguments: unknownMailboxes) func anUnknownMailboxMarksTheAddress(reply: String) async throws {
         let result = try await send(script(.recipient, reply)).result
-        #expect(result == .refusedForGood(reason: result.reason ?? "", isRecipient: true))
+        expectEqual(result, .refusedForGood(reason: result.reason ?? "", isRecipient: true))
     }
 
     private static let operatorErrors: [(Stage, String)] = [
@@ -93,7 +94,7 @@ import Testing
     @Test(arguments: operatorErrors) func anOperatorErrorLetsTheMailWait(stage: Stage, reply: String) async throws {
         let result = try await send(script(stage, reply)).result
         #expect(isRefusedForNow(result), "\(result)")
-        #expect(result.reason?.prefix(3) == reply.prefix(3))
+        expectEqual(result.reason?.prefix(3), reply.prefix(3))
     }
 
     @Test(arguments: [
@@ -107,7 +108,7 @@ import Testing
         for stage in [Stage.sender, .recipient, .message] {
             let result = try await send(script(stage, "550 \(reply)")).result
             #expect(isRefusedForNow(result), "\(result)")
-            #expect(MailDeferral(result.reason ?? "").party == .account, "\(result)")
+            expectEqual(MailDeferral(result.reason ?? "").party, .account, "\(result)")
         }
     }
 
@@ -134,19 +135,19 @@ import Testing
 
     @Test(arguments: failuresOfOneMail) func oneMailFailsAndTheAddressStays(stage: Stage, reply: String) async throws {
         let result = try await send(script(stage, reply)).result
-        #expect(result == .refusedForGood(reason: result.reason ?? "", isRecipient: false))
+        expectEqual(result, .refusedForGood(reason: result.reason ?? "", isRecipient: false))
     }
 
     @Test func aServerWithoutSMTPUTF8DoesNotMarkTheAddress() async throws {
         let result = try await send(Self.conversation, to: "adä@example.org").result
-        #expect(result == .refusedForGood(reason: result.reason ?? "", isRecipient: false))
+        expectEqual(result, .refusedForGood(reason: result.reason ?? "", isRecipient: false))
     }
 
     @Test func aRefusedMailIsRetriedOverANewConnection() async throws {
         let refusal = script(.recipient, "550 relay not permitted").dropLast()
         let stale: [ScriptedServer.Step] = [.expect("RSET\r\n"), .close]
         let seen = try await send(Array(refusal) + stale, count: 2).seen
-        #expect(seen.connections == 2)
+        expectEqual(seen.connections, 2)
         #expect(!seen.received.contains("RSET"))
     }
 
@@ -157,21 +158,24 @@ import Testing
             .stall,
         ]
         let result = try await send(script).result
-        #expect(result == .refusedForNow(reason: "the mail server refuses the connection: 550 5.7.1 Invalid HELO name"))
+        expectEqual(
+            result,
+            .refusedForNow(reason: "the mail server refuses the connection: 550 5.7.1 Invalid HELO name")
+        )
     }
 
     @Test func theGreetingHasAFullHostName() async throws {
         let (result, seen) = try await send(Self.conversation)
         let name = MailClientName.first(of: [MailClientName.machine, "gala.example.org"])
-        #expect(result == .done)
+        expectEqual(result, .done)
         #expect(name.contains("."))
         #expect(seen.received.contains("EHLO \(name)\r\n"))
     }
 
     @Test func onlyFullyQualifiedNamesAreSent() {
         let unusable = ["", "node1", "localhost.localdomain", "192.0.2.1", "[::1]", "a..b", "a_b.example", "a/b.org"]
-        #expect(MailClientName.first(of: unusable) == "[127.0.0.1]")
-        #expect(MailClientName.first(of: unusable + ["Node1.example.org", "example.org"]) == "node1.example.org")
-        #expect(MailClientName.first(of: ["bücher.example"]) == "xn--bcher-kva.example")
+        expectEqual(MailClientName.first(of: unusable), "[127.0.0.1]")
+        expectEqual(MailClientName.first(of: unusable + ["Node1.example.org", "example.org"]), "node1.example.org")
+        expectEqual(MailClientName.first(of: ["bücher.example"]), "xn--bcher-kva.example")
     }
 }

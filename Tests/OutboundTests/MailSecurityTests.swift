@@ -97,9 +97,9 @@ import Testing
         await outbound.shutDown()
         await server.stop()
         #expect((trace.result == .done) == isAccepted)
-        #expect(trace.dialogue.first == "S: 220 here")
+        expectEqual(trace.dialogue.first, "S: 220 here")
         #expect(trace.dialogue.contains(["C: AUTH PLAIN", "S: 334 ", "C: [hidden]"]), "\(trace.dialogue)")
-        #expect(trace.dialogue.contains(["C: RCPT TO:<b@example.org>", "S: 250 ok"]) == isAccepted)
+        expectEqual(trace.dialogue.contains(["C: RCPT TO:<b@example.org>", "S: 250 ok"]), isAccepted)
         let text = trace.dialogue.joined() + (trace.result.reason ?? "")
         #expect(!text.contains("secret") && !text.contains("AGdhbGEAc2VjcmV0"))
     }

@@ -36,7 +36,7 @@ import Testing
                 rest = rest.dropFirst(count)
             }
             let expected = SMTPSession.Mail(sender: "a@b", recipients: ["c@d"], source: normal(message))
-            #expect(actions == [.keep(expected)], "\(text.debugDescription)")
+            expectEqual(actions, [.keep(expected)], "\(text.debugDescription)")
             // No message can inject a command, even into a server that accepts bare LF.
             let lines = String(decoding: data, as: UTF8.self).unicodeScalars.split(separator: "\n")
             #expect(lines.dropLast().allSatisfy { String($0) != ".\r" && String($0) != "." })
@@ -45,9 +45,9 @@ import Testing
 
     @Test func aWholeMessageIsNotChanged() {
         let message = Array("Subject: x\r\n\r\n.\r\n..a\r\nb\r\n\r\n".utf8)
-        #expect(normal(message) == message)
-        #expect(MailData.encode(message) == Array("Subject: x\r\n\r\n..\r\n...a\r\nb\r\n\r\n.\r\n".utf8))
-        #expect(MailData.encode([]) == Array(".\r\n".utf8))
+        expectEqual(normal(message), message)
+        expectEqual(MailData.encode(message), Array("Subject: x\r\n\r\n..\r\n...a\r\nb\r\n\r\n.\r\n".utf8))
+        expectEqual(MailData.encode([]), Array(".\r\n".utf8))
     }
 
     @Test func fragmentedRepliesAreParsed() throws {
@@ -77,34 +77,34 @@ import Testing
                 #expect((200..<600).contains(reply.code))
                 #expect(received.count < before.count)
             } else {
-                #expect(received == before)
+                expectEqual(received, before)
             }
         }
     }
 
     @Test func internationalizedDomainsHaveAnASCIIForm() {
-        #expect(MailCalls.address("ada@bücher.example") == "ada@xn--bcher-kva.example")
-        #expect(MailCalls.address("adä@example.org") == "adä@example.org")
-        #expect(MailCalls.address("ada+list@[127.0.0.1]") == "ada+list@[127.0.0.1]")
-        #expect(MailCalls.address("o'neil@example.org") == "o'neil@example.org")
+        expectEqual(MailCalls.address("ada@bücher.example"), "ada@xn--bcher-kva.example")
+        expectEqual(MailCalls.address("adä@example.org"), "adä@example.org")
+        expectEqual(MailCalls.address("ada+list@[127.0.0.1]"), "ada+list@[127.0.0.1]")
+        expectEqual(MailCalls.address("o'neil@example.org"), "o'neil@example.org")
     }
 
     @Test func aFullySentCallMayWaitForItsResponse() {
         let ending = ShutdownSignal()
         let time = CallDeadline(ending)
-        #expect(time.milliseconds(isAllSent: false, now: time.start) == 30_001)
-        #expect(time.milliseconds(isAllSent: false, now: time.start + .seconds(30)) == 0)
+        expectEqual(time.milliseconds(isAllSent: false, now: time.start), 30_001)
+        expectEqual(time.milliseconds(isAllSent: false, now: time.start + .seconds(30)), 0)
         ending.begin(gracePeriod: .seconds(5))
         let now = ending.begun?.time ?? .now
-        #expect(time.milliseconds(isAllSent: false, now: now) == 0)
+        expectEqual(time.milliseconds(isAllSent: false, now: now), 0)
         #expect((4_000...5_001).contains(time.milliseconds(isAllSent: true, now: now)))
-        #expect(time.milliseconds(isAllSent: true, now: now + .seconds(5)) == 0)
+        expectEqual(time.milliseconds(isAllSent: true, now: now + .seconds(5)), 0)
     }
 
     @Test func theHeaderHasInternationalDomainsInASCII() {
         let message = "From: a@münchen.example\r\nTo: b@bücher.example\r\n\r\nb@bücher.example"
         let sent = MailCalls.withASCIIDomains(Array(message.utf8), of: ["b@bücher.example", "a@münchen.example"])
         let expected = "From: a@xn--mnchen-3ya.example\r\nTo: b@xn--bcher-kva.example\r\n\r\nb@bücher.example"
-        #expect(String(decoding: sent, as: UTF8.self) == expected)
+        expectEqual(String(decoding: sent, as: UTF8.self), expected)
     }
 }

@@ -5,6 +5,7 @@ import HummingbirdTesting
 import NIOConcurrencyHelpers
 import NIOCore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -23,8 +24,8 @@ import Testing
             if isSetup { request.mode = .setup(reference: "gift-9", Money(0, "USD").currency) }
             let made = try await server.gateway.createSession(request, attempt: 1, timeout: SandboxServer.timeout).get()
             let all = try await server.journal.read { book, now in book.allSessions(at: now).map(\.id) }
-            #expect(made.status == .open)
-            #expect(all == [made.id])
+            expectEqual(made.status, .open)
+            expectEqual(all, [made.id])
         }
     }
 
@@ -38,7 +39,7 @@ import Testing
                     headers: [.authorization: "Bearer sk_test_a"],
                     body: ByteBuffer(string: "mode=setup&success_url=https://gala.example" + field)
                 )
-                #expect(response.status.code == status, "\(field)")
+                expectEqual(response.status.code, status, "\(field)")
             }
         }
     }
@@ -61,7 +62,7 @@ import Testing
             #expect(response.error?.kind == (status == 400 ? .rejected : .unknown))
         }
         let seen = requests.withLockedValue { $0 }
-        #expect(seen.map(\.optOut) == sent)
-        #expect(Set(seen.map(\.key)).count == sent.count)
+        expectEqual(seen.map(\.optOut), sent)
+        expectEqual(Set(seen.map(\.key)).count, sent.count)
     }
 }

@@ -42,7 +42,7 @@ import Testing
         for text in [
             "127.example.org", "localhost.example.org", "example.org", "", "1.2.3.4.5", "256.1.1.1", ":::", "1::2::3",
         ] {
-            #expect(NetworkAddress(host: text) == nil, "\(text)")
+            expectNil(NetworkAddress(host: text), "\(text)")
         }
     }
 
@@ -71,7 +71,7 @@ import Testing
             // The system stops at a space, and resolves text that ends in a dot; libcurl removes that dot.
             if text.contains(" ") || text.hasSuffix(".") { continue }
             if expected != nil { addresses += 1 }
-            #expect(NetworkAddress(host: text)?.bytes == expected, "\(text)")
+            expectEqual(NetworkAddress(host: text)?.bytes, expected, "\(text)")
         }
         #expect(addresses > 500)
     }

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import Outbound
@@ -27,7 +28,7 @@ import Testing
 
     @Test func aProviderIsReachedThroughATunnel() async throws {
         let (result, proxy) = try await post("http://provider.invalid/texts")
-        #expect(result == .done)
+        expectEqual(result, .done)
         #expect(proxy.received.hasPrefix("CONNECT provider.invalid:80 "))
     }
 
@@ -47,29 +48,29 @@ import Testing
         #expect(isRefusedForNow(try await post("http://provider.invalid/", through: refusal).result))
         let lost = try await post("http://provider.invalid/", through: Self.tunnel + [.expect("\r\n\r\n"), .close])
             .result
-        #expect(lost == .unanswered(reason: lost.reason ?? ""))
+        expectEqual(lost, .unanswered(reason: lost.reason ?? ""))
     }
 
     @Test func loopbackIsReachedDirectlyAndOnlyByTheOperator() async throws {
         let server = try await ScriptedServer.start(Self.response)
         let direct = try await post("http://127.0.0.1:\(server.port)/")
-        #expect(direct.result == .done)
-        #expect(direct.proxy.connections == 0)
+        expectEqual(direct.result, .done)
+        expectEqual(direct.proxy.connections, 0)
         let (result, proxy) = try await post("https://localhost:\(server.port)/", by: .user)
         await server.stop()
-        #expect(result == .refusedForGood(reason: result.reason ?? ""))
-        #expect(proxy.connections == 0)
-        #expect(server.seen.connections == 1)
+        expectEqual(result, .refusedForGood(reason: result.reason ?? ""))
+        expectEqual(proxy.connections, 0)
+        expectEqual(server.seen.connections, 1)
     }
 
     @Test func aNameIsCheckedWithoutConnecting() async throws {
         let server = try await ScriptedServer.start([])
         let url = try PostURL("http://localhost:\(server.port)/", allowsPrivateAddresses: true)
         let (time, publicOnly) = (CallDeadline(ShutdownSignal()), SocketRule(.publicOnly))
-        #expect(SocketRule(.loopbackOnly).resolve(url, time)?.description == "127.0.0.1")
-        #expect(publicOnly.resolve(url, time) == nil)
-        #expect(publicOnly.refused?.isLoopback == true)
+        expectEqual(SocketRule(.loopbackOnly).resolve(url, time)?.description, "127.0.0.1")
+        expectNil(publicOnly.resolve(url, time))
+        expectEqual(publicOnly.refused?.isLoopback, true)
         await server.stop()
-        #expect(server.seen.connections == 0)
+        expectEqual(server.seen.connections, 0)
     }
 }

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import Outbound
@@ -29,9 +30,9 @@ import Testing
 
     @Test func theRequestIsSentAsSpecified() async throws {
         let (result, seen) = try await result([.say("HTTP/1.1 204 No Content\r\n\r\n")])
-        #expect(result == .done)
+        expectEqual(result, .done)
         let lines = seen.received.split(separator: "\r\n", omittingEmptySubsequences: false).map(String.init)
-        #expect(lines.first == "POST /hooks/a%20b?x=%c3%bc HTTP/1.1")
+        expectEqual(lines.first, "POST /hooks/a%20b?x=%c3%bc HTTP/1.1")
         #expect(
             Set(lines.dropFirst(2)).isSuperset(of: ["webhook-id: msg_1", "Content-Type: application/json", "empty:"])
         )
@@ -58,8 +59,8 @@ import Testing
     ])
     func responsesAreClassified(answer: String, expected: CallResult) async throws {
         let (result, seen) = try await result([.say("HTTP/1.1 " + answer), .stall])
-        #expect(result == expected)
-        #expect(seen.connections == 1)
+        expectEqual(result, expected)
+        expectEqual(seen.connections, 1)
     }
 
     @Test func aRetryAfterDateIsParsed() async throws {
@@ -68,7 +69,7 @@ import Testing
             Issue.record("expected a temporary rejection")
             return
         }
-        #expect(retryAfter == .seconds(366 * 86_400))
+        expectEqual(retryAfter, .seconds(366 * 86_400))
     }
 
     /// A fully sent request without a response is never retried automatically.
@@ -76,7 +77,7 @@ import Testing
     func theServerClosesWithoutAResponse(answer: String) async throws {
         let (result, seen) = try await result([.say(answer), .close])
         #expect(isUnanswered(result), "\(result)")
-        #expect(seen.connections == 1)
+        expectEqual(seen.connections, 1)
     }
 
     @Test func theServerStopsResponding() async throws {

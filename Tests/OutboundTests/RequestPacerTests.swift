@@ -18,19 +18,19 @@ import Testing
         var pacer = RequestPacer<Int>()
         for index in 0..<6 { pacer.add(index, .checkout, deadline: start + .milliseconds(250)) }
         let steps = [0, 99, 100, 200].map { pacer.advance(to: start + .milliseconds($0), interval: .milliseconds(100)) }
-        #expect(steps.map(\.admitted) == [[0, 1, 2], [], [3], [4]])
-        #expect(steps.map(\.refused) == [[], [], [], [5]])
-        #expect(pacer.nextAdmission == nil)
+        expectEqual(steps.map(\.admitted), [[0, 1, 2], [], [3], [4]])
+        expectEqual(steps.map(\.refused), [[], [], [], [5]])
+        expectNil(pacer.nextAdmission)
     }
 
     @Test func checkoutsGoBeforeSettlementsBeforePolls() {
-        #expect(order(of: [.poll, .settlement, .checkout, .poll, .settlement, .checkout]) == [2, 5, 1, 4, 0, 3])
+        expectEqual(order(of: [.poll, .settlement, .checkout, .poll, .settlement, .checkout]), [2, 5, 1, 4, 0, 3])
     }
 
     @Test func noPriorityStarves() {
         let priorities = GatewayPriority.allCases.flatMap { Array(repeating: $0, count: 20) }
         let sent = order(of: priorities).prefix(16).map { priorities[$0] }
-        #expect(GatewayPriority.allCases.map { priority in sent.count { $0 == priority } } == [8, 6, 2])
+        expectEqual(GatewayPriority.allCases.map { priority in sent.count { $0 == priority } }, [8, 6, 2])
     }
 
     @Test func theQueueAdmitsEveryRequestThatCanWait() async {
@@ -42,11 +42,11 @@ import Testing
 
     @Test func theRateAppliesToAnyHostAndFollowsTheLiveNodes() async {
         let gateway = StripeGateway(url: "http://gateway.invalid", apiKey: "sk_test_1")
-        #expect(gateway.callInterval == .zero)
+        expectEqual(gateway.callInterval, .zero)
         gateway.setRate(callsPerSecond: 50)
         for nodes in [1, 3, 2] {
             gateway.shareRate(among: nodes)
-            #expect(gateway.callInterval == .milliseconds(20 * nodes))
+            expectEqual(gateway.callInterval, .milliseconds(20 * nodes))
         }
         await gateway.shutDown()
     }

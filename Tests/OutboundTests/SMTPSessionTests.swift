@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import GalaServer
@@ -33,7 +34,7 @@ import Testing
         (String(repeating: "x", count: 5_000), ["500", "close"]),
     ])
     func commands(text: String, expected: [String]) {
-        #expect(answers(text) == expected)
+        expectEqual(answers(text), expected)
     }
 
     @Test func mailBeyondTheRateIsRefusedOnAnyConnection() {
@@ -42,23 +43,24 @@ import Testing
             var session = SMTPSession { throttle.admit(at: start + .milliseconds(milliseconds)) }
             return session.receive("MAIL FROM:<a@b>\r\n".utf8) == [.reply("250 2.1.0 ok")]
         }
-        #expect(accepted == [true, true, false, true, false])
+        expectEqual(accepted, [true, true, false, true, false])
     }
 
     @Test func pipelinedCommandsWaitUntilTheMailIsStored() {
         var session = SMTPSession()
         let mail = "MAIL FROM:<a@b>\r\nRCPT TO:<c@d>\r\nDATA\r\n.\r\n"
-        #expect(session.receive((mail + mail).utf8).count == 4)
-        #expect(session.kept(true).count == 5)
-        #expect(session.kept(false) == [.reply("452 4.3.1 the mail cannot be written to the outbox")])
+        expectEqual(session.receive((mail + mail).utf8).count, 4)
+        expectEqual(session.kept(true).count, 5)
+        expectEqual(session.kept(false), [.reply("452 4.3.1 the mail cannot be written to the outbox")])
     }
 
     @Test func anOversizedMailIsDrainedAndRejected() {
         var session = SMTPSession(maxMailBytes: 1_000)
         _ = session.receive("MAIL FROM:<a@b>\r\nRCPT TO:<c@d>\r\nDATA\r\n".utf8)
         for _ in 0..<1_000 { #expect(session.receive("......\r\n".utf8).isEmpty) }
-        #expect(
-            session.receive(".\r\nNOOP\r\n".utf8) == [
+        expectEqual(
+            session.receive(".\r\nNOOP\r\n".utf8),
+            [
                 .reply("552 5.3.4 the mail is too large"), .reply("250 2.0.0 ok"),
             ]
         )
@@ -76,7 +78,7 @@ import Testing
             var whole = SMTPSession()
             var cut = SMTPSession()
             let expected = whole.receive(bytes)
-            #expect(bytes.flatMap { cut.receive([$0]) } == expected)
+            expectEqual(bytes.flatMap { cut.receive([$0]) }, expected)
         }
     }
 }

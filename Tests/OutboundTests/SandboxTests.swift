@@ -44,11 +44,11 @@ import Testing
         await server.close()
         for mail in mails {
             let item = try #require(outbox.items.first { $0.details.to == [mail.recipient] })
-            #expect(outbox.content(of: item) == mail.message)
-            #expect(item.details.from == mail.sender)
+            expectEqual(outbox.content(of: item), mail.message)
+            expectEqual(item.details.from, mail.sender)
             try expectEqual(Data(contentsOf: URL(filePath: "\(directory)/\(item.id).eml")), Data(mail.message))
         }
-        #expect(outbox.items.count == mails.count)
+        expectEqual(outbox.items.count, mails.count)
     }
 
     @Test func theOutboxIsKeptOverARestartAndLimited() throws {
@@ -63,7 +63,7 @@ import Testing
         do {
             let outbox = try Outbox(directory: directory, limits: limits)
             for text in ["1", "2", "3", "4"] { try keep(outbox, text) }
-            #expect(texts(outbox) == ["4", "3", "2"])
+            expectEqual(texts(outbox), ["4", "3", "2"])
             #expect(throws: StartFailure.self) { try Outbox(directory: directory) }
         }
         // A crash may leave a partial file.
@@ -71,16 +71,16 @@ import Testing
         try Data("{}".utf8).write(to: URL(filePath: directory + "/9.json"))
         limits.items = 2
         let outbox = try Outbox(directory: directory, limits: limits)
-        #expect(texts(outbox) == ["4", "3"])
+        expectEqual(texts(outbox), ["4", "3"])
         try keep(outbox, "5")
-        #expect(texts(outbox) == ["5", "4"])
+        expectEqual(texts(outbox), ["5", "4"])
         try expectEqual(FileManager.default.contentsOfDirectory(atPath: directory).count, 5)
     }
 
     @Test func idsAscend() {
-        #expect(OutboxItem.id(at: Date(timeIntervalSince1970: 1)) == "19700101T000001000000")
-        #expect(OutboxItem.id(after: "19700101T000001000999") == "19700101T000001001000")
-        #expect(OutboxItem.id(after: "") == "")
+        expectEqual(OutboxItem.id(at: Date(timeIntervalSince1970: 1)), "19700101T000001000000")
+        expectEqual(OutboxItem.id(after: "19700101T000001000999"), "19700101T000001001000")
+        expectEqual(OutboxItem.id(after: ""), "")
     }
 
     @Test func postsAndMailsAreShown() async throws {
@@ -94,7 +94,7 @@ import Testing
             let body = ByteBuffer(string: #"{"to":"+1"}"#)
             for path in ["/sms", "/push", "/hooks/shop"] {
                 try await client.execute(uri: path, method: .post, headers: [.userAgent: "x"], body: body) {
-                    #expect($0.status == .ok)
+                    expectEqual($0.status, .ok)
                 }
             }
             func get(_ path: String) async throws -> (Int, String) {

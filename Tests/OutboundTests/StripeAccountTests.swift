@@ -21,11 +21,11 @@ import Testing
             for permission in GatewayPermission.allCases {
                 try await server.post("/dashboard/permissions", "denied=\(permission.rawValue)")
                 let probe = try await server.gateway.probe(timeout: Self.timeout).get()
-                #expect(probe.missing == [permission])
-                #expect(probe.problems.count == 1)
+                expectEqual(probe.missing, [permission])
+                expectEqual(probe.problems.count, 1)
             }
             let sessions = try await server.journal.read { book, now in book.allSessions(at: now) }
-            #expect(Set(sessions.map(\.status)) == [.expired])
+            expectEqual(Set(sessions.map(\.status)), [.expired])
             #expect(sessions.allSatisfy { $0.parameters.metadata.isEmpty })
         }
     }
@@ -34,9 +34,9 @@ import Testing
         try await SandboxServer.run(key: "rk_live_a") { server in
             try await server.post("/dashboard/permissions", "denied=new-sessions")
             let probe = try await server.gateway.probe(timeout: Self.timeout).get()
-            #expect(probe.missing == [])
-            #expect(probe.problems.count == 1)
-            #expect(probe.problems.first?.contains("may not open a checkout page: HTTP 403") == true)
+            expectEqual(probe.missing, [])
+            expectEqual(probe.problems.count, 1)
+            expectEqual(probe.problems.first?.contains("may not open a checkout page: HTTP 403"), true)
         }
     }
 
@@ -47,7 +47,7 @@ import Testing
             let id = try await server.gateway.createSession(request, attempt: 1, timeout: Self.timeout).get().id
             try await server.post("/checkout/\(id)", "number=4242424242424242&method=\(method)")
             let intent = try await server.gateway.fetchSession(id, timeout: Self.timeout).get().intent
-            #expect(intent?.status == .succeeded)
+            expectEqual(intent?.status, .succeeded)
             #expect(intent?.method?.name == (method == "card" ? nil : method))
         }
     }
@@ -60,7 +60,7 @@ import Testing
                 true
             )
             let error = await #expect(throws: GatewayError.self) { try await server.charge(Money(900, "USD")) }
-            #expect(error?.kind == .accountRefused)
+            expectEqual(error?.kind, .accountRefused)
             try await server.post("/dashboard/key", "state=expired")
             await expectEqual(server.gateway.probe(timeout: Self.timeout).error?.kind, .keyRefused)
         }
@@ -77,7 +77,7 @@ import Testing
                     .get()
                 let stored = try await server.journal.read { book, now in book.session(made.id, at: now)?.parameters }
                 #expect((made.methodsRefusal != nil) == isRefused)
-                #expect(stored?.statementSuffix == "A WELL")
+                expectEqual(stored?.statementSuffix, "A WELL")
                 return stored?.methods
             }
             try await expectEqual(offered("EUR"), ["card", "paypal", "ideal"])
@@ -94,7 +94,7 @@ import Testing
         ] as [(String, String?)]
     )
     func aStatementSuffixFollowsStripesRules(name: String, suffix: String?) {
-        #expect(StatementSuffix.text(for: name) == suffix)
+        expectEqual(StatementSuffix.text(for: name), suffix)
     }
 
     @Test func anUnfundedRefundIsRepeatedOnceAndADisputeHasADeadline() async throws {
@@ -111,7 +111,7 @@ import Testing
             try await server.post("/dashboard/top-up", "currency=usd&amount=500")
             for _ in 0..<2 { try await expectEqual(refund().status, .succeeded) }
             let all = try await server.gateway.refunds(ofIntent: intent, timeout: Self.timeout).get()
-            #expect(all.map(\.isUnfunded) == [true, false])
+            expectEqual(all.map(\.isUnfunded), [true, false])
             try await server.post("/dashboard/dispute", "intent=\(intent)")
             expect(
                 try await server.gateway.disputes(ofIntent: intent, timeout: Self.timeout).get().first?.respondBy != nil
@@ -138,7 +138,7 @@ import Testing
         }
         let tests = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         let file = try Data(contentsOf: tests.appending(path: "EndToEnd/Stripe/webhook-requests.txt"))
-        #expect(lines.withLockedValue { $0 } == String(decoding: file, as: UTF8.self))
+        expectEqual(lines.withLockedValue { $0 }, String(decoding: file, as: UTF8.self))
     }
 
     @Test func anEndpointRevealsItsSecretOnlyWhenItIsCreated() async throws {
@@ -149,14 +149,14 @@ import Testing
                 "url_invalid"
             )
             let made = try await gateway.createWebhookEndpoint(url: "https://a.example/", timeout: timeout).get()
-            #expect(made.secret?.hasPrefix("whsec_") == true)
-            #expect(made.events == StripeWebhookEndpoint.events)
+            expectEqual(made.secret?.hasPrefix("whsec_"), true)
+            expectEqual(made.events, StripeWebhookEndpoint.events)
             _ = try await server.journal.perform(.updateEndpoint(made.id, url: nil, events: ["*"], isEnabled: false))
             let moved = try await gateway.updateWebhookEndpoint(made.id, url: "https://b.example/", timeout: timeout)
                 .get()
             #expect(moved.isEnabled)
-            #expect(moved.events == made.events)
-            #expect(moved.secret == nil)
+            expectEqual(moved.events, made.events)
+            expectNil(moved.secret)
             try await expectEqual(gateway.webhookEndpoints(timeout: timeout).get().map(\.url), ["https://b.example/"])
             try await gateway.deleteWebhookEndpoint(made.id, timeout: timeout).get()
             expect(try await gateway.webhookEndpoints(timeout: timeout).get().isEmpty)
@@ -188,6 +188,6 @@ import Testing
         try await SandboxServer.serve(router) { gateway, _ in
             await expectEqual(gateway.cancelIntent("pi_1", attempt: 1, timeout: Self.timeout).error?.kind, kind)
         }
-        #expect(keys.withLockedValue { $0 } == statuses.map { _ in "gala-pi_1-1" })
+        expectEqual(keys.withLockedValue { $0 }, statuses.map { _ in "gala-pi_1-1" })
     }
 }

@@ -35,7 +35,7 @@ import Testing
                 .get()
             #expect(newer.hasMore)
             #expect(!older.hasMore)
-            #expect(older.transactions + newer.transactions == all)
+            expectEqual(older.transactions + newer.transactions, all)
         }
     }
 
@@ -55,27 +55,27 @@ import Testing
             try await server.post("/dashboard/payout", "currency=usd&amount=100")
 
             let refunds = try await server.gateway.refunds(ofIntent: intent, timeout: Self.timeout).get()
-            #expect(refunds.map(\.refund) == [RefundID(9), nil])
-            #expect(refunds.map(\.ledger) == ["L1", nil])
+            expectEqual(refunds.map(\.refund), [RefundID(9), nil])
+            expectEqual(refunds.map(\.ledger), ["L1", nil])
             try #require(refunds.map(\.money?.amount) == [1_000, 3_000])
-            #expect(refunds[0].failureCode == "expired_or_canceled_card")
+            expectEqual(refunds[0].failureCode, "expired_or_canceled_card")
             let dispute = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get()
             #expect(dispute.isLost)
-            #expect(dispute.movements.map(\.amount) == [-10_000, 3_000])
-            #expect(dispute.ledger == "L1")
+            expectEqual(dispute.movements.map(\.amount), [-10_000, 3_000])
+            expectEqual(dispute.ledger, "L1")
 
             let all = try await server.transactions().all
             let sources: [BalanceTransaction.Source] = [
                 .charge, .refund(refunds[0]), .refund(refunds[1]), .refundFailure(refunds[0]), .dispute(dispute),
                 .dispute(dispute), .charge, .fee,
             ]
-            #expect(all.dropLast().map(\.source) == sources)
-            #expect(all.prefix(2).map(\.charge) == ["ch_\(intent)", nil])
+            expectEqual(all.dropLast().map(\.source), sources)
+            expectEqual(all.prefix(2).map(\.charge), ["ch_\(intent)", nil])
             if case .payout = all.last?.source {} else { Issue.record("the last transaction is not a payout") }
-            #expect(all.map(\.money?.amount) == [10_000, -1_000, -3_000, 1_000, -10_000, 3_000, 5_000, nil, nil])
+            expectEqual(all.map(\.money?.amount), [10_000, -1_000, -3_000, 1_000, -10_000, 3_000, 5_000, nil, nil])
             #expect(all.prefix(6).allSatisfy { $0.intent == intent && $0.payment == PaymentID(7) && $0.ledger == "L1" })
             let balance = try await server.gateway.account(timeout: Self.timeout).get().balances
-            #expect(balance == [Money(all.reduce(0) { $0 + ($1.settled?.net ?? 0) }, "USD")])
+            expectEqual(balance, [Money(all.reduce(0) { $0 + ($1.settled?.net ?? 0) }, "USD")])
         }
     }
 
@@ -84,18 +84,18 @@ import Testing
         try await SandboxServer.run { server in
             try await server.post("/dashboard/convert", "currency=eur&to=usd&rate=1.17")
             let intent = try await server.charge(Money(10_000, "EUR"))
-            #expect(intent.fee == nil)
-            #expect(intent.settled?.amount == 11_700)
-            #expect(intent.settled?.fee == 117)
+            expectNil(intent.fee)
+            expectEqual(intent.settled?.amount, 11_700)
+            expectEqual(intent.settled?.fee, 117)
             try await server.post("/dashboard/dispute", "intent=\(intent.id)")
             try await server.post("/dashboard/convert", "currency=eur&to=usd&rate=1.25")
             let id = try await server.gateway.disputes(ofIntent: intent.id, timeout: Self.timeout).get()[0].id
             try await server.post("/dashboard/close-dispute", "dispute=\(id)&\(outcome)")
             let movements = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get().movements
-            #expect(movements.map(\.amount) == [-10_000, returned])
-            #expect(movements.map(\.fee) == [0, 0])
-            #expect(movements[0].settled?.amount == -11_700)
-            #expect(movements[0].settled?.fee == 1_500)
+            expectEqual(movements.map(\.amount), [-10_000, returned])
+            expectEqual(movements.map(\.fee), [0, 0])
+            expectEqual(movements[0].settled?.amount, -11_700)
+            expectEqual(movements[0].settled?.fee, 1_500)
             try await expectEqual(
                 server.transactions().all.map(\.money),
                 [10_000, -10_000, returned].map { Money($0, "EUR") }
@@ -110,11 +110,12 @@ import Testing
             try await expectEqual(server.gateway.account(timeout: Self.timeout).get().balances, [Money(9_900, "USD")])
             try await server.post("/dashboard/instant-payout", "currency=usd")
             let sources = try await server.transactions().all.map(\.source)
-            #expect(sources.dropLast() == [.charge, .other(type: "advance_funding"), .other(type: "advance")])
+            expectEqual(sources.dropLast(), [.charge, .other(type: "advance_funding"), .other(type: "advance")])
             for case .payout(let id) in sources { try await server.post("/dashboard/fail-payout", "payout=\(id)") }
             let page = try await server.gateway.transactions(inPayout: nil, after: nil, timeout: Self.timeout).get()
-            #expect(
-                page.transactions.compactMap(\.payoutFailure) == ["The bank account has been closed. (account_closed)"]
+            expectEqual(
+                page.transactions.compactMap(\.payoutFailure),
+                ["The bank account has been closed. (account_closed)"]
             )
         }
     }
@@ -135,7 +136,7 @@ import Testing
                 (1...250).map { book.perform(.adjust(currency: "usd", amount: $0), at: now - 600_000) }
             }
             let first = try await server.transactions()
-            #expect(first.all.map(\.settled?.amount) == Array(1...250))
+            expectEqual(first.all.map(\.settled?.amount), Array(1...250))
             try await server.post("/dashboard/fee", "currency=usd&amount=7")
             try await expectEqual(server.transactions(after: first.cursor).all.last?.settled?.amount, -7)
         }
@@ -175,9 +176,9 @@ import Testing
                 if !page.hasMore { return ids }
             }
         }
-        #expect(pass(at: 1_000) == list.map(\.id))
+        expectEqual(pass(at: 1_000), list.map(\.id))
         list.insert(transaction("late", second: 989), at: old)
-        #expect(pass(at: 2_000) == ["late", "new0", "new1", "new2", "new3"])
-        #expect(pass(at: 2_001) == [])
+        expectEqual(pass(at: 2_000), ["late", "new0", "new1", "new2", "new3"])
+        expectEqual(pass(at: 2_001), [])
     }
 }

@@ -43,7 +43,7 @@ import Testing
             let stranger = try await server.charge(money)
 
             let listed = try await server.gateway.intents(ofCustomer: card.customer, timeout: Self.timeout).get()
-            #expect(listed.map(\.id) == [second.id, first.id])
+            expectEqual(listed.map(\.id), [second.id, first.id])
             #expect(listed.allSatisfy { $0.memo == request.memo && $0.created != nil })
             for (intent, address) in [(first.id, "ada@example.org"), (stranger.id, nil)] {
                 try await expectEqual(
@@ -57,13 +57,13 @@ import Testing
     @Test func aDeclinedCardLeavesTheSessionOpenAndAGoodOnePaysOnce() async throws {
         try await SandboxServer.run { server in
             let made = try await server.gateway.createSession(Self.request(), attempt: 1, timeout: Self.timeout).get()
-            #expect(made.status == .open)
-            #expect(made.intent == nil)
-            #expect(made.url == "http://sandbox.example/checkout/\(made.id)")
-            #expect(made.payment == PaymentID(7))
-            #expect(made.ledger == "L1")
-            #expect(made.money == Money(2_500, "USD"))
-            #expect(made.mode == .test)
+            expectEqual(made.status, .open)
+            expectNil(made.intent)
+            expectEqual(made.url, "http://sandbox.example/checkout/\(made.id)")
+            expectEqual(made.payment, PaymentID(7))
+            expectEqual(made.ledger, "L1")
+            expectEqual(made.money, Money(2_500, "USD"))
+            expectEqual(made.mode, .test)
             let page = try await server.text("/checkout/\(made.id)")
             #expect(page.contains("25.00 USD") && page.contains(">Donate<") && !page.contains("<b>"))
 
@@ -76,8 +76,8 @@ import Testing
                 String(buffer: try await server.post("/checkout/\(made.id)", Self.bad).body).contains("was declined")
             )
             let declined = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
-            #expect(declined.status == .open)
-            #expect(declined.intent?.decline?.declineCode == "generic_decline")
+            expectEqual(declined.status, .open)
+            expectEqual(declined.intent?.decline?.declineCode, "generic_decline")
             let intent = try #require(declined.intent?.id)
             await expectEqual(
                 server.gateway.cancelIntent(intent, attempt: 2, timeout: Self.timeout).error?.kind,
@@ -86,23 +86,23 @@ import Testing
 
             for _ in 0..<2 {
                 let response = try await server.post("/checkout/\(made.id)", Self.good)
-                #expect(response.status == .seeOther)
-                #expect(response.headers[.location] == "https://gala.example/back")
+                expectEqual(response.status, .seeOther)
+                expectEqual(response.headers[.location], "https://gala.example/back")
             }
             let paid = try await server.gateway.expireSession(made.id, attempt: 3, timeout: Self.timeout).get()
-            #expect(paid.status == .complete)
-            #expect(paid.url == nil)
-            #expect(paid.keptCard == nil)
-            #expect(paid.intent?.id == intent)
-            #expect(paid.intent?.fee == 25)
-            #expect(paid.intent?.decline == nil)
-            #expect(paid.intent?.payment == PaymentID(7))
-            #expect(paid.intent?.ledger == "L1")
+            expectEqual(paid.status, .complete)
+            expectNil(paid.url)
+            expectNil(paid.keptCard)
+            expectEqual(paid.intent?.id, intent)
+            expectEqual(paid.intent?.fee, 25)
+            expectNil(paid.intent?.decline)
+            expectEqual(paid.intent?.payment, PaymentID(7))
+            expectEqual(paid.intent?.ledger, "L1")
             try await expectEqual(server.gateway.account(timeout: Self.timeout).get().balances, [Money(2_475, "USD")])
             let stored = try await server.journal.read { book, now in book.session(made.id, at: now)?.parameters }
-            #expect(stored?.locale == "de")
-            #expect(stored?.description == "Donation 7")
-            #expect(stored?.customerEmail == "ada@example.org")
+            expectEqual(stored?.locale, "de")
+            expectEqual(stored?.description, "Donation 7")
+            expectEqual(stored?.customerEmail, "ada@example.org")
         }
     }
 
@@ -141,7 +141,7 @@ import Testing
             try await expectNil(server.gateway.fetchSession(made.id, timeout: Self.timeout).get().keptCard)
             try await server.post("/checkout/\(made.id)", Self.good)
             let done = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
-            #expect(done.status == .complete)
+            expectEqual(done.status, .complete)
             #expect(done.reference == (isSetup ? "gift-9" : nil))
             let card = try #require(done.keptCard)
             var charge = CardCharge(payment: PaymentID(8), money: Money(500, "USD"), source: card.method)
@@ -164,17 +164,17 @@ import Testing
             var request = Self.request()
             request.customerEmail = "\"a@b\"@example.org"
             let made = try await server.gateway.createSession(request, attempt: 1, timeout: Self.timeout).get()
-            #expect(made.status == .open)
+            expectEqual(made.status, .open)
         }
     }
 
     @Test func amountLimitsAreKnownInAdvanceAndClassified() async throws {
         try await SandboxServer.run(key: "sk_live_a") { server in
             let gateway = server.gateway
-            #expect(gateway.fault(in: Money(30, "USD"))?.detail == "must be at least 0.50 USD: cards cannot pay less")
-            #expect(gateway.fault(in: Money(100_000_000, "USD"))?.code == "unsupported-amount")
-            #expect(gateway.fault(in: Money(30, "GBP")) == nil)
-            #expect(gateway.fault(in: Money(99_999_999, "USD")) == nil)
+            expectEqual(gateway.fault(in: Money(30, "USD"))?.detail, "must be at least 0.50 USD: cards cannot pay less")
+            expectEqual(gateway.fault(in: Money(100_000_000, "USD"))?.code, "unsupported-amount")
+            expectNil(gateway.fault(in: Money(30, "GBP")))
+            expectNil(gateway.fault(in: Money(99_999_999, "USD")))
             await expectEqual(
                 gateway.createSession(Self.request(30), attempt: 1, timeout: Self.timeout).error?.kind,
                 .amountTooSmall
@@ -184,8 +184,8 @@ import Testing
                 .amountTooLarge
             )
             let account = try await gateway.account(timeout: Self.timeout).get()
-            #expect(account.mode == .live)
-            #expect(gateway.mode == .live)
+            expectEqual(account.mode, .live)
+            expectEqual(gateway.mode, .live)
         }
     }
 

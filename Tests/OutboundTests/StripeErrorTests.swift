@@ -22,18 +22,19 @@ import Testing
     ]
 
     @Test(arguments: responses) func errorsAreClassified(status: Int, members: String, kind: GatewayError.Kind) {
-        #expect(
-            StripeFailure(status: status, body: Array("{\"error\": {\(members)}}".utf8), wasResent: false).error.kind
-                == kind
+        expectEqual(
+            StripeFailure(status: status, body: Array("{\"error\": {\(members)}}".utf8), wasResent: false).error.kind,
+            kind
         )
     }
 
     @Test func anErrorThatProvesNothingIsUnknown() {
-        #expect(
-            StripeFailure(status: 404, body: Array("<h1>Not found</h1>".utf8), wasResent: false).error.kind == .unknown
+        expectEqual(
+            StripeFailure(status: 404, body: Array("<h1>Not found</h1>".utf8), wasResent: false).error.kind,
+            .unknown
         )
         for status in [401, 429] {
-            #expect(StripeFailure(status: status, body: [], wasResent: true).error.kind == .unknown)
+            expectEqual(StripeFailure(status: status, body: [], wasResent: true).error.kind, .unknown)
         }
     }
 
@@ -41,7 +42,7 @@ import Testing
         let body =
             #"{"error": {"type": "card_error", "decline_code": "do_not_honor", "advice_code": "do_not_try_again"}}"#
         let kind = StripeFailure(status: 402, body: Array(body.utf8), wasResent: false).error.kind
-        #expect(kind == .card(CardDecline(declineCode: "do_not_honor", advice: "do_not_try_again")))
+        expectEqual(kind, .card(CardDecline(declineCode: "do_not_honor", advice: "do_not_try_again")))
         try await SandboxServer.run { server in
             try await expectEqual(server.charge(Money(900, "USD"), "tok_declined").decline?.forbidsRetry, false)
             let charge = CardCharge(payment: PaymentID(8), money: Money(900, "USD"), source: "tok_do_not_try_again")
@@ -57,7 +58,7 @@ import Testing
             let error = await #expect(throws: GatewayError.self) {
                 try await server.charge(Money(900, "USD"), "tok_wrong_mode")
             }
-            #expect(error?.kind == .wrongMode)
+            expectEqual(error?.kind, .wrongMode)
         }
     }
 

@@ -48,9 +48,9 @@ import Testing
                 Issue.record("no charge")
                 return
             }
-            #expect(made.status == .requiresConfirmation)
-            #expect(made.payment == PaymentID(7))
-            #expect(made.money?.amount == 1_000)
+            expectEqual(made.status, .requiresConfirmation)
+            expectEqual(made.payment, PaymentID(7))
+            expectEqual(made.money?.amount, 1_000)
             for attempt in 2...3 as ClosedRange<UInt64> {
                 let response = await gateway.confirm(made.id, returnURL: nil, attempt: attempt, patience: timeout)
                 if attempt == 2 {
@@ -58,8 +58,8 @@ import Testing
                         Issue.record("not paid: \(response)")
                         return
                     }
-                    #expect(paid.status == .succeeded)
-                    #expect(paid.fee == 10)
+                    expectEqual(paid.status, .succeeded)
+                    expectEqual(paid.fee, 10)
                 } else if case .refused = response {
                 } else {
                     Issue.record("confirmed twice: \(response)")
@@ -75,15 +75,15 @@ import Testing
             for isRepeated in [false, false, true] {
                 let response = await gateway.refund(order, isRepeated: isRepeated, patience: timeout)
                 expected.id = try await journal.read { book, now in book.refunds(of: made.id, at: now).last?.id }
-                #expect(response == .done(expected))
+                expectEqual(response, .done(expected))
             }
             let balance = try await journal.read { book, now in book.balance(at: now).map(\.amount) }
-            #expect(balance == [590])
+            expectEqual(balance, [590])
         }
         // The state survives a restart.
         try await test { gateway, journal in
             let balance = try await journal.read { book, now in book.balance(at: now).map(\.amount) }
-            #expect(balance == [590])
+            expectEqual(balance, [590])
         }
     }
 
@@ -92,7 +92,7 @@ import Testing
         try Data("{\n".utf8).write(to: URL(filePath: directory + "/journal"))
         for _ in 0..<2 {
             let failure = #expect(throws: StartFailure.self) { try GatewayJournal(directory: directory) }
-            #expect(failure?.description.contains("is damaged") == true)
+            expectEqual(failure?.description.contains("is damaged"), true)
         }
     }
 
@@ -119,8 +119,8 @@ import Testing
                 Issue.record("a declined card comes to \(response)")
                 return
             }
-            #expect(intent.status == .requiresPaymentMethod)
-            #expect(intent.reason == "Your card was declined.")
+            expectEqual(intent.status, .requiresPaymentMethod)
+            expectEqual(intent.reason, "Your card was declined.")
             // The call may time out before the sandbox handles it. It is then retried as the same request.
             repeat {
                 let nothing = await gateway.confirm(silent.id, returnURL: nil, attempt: 5, patience: .milliseconds(300))
@@ -133,7 +133,7 @@ import Testing
                 Issue.record("it cannot be read")
                 return
             }
-            #expect(paid.status == .succeeded)
+            expectEqual(paid.status, .succeeded)
             guard case .refused = await gateway.intent("pi_unknown", patience: timeout),
                 case .refused = await gateway.intent("../balance", patience: timeout)
             else {
@@ -177,8 +177,8 @@ import Testing
                 Issue.record("the card was not charged")
                 return
             }
-            #expect(paid.status == .succeeded)
-            #expect(paid.keptCard == card)
+            expectEqual(paid.status, .succeeded)
+            expectEqual(paid.keptCard, card)
             await expectEqual(gateway.forget(card, patience: timeout), .done(card))
             guard case .refused = await gateway.forget(card, patience: timeout),
                 case .refused = await gateway.create(again, attempt: 5, patience: timeout)
@@ -187,7 +187,7 @@ import Testing
                 return
             }
             let balance = try await journal.read { book, now in book.balance(at: now).map(\.amount) }
-            #expect(balance == [1_980])
+            expectEqual(balance, [1_980])
         }
     }
 
@@ -197,11 +197,11 @@ import Testing
     ])
     func amountsAreWrittenAsStripeDoes(code: String, ours: Int64, theirs: Int64) throws {
         let money = Money(ours, try #require(Currency(code)))
-        #expect(StripeAmount.fault(in: money) == nil)
-        #expect(StripeAmount.number(of: money) == theirs)
-        #expect(StripeAmount.money(theirs, code.lowercased()) == money)
+        expectNil(StripeAmount.fault(in: money))
+        expectEqual(StripeAmount.number(of: money), theirs)
+        expectEqual(StripeAmount.money(theirs, code.lowercased()), money)
         // Chargebacks are negative.
-        #expect(StripeAmount.money(-theirs, code.lowercased()) == Money(-ours, money.currency))
+        expectEqual(StripeAmount.money(-theirs, code.lowercased()), Money(-ours, money.currency))
     }
 
     @Test(arguments: [("KWD", 1_251), ("MGA", 1_250)])
@@ -231,7 +231,7 @@ import Testing
 
     @Test func currenciesCanBeLimited() async throws {
         let gateway = StripeGateway(url: "http://127.0.0.1:9", apiKey: "a", currencies: [Self.usd])
-        #expect(gateway.fault(in: Money(5, Self.usd)) == nil)
+        expectNil(gateway.fault(in: Money(5, Self.usd)))
         expectEqual(gateway.fault(in: Money(5, try #require(Currency("EUR"))))?.code, "unsupported-currency")
         await gateway.shutDown()
     }

@@ -17,23 +17,23 @@ import Testing
     @Test func theRequestIsAForm() {
         let message = OutgoingText(to: "+4930901820", title: "Grüße & 1+1=2 ~*", link: "https://a/b", validity: .zero)
         let request = Self.account().request(for: message)
-        #expect(request.url == "https://twilio.example/2010-04-01/Accounts/AC\(Self.digits)/Messages.json")
+        expectEqual(request.url, "https://twilio.example/2010-04-01/Accounts/AC\(Self.digits)/Messages.json")
         #expect(request.headers.contains(.init("Authorization", "Basic dXNlcjpzZWNyZXQ=")))
         let expected = """
             To=%2B4930901820&ValidityPeriod=1&From=%2B15005550006&\
             Body=Gr%C3%BC%C3%9Fe+%26+1%2B1%3D2+~%2A%0Ahttps%3A%2F%2Fa%2Fb
             """
-        #expect(String(decoding: request.body, as: UTF8.self) == expected)
+        expectEqual(String(decoding: request.body, as: UTF8.self), expected)
         let plain = OutgoingText(to: "+1", title: "a", link: nil, validity: nil)
         let ofService = Self.account("MG" + Self.digits).request(for: plain).body
-        #expect(String(decoding: ofService, as: UTF8.self) == "To=%2B1&MessagingServiceSid=MG\(Self.digits)&Body=a")
+        expectEqual(String(decoding: ofService, as: UTF8.self), "To=%2B1&MessagingServiceSid=MG\(Self.digits)&Body=a")
     }
 
     @Test func longTextsAreShortenedBetweenCharacters() {
         let title = String(repeating: "😀", count: 900)
         let body = OutgoingText(to: "", title: title, link: "link", validity: nil).body
-        #expect(body == String(repeating: "😀", count: 98) + "...\nlink")
-        #expect(OutgoingText(to: "", title: "a", link: title, validity: nil).body == "a")
+        expectEqual(body, String(repeating: "😀", count: 98) + "...\nlink")
+        expectEqual(OutgoingText(to: "", title: "a", link: title, validity: nil).body, "a")
     }
 
     @Test(arguments: [
@@ -51,8 +51,8 @@ import Testing
             case .refusedForNow: "retry"
             case .unanswered: "unknown"
             }
-        #expect(found == expected)
-        #expect(result.reason == "HTTP \(status), Twilio error \(code): Why")
+        expectEqual(found, expected)
+        expectEqual(result.reason, "HTTP \(status), Twilio error \(code): Why")
     }
 
     @Test func anUnreadableErrorIsRetried() {
@@ -63,7 +63,7 @@ import Testing
                 upTo: 9
             )
             let result = TwilioResponse.result(status: 400, body: body, usual: .refusedForNow(reason: ""))
-            #expect(result == .refusedForNow(reason: "HTTP 400"))
+            expectEqual(result, .refusedForNow(reason: "HTTP 400"))
         }
     }
 
@@ -82,6 +82,6 @@ import Testing
         let expected = CallResult.refusedForNow(reason: "HTTP 429, Twilio error 20429: ", retryAfter: .seconds(9))
         try await expectEqual(result(.say(busy)), expected)
         let lost = try await result(.close)
-        #expect(lost == .unanswered(reason: lost.reason ?? ""))
+        expectEqual(lost, .unanswered(reason: lost.reason ?? ""))
     }
 }

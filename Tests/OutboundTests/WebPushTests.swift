@@ -53,7 +53,7 @@ import Testing
             DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3\
             jl7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN
             """
-        #expect(Base64.encodeForAddresses(body) == expected)
+        expectEqual(Base64.encodeForAddresses(body), expected)
         try expectEqual(WebPushEncryption.decrypt(body, with: receiver, secret: secret), plaintext)
 
         // Only the record size, in bytes 16 to 19, is not authenticated.
@@ -83,12 +83,13 @@ import Testing
         let header = try tokens.authorization(for: Self.message(to: "HTTPS://Push.Example.org:443/a?b"))
         #expect(WebPushReceiver.accepts(header, origin: "https://push.example.org", now: Self.now))
         #expect(!WebPushReceiver.accepts(header, origin: "https://push.example.org:8443", now: Self.now))
-        #expect(VAPIDTokens.verify(header)?.sub == "mailto:gala@example.org")
+        expectEqual(VAPIDTokens.verify(header)?.sub, "mailto:gala@example.org")
         try expectEqual(tokens.authorization(for: Self.message(to: "https://push.example.org/c")), header)
         let later = Self.now.advanced(by: .seconds(13 * 3_600))
         let renewed = try tokens.authorization(for: Self.message(to: "https://push.example.org/c", at: later))
-        #expect(
-            [header, renewed].map { WebPushReceiver.accepts($0, origin: "https://push.example.org", now: later) } == [
+        expectEqual(
+            [header, renewed].map { WebPushReceiver.accepts($0, origin: "https://push.example.org", now: later) },
+            [
                 false, true,
             ]
         )
@@ -99,7 +100,7 @@ import Testing
                 of: ["vapid ", "t=", "k=", ".", ", ", "AAAA", String(header.suffix(87))],
                 upTo: 12
             )
-            #expect(VAPIDTokens.verify(String(decoding: bytes, as: UTF8.self)) == nil)
+            expectNil(VAPIDTokens.verify(String(decoding: bytes, as: UTF8.self)))
         }
     }
 
@@ -107,7 +108,7 @@ import Testing
         let transport = CurlTransport(OutboundOptions(mail: nil, allowsPrivateAddresses: false))
         let point = try #require(transport.publicKey(of: Array(repeating: 1, count: 32)))
         #expect(transport.isPublicKey(point) && !transport.isPublicKey(point.dropLast() + [point[64] ^ 1]))
-        #expect(transport.publicKey(of: Array(repeating: 255, count: 32)) == nil)
+        expectNil(transport.publicKey(of: Array(repeating: 255, count: 32)))
         await transport.shutDown()
     }
 
@@ -128,7 +129,7 @@ import Testing
         try await expectEqual(transport.push(Self.message(to: "http://127.0.0.1:\(server.port)/a")), expected)
         await transport.shutDown()
         await server.stop()
-        #expect(server.seen.connections == requests)
+        expectEqual(server.seen.connections, requests)
         for line in ["TTL: 44", "Urgency: high", "Content-Encoding: aes128gcm"] {
             #expect(server.seen.received.contains("\r\n\(line)\r\n"))
         }
@@ -144,7 +145,7 @@ import Testing
         let result = try await transport.push(Self.message(to: "http://127.0.0.1:\(server.port)/a"))
         await transport.shutDown()
         await server.stop()
-        #expect(result == .refusedForGood(reason: #"HTTP 400 ({"reason": "BadTtl"})"#))
+        expectEqual(result, .refusedForGood(reason: #"HTTP 400 ({"reason": "BadTtl"})"#))
     }
 
     @Test func aPrivateEndpointIsNotCalled() async throws {
@@ -153,7 +154,7 @@ import Testing
         let result = try await transport.push(Self.message(to: "https://127.0.0.1:\(server.port)/a"))
         await transport.shutDown()
         await server.stop()
-        #expect(result == .refusedForGood(reason: "127.0.0.1 is not an address on the public internet"))
-        #expect(server.seen.connections == 0)
+        expectEqual(result, .refusedForGood(reason: "127.0.0.1 is not an address on the public internet"))
+        expectEqual(server.seen.connections, 0)
     }
 }

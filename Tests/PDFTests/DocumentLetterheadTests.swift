@@ -24,14 +24,14 @@ import Testing
     @Test func aLogoIsEmbeddedOnceAndReuseChangesNoByte() throws {
         let logo = DocumentLogo(png: Self.png)
         let first = try Self.print(logo)
-        #expect(Self.images(in: first) == 1)
+        expectEqual(Self.images(in: first), 1)
         try expectEqual(Self.print(logo), first)
         try expectEqual(Self.print(DocumentLogo(png: Self.png)), first)
     }
 
     @Test(arguments: [0, 20, 45]) func aDamagedLogoIsLeftOut(length: Int) throws {
         let file = try Self.print(DocumentLogo(png: Array(Self.png.prefix(length))))
-        #expect(Self.images(in: file) == 0)
+        expectEqual(Self.images(in: file), 0)
         try Reader.read(file) { reader in
             let text = try reader.text()
             #expect(text.contains("River Homes") && text.contains("1 Quay"))

@@ -48,7 +48,7 @@ import Testing
         let printed = try Self.document([.heading("Gifts"), .table(Self.table(rows: rows))]).print()
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
-            #expect(pages.count == printed.pages)
+            expectEqual(pages.count, printed.pages)
             #expect(printed.pages > 0)
             for page in pages { #expect(page.contains("Number"), "each page has the table's head") }
             let text = pages.joined()
@@ -68,7 +68,7 @@ import Testing
             #expect(printed.pages > 3)
             try Reader.read(printed.bytes) { reader in
                 let found = Set(try reader.text().split(whereSeparator: \.isWhitespace).map(String.init))
-                #expect(Set(words).subtracting(found) == [])
+                expectEqual(Set(words).subtracting(found), [])
             }
         }
     }
@@ -87,7 +87,7 @@ import Testing
         let printed = try Self.document([.table(DocumentTable(columns, rows, language: .english))]).print()
         try Reader.read(printed.bytes) { reader in
             let digits = try reader.text().filter { $0.isNumber }
-            #expect(digits.count == 12 * 9)
+            expectEqual(digits.count, 12 * 9)
         }
     }
 }
@@ -106,7 +106,7 @@ import Testing
         let expected = try Self.document.print().bytes
         try await withThrowingTaskGroup(of: [UInt8].self) { group in
             for _ in 0..<100 { group.addTask { try await renderer.print(Self.document).bytes } }
-            for try await bytes in group { #expect(bytes == expected) }
+            for try await bytes in group { expectEqual(bytes, expected) }
         }
         try await renderer.shutDown()
     }
@@ -134,7 +134,7 @@ import Testing
                     for _ in 0..<4 {
                         group.addTask {
                             let printed = try await threads.runIfActive { try document.print() }
-                            #expect(printed.bytes == bytes)
+                            expectEqual(printed.bytes, bytes)
                         }
                     }
                 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -6,16 +7,16 @@ import Testing
     @Test func userTextIsWrappedInABidiIsolate() {
         let name = "أمل"
         let words: DocumentText = "Given by \(name), thank you"
-        #expect(words.text == "Given by \u{2068}أمل\u{2069}, thank you")
+        expectEqual(words.text, "Given by \u{2068}أمل\u{2069}, thank you")
         #expect(!words.isWritten)
     }
 
     @Test func standaloneUserTextKeepsItsOwnDirection() {
         let name = "أمل"
         let words: DocumentText = "\(name)"
-        #expect(words.text == "أمل")
+        expectEqual(words.text, "أمل")
         #expect(words.isWritten)
-        #expect(DocumentText(written: name) == words)
+        expectEqual(DocumentText(written: name), words)
     }
 
     /// Each mark would otherwise affect the following text, or close an isolate that it did not open.
@@ -25,23 +26,24 @@ import Testing
         ("a\u{202E}b", "a\u{202E}b"),
     ])
     func directionalMarksEndWithTheirText(written: String, cleaned: String) {
-        #expect(Array(UserText.cleaned(written).unicodeScalars) == Array(cleaned.unicodeScalars))
+        expectEqual(Array(UserText.cleaned(written).unicodeScalars), Array(cleaned.unicodeScalars))
     }
 
     @Test func nonPrintableCharactersAreRemoved() {
-        #expect(UserText.cleaned("a\u{0}\u{7}\u{1B}[1mb\u{FEFF}\u{FFFF}\u{85}c\td") == "a[1mb c d")
-        #expect(UserText.cleaned("a\r\nb\nc\u{2028}d") == "a b c d")
-        #expect(UserText.cleaned("a\r\nb\u{2067}\nc", lines: true) == "a\nb\u{2067}\u{2069}\nc")
+        expectEqual(UserText.cleaned("a\u{0}\u{7}\u{1B}[1mb\u{FEFF}\u{FFFF}\u{85}c\td"), "a[1mb c d")
+        expectEqual(UserText.cleaned("a\r\nb\nc\u{2028}d"), "a b c d")
+        expectEqual(UserText.cleaned("a\r\nb\u{2067}\nc", lines: true), "a\nb\u{2067}\u{2069}\nc")
     }
 
     /// Hebrew with vowels and accents, Vietnamese, Thai and Tibetan stay whole.
     @Test func combiningMarksPerLetterAreLimited() {
         for text in ["בְּרֵאשִׁ֖ית", "Tiếng Việt", "ที่นี่", "བསྒྲུབས", "👩🏽‍🚒"] {
-            #expect(Array(UserText.cleaned(text).unicodeScalars) == Array(text.unicodeScalars))
+            expectEqual(Array(UserText.cleaned(text).unicodeScalars), Array(text.unicodeScalars))
         }
         let heap = "Z" + String(repeating: "\u{301}", count: 60) + "oe"
-        #expect(
-            Array(UserText.cleaned(heap).unicodeScalars) == Array("Z\u{301}\u{301}\u{301}\u{301}oe".unicodeScalars)
+        expectEqual(
+            Array(UserText.cleaned(heap).unicodeScalars),
+            Array("Z\u{301}\u{301}\u{301}\u{301}oe".unicodeScalars)
         )
     }
 }
@@ -57,7 +59,7 @@ import Testing
         (Amount(.min, decimals: 2, currency: "USD"), .english, "−92,233,720,368,547,758.08\u{A0}USD"),
     ])
     func eachCurrencyHasItsDecimals(amount: Amount, language: DocumentLanguage, text: String) {
-        #expect(amount.text(in: language) == text)
+        expectEqual(amount.text(in: language), text)
     }
 }
 
@@ -67,33 +69,33 @@ import Testing
 
     @Test func aTimestampIsFormattedInLocalTime() {
         let berlin = LocalTime(milliseconds: Self.evening, zone: "Europe/Berlin")
-        #expect(berlin.dateWithWeekday(in: .english) == "Saturday 12 June 2027")
-        #expect(berlin.time(in: .english) == "7\u{A0}pm")
-        #expect(berlin.time(in: .german) == "19:00\u{A0}Uhr")
-        #expect(berlin.place == "Berlin")
+        expectEqual(berlin.dateWithWeekday(in: .english), "Saturday 12 June 2027")
+        expectEqual(berlin.time(in: .english), "7\u{A0}pm")
+        expectEqual(berlin.time(in: .german), "19:00\u{A0}Uhr")
+        expectEqual(berlin.place, "Berlin")
         // It is Sunday there, and half an hour off.
         let adelaide = LocalTime(milliseconds: Self.evening, zone: "Australia/Adelaide")
-        #expect(adelaide.dateWithWeekday(in: .french) == "Dimanche 13 juin 2027")
-        #expect(adelaide.time(in: .english) == "2:30\u{A0}am")
-        #expect(adelaide.time(in: .french) == "2\u{A0}h\u{A0}30")
+        expectEqual(adelaide.dateWithWeekday(in: .french), "Dimanche 13 juin 2027")
+        expectEqual(adelaide.time(in: .english), "2:30\u{A0}am")
+        expectEqual(adelaide.time(in: .french), "2\u{A0}h\u{A0}30")
         // Winter time.
         let winter = LocalTime(milliseconds: Self.evening + 180 * 86_400_000, zone: "Europe/Berlin")
-        #expect(winter.time(in: .spanish) == "18:00")
-        #expect(winter.date(in: .spanish) == "9 de diciembre de 2027")
+        expectEqual(winter.time(in: .spanish), "18:00")
+        expectEqual(winter.date(in: .spanish), "9 de diciembre de 2027")
     }
 
     @Test func aFixedZoneIsLabelledWithItsOffset() {
         let labels = ["Etc/GMT+5": "UTC−5", "Etc/GMT-14": "UTC+14", "Etc/UTC": "UTC", "Asia/Tokyo": "Asia/Tokyo"]
-        for (zone, label) in labels { #expect(LocalTime(milliseconds: Self.evening, zone: zone).zoneLabel == label) }
+        for (zone, label) in labels { expectEqual(LocalTime(milliseconds: Self.evening, zone: zone).zoneLabel, label) }
     }
 
     @Test func theDefaultZoneIsUTC() {
         for zone in [nil, "Mars/Olympus"] {
             let time = LocalTime(milliseconds: Self.evening, zone: zone)
-            #expect(time.iso8601 == "2027-06-12T17:00:00Z")
-            #expect(time.zone == nil)
-            #expect(time.place == nil)
+            expectEqual(time.iso8601, "2027-06-12T17:00:00Z")
+            expectNil(time.zone)
+            expectNil(time.place)
         }
-        #expect(LocalTime(milliseconds: 0, zone: nil).time(in: .english) == "midnight")
+        expectEqual(LocalTime(milliseconds: 0, zone: nil).time(in: .english), "midnight")
     }
 }

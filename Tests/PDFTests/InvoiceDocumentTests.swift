@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -29,7 +30,7 @@ import Testing
     func aCreditNoteHasTheOppositeSigns(language: DocumentLanguage) {
         var note = Self.invoice(in: language)
         note.corrects = "2027-000011"
-        #expect(note.lines.map(\.amount.minorUnits) == [-10_000, -5_000, 1_500, -13_500, -1_095, -2_000, -16_595])
+        expectEqual(note.lines.map(\.amount.minorUnits), [-10_000, -5_000, 1_500, -13_500, -1_095, -2_000, -16_595])
         #expect(note.title != Self.invoice(in: language).title)
         #expect(note.facts.contains { $0.value == "2027-000011" })
     }

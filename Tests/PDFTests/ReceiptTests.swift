@@ -100,7 +100,7 @@ import Testing
     func namesCannotAlterTheFixedText(name: String) throws {
         let printed = try Self.receipt([name, "Plain"], donor: name).document(in: .english).print()
         #expect(printed.missing.isEmpty)
-        #expect(printed.pages == 1)
+        expectEqual(printed.pages, 1)
         try Reader.read(printed.bytes) { reader in
             let text = try reader.text()
             for line in [
@@ -150,7 +150,7 @@ import Testing
         let statement = GiftStatement(letterhead: .init(name: "Gala", site: ""), donor: nil, year: 1999, entries: [])
         try Reader.read(statement.document(in: language).print().bytes) { reader in
             let count = try reader.text().split(separator: "1999").count
-            #expect(count == 3, "the title and a sentence name the year")
+            expectEqual(count, 3, "the title and a sentence name the year")
         }
     }
 }

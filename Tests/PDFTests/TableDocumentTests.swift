@@ -14,7 +14,7 @@ import Testing
 
     @Test func eachPageHasTheHeaderItsNumberAndSearchableRows() throws {
         let printed = try Self.document(rows: 87).print()
-        #expect(printed.pages == 3)
+        expectEqual(printed.pages, 3)
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
             for (index, page) in pages.enumerated() {

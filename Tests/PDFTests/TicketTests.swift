@@ -1,4 +1,5 @@
 import CQREncode
+import TestAssertions
 import Testing
 
 @testable import PDF
@@ -41,11 +42,11 @@ import Testing
         let tickets = try codes.map { Self.ticket(.valid(try Self.pattern($0))) }
         for size in PaperSize.allCases {
             let printed = try TicketDocument.document(tickets, in: .english, size).print()
-            #expect(printed.pages == 2)
+            expectEqual(printed.pages, 2)
             try Reader.read(printed.bytes) { reader in
                 for (place, code) in codes.enumerated() {
                     let found = try reader.code(onPage: place + 1)
-                    #expect(found == code + "\n")
+                    expectEqual(found, code + "\n")
                 }
             }
         }
@@ -83,11 +84,11 @@ import Testing
             [Self.ticket(.valid(try Self.pattern("code")), event: name, holder: name)],
             in: .english
         ).print()
-        #expect(printed.pages == 1)
+        expectEqual(printed.pages, 1)
         #expect(printed.missing.isEmpty)
         try Reader.read(printed.bytes) { reader in
             let found = try reader.code(onPage: 1)
-            #expect(found == "code\n")
+            expectEqual(found, "code\n")
         }
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// Invalid messages are counted, and never corrupt or crash a replica.
@@ -30,9 +31,9 @@ struct BadInputTests {
         replica.core.step(envelope(.heartbeat(), term: 9, partition: PartitionID(2)))
         replica.core.step(envelope(.heartbeat(), to: 3, term: 9))
         replica.core.step(envelope(.heartbeat(), from: 1, term: 9))
-        #expect(replica.core.status == before)
-        #expect(replica.core.rejections[.otherPartition] == 1)
-        #expect(replica.core.rejections[.otherReplica] == 2)
+        expectEqual(replica.core.status, before)
+        expectEqual(replica.core.rejections[.otherPartition], 1)
+        expectEqual(replica.core.rejections[.otherReplica], 2)
     }
 
     /// Messages with fields that exclude each other.
@@ -81,8 +82,8 @@ struct BadInputTests {
         var replica = leader()
         let before = replica.core.status
         replica.core.step(envelope(message))
-        #expect(replica.core.status == before)
-        #expect(replica.core.rejections[.impossibleFields] == 1)
+        expectEqual(replica.core.status, before)
+        expectEqual(replica.core.rejections[.impossibleFields], 1)
         #expect(replica.takeSent().isEmpty)
     }
 
@@ -90,8 +91,8 @@ struct BadInputTests {
     func impossibleTerms(term: UInt64) {
         var replica = leader()
         replica.core.step(envelope(.heartbeat(), term: term))
-        #expect(replica.core.term == Term(1))
-        #expect(replica.core.rejections[.impossibleFields] == 1)
+        expectEqual(replica.core.term, Term(1))
+        expectEqual(replica.core.rejections[.impossibleFields], 1)
     }
 
     @Test("Responses from a non-member")
@@ -105,8 +106,8 @@ struct BadInputTests {
         ] {
             replica.core.step(envelope(message, from: 77))
         }
-        #expect(replica.core.status == before)
-        #expect(replica.core.rejections[.notAMember] == 3)
+        expectEqual(replica.core.status, before)
+        expectEqual(replica.core.rejections[.notAMember], 3)
     }
 
     @Test("Votes from non-voters elect no leader")
@@ -115,21 +116,21 @@ struct BadInputTests {
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 1), from: 77, term: 0)
         candidate.receive(.granted(preVote: 1), from: 78, term: 0)
-        #expect(candidate.core.role == .preCandidate)
-        #expect(candidate.core.rejections[.notAMember] == 2)
+        expectEqual(candidate.core.role, .preCandidate)
+        expectEqual(candidate.core.rejections[.notAMember], 2)
     }
 
     @Test("A second leader of one term is not followed")
     func secondLeader() {
         var replica = leader()
         replica.core.step(envelope(.append(after: .origin, [entry(1, 1)])))
-        #expect(replica.core.role == .leader)
+        expectEqual(replica.core.role, .leader)
         var follower = Replica(2)
         follower.receive(.heartbeat(), from: 1, term: 1)
         follower.receive(.append(after: .origin, [entry(1, 1)]), from: 3, term: 1)
-        #expect(follower.core.leader == NodeID(1))
-        #expect(follower.core.status.last == .origin)
-        #expect(replica.core.rejections[.secondLeader] + follower.core.rejections[.secondLeader] == 2)
+        expectEqual(follower.core.leader, NodeID(1))
+        expectEqual(follower.core.status.last, .origin)
+        expectEqual(replica.core.rejections[.secondLeader] + follower.core.rejections[.secondLeader], 2)
     }
 
     @Test("An acknowledgement past the log's end, or of a nonexistent round")
@@ -137,8 +138,8 @@ struct BadInputTests {
         var replica = leader()
         replica.core.step(envelope(.appended(AppendAcknowledgement(match: LogIndex(5)))))
         replica.core.step(envelope(.heartbeatReply(HeartbeatReply(readRound: ReadRound(5)))))
-        #expect(replica.core.status.committed == LogIndex(1))
-        #expect(replica.core.rejections[.impossibleFields] == 2)
+        expectEqual(replica.core.status.committed, LogIndex(1))
+        expectEqual(replica.core.rejections[.impossibleFields], 2)
     }
 
     @Test("Entries that contradict the compacted prefix")
@@ -150,16 +151,16 @@ struct BadInputTests {
             let entries = (3...6).map { entry(term, $0) }
             replica.core.step(envelope(.append(after: at(1, 2), entries), term: 7))
         }
-        #expect(replica.core.status.last == at(3, 5))
-        #expect(replica.core.rejections[.contradictsCommitted] == 2)
+        expectEqual(replica.core.status.last, at(3, 5))
+        expectEqual(replica.core.rejections[.contradictsCommitted], 2)
     }
 
     @Test("A heartbeat that assumes missing entries gets a response but is not trusted")
     func heartbeatBeyondTheLog() {
         var follower = Replica(2)
         follower.receive(.heartbeat(commit: 9), from: 1, term: 1)
-        #expect(follower.core.status.committed == .zero)
-        #expect(follower.core.rejections[.contradictsCommitted] == 1)
+        expectEqual(follower.core.status.committed, .zero)
+        expectEqual(follower.core.rejections[.contradictsCommitted], 1)
     }
 
     @Test("Messages that are years late")
@@ -174,10 +175,10 @@ struct BadInputTests {
         ] {
             replica.core.step(envelope(message, term: 2))
         }
-        #expect(replica.core.status == before)
-        #expect(replica.core.rejections[.staleTerm] == 6)
+        expectEqual(replica.core.status, before)
+        expectEqual(replica.core.rejections[.staleTerm], 6)
         let responses = Set(replica.takeSent().map(\.term))
-        #expect(responses == [Term(9)], "leaders and candidates of old terms learn the term")
+        expectEqual(responses, [Term(9)], "leaders and candidates of old terms learn the term")
     }
 
     @Test("Options that cannot work name the field and the rule")
@@ -185,7 +186,7 @@ struct BadInputTests {
         var options = RaftOptions()
         options.electionTicks = options.heartbeatTicks
         let problem = #expect(throws: RaftOptions.Invalid.self) { try options.validate() }
-        #expect(problem?.description == "electionTicks must be greater than heartbeatTicks")
+        expectEqual(problem?.description, "electionTicks must be greater than heartbeatTicks")
         options = RaftOptions()
         options.maxApplyBytes = 0
         #expect(throws: RaftOptions.Invalid(field: "maxApplyBytes", rule: "must be at least 1")) {

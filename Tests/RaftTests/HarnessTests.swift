@@ -1,5 +1,6 @@
 import FoundationEssentials
 import RaftHarness
+import TestAssertions
 import Testing
 
 /// The randomised cluster harness, as part of every test run. `GALA_RAFT_SEEDS=A..B` runs other seeds.
@@ -27,7 +28,7 @@ struct HarnessTests {
                 """
             )
         }
-        #expect(campaign.coverage.missing == [], "a campaign proves nothing about events that never occurred in it")
+        expectEqual(campaign.coverage.missing, [], "a campaign proves nothing about events that never occurred in it")
         print("\(campaign.runs) seeds: \(campaign.coverage)")
     }
 
@@ -35,8 +36,8 @@ struct HarnessTests {
     func determinism(seed: UInt64) {
         let first = RaftRun(seed: seed, steps: 2_000, isRecording: true)
         let second = RaftRun(seed: seed, steps: 2_000, isRecording: true)
-        #expect(first.violation == nil)
-        #expect(first.timeline == second.timeline)
+        expectNil(first.violation)
+        expectEqual(first.timeline, second.timeline)
         #expect(!first.timeline.isEmpty)
     }
 }

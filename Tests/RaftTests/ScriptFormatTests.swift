@@ -28,15 +28,16 @@ import Testing
             .map { $0.hasPrefix("  1 persist") ? "  1 persist #1 term 7 vote 1 commit 0" : String($0) }
             .joined(separator: "\n")
         let difference = LineDifference(expected: altered, actual: try Script(parsing: altered).run().text)
-        #expect(
-            difference.description == """
-                   3   > nodes 1
-                   4   > campaign 1
-                   5 -   1 persist #1 term 7 vote 1 commit 0
-                   5 +   1 persist #1 term 1 vote 1 commit 0
-                   6   > status 1
-                   7     1 candidate term 1 last 0/0 committed 0 applied 0
-                """
+        expectEqual(
+            difference.description,
+            """
+               3   > nodes 1
+               4   > campaign 1
+               5 -   1 persist #1 term 7 vote 1 commit 0
+               5 +   1 persist #1 term 1 vote 1 commit 0
+               6   > status 1
+               7     1 candidate term 1 last 0/0 committed 0 applied 0
+            """
         )
     }
 

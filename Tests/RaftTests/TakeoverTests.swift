@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import Raft
@@ -32,11 +33,11 @@ import Testing
     @Test func theSuccessorLeadsAlone() {
         var cores = [core(1, voters: [1, 2, 3])]
         let steps = [cores[0].promise(term, to: NodeID(1)), cores[0].takeOver(in: term, as: alone)]
-        #expect(steps == [true, true])
+        expectEqual(steps, [true, true])
         run(&cores)
-        #expect(cores[0].role == .leader)
-        #expect(cores[0].term == term.next)
-        #expect(cores[0].configuration == alone)
+        expectEqual(cores[0].role, .leader)
+        expectEqual(cores[0].term, term.next)
+        expectEqual(cores[0].configuration, alone)
     }
 
     @Test func replicasThatHavePromisedElectNoLeaderEvenIfTheyAreAQuorum() {
@@ -51,7 +52,7 @@ import Testing
         let promises = [(term, 1), (term, 1), (term, 2), (term.nextEra, 2), (term, 1)].map {
             core.promise($0, to: NodeID(UInt64($1)))
         }
-        #expect(promises == [true, true, false, true, false])
+        expectEqual(promises, [true, true, false, true, false])
     }
 
     @Test func aLateOrderToTakeOverDoesNothing() {
@@ -59,7 +60,7 @@ import Testing
         _ = core.promise(term, to: NodeID(1))
         _ = core.promise(term.nextEra, to: NodeID(2))
         let results = [core.takeOver(in: term, as: alone), core.takeOver(in: term.nextEra, as: alone)]
-        #expect(results == [false, false])
-        #expect(core.status.last == .origin)
+        expectEqual(results, [false, false])
+        expectEqual(core.status.last, .origin)
     }
 }

@@ -48,7 +48,7 @@ import Testing
         let write = try write(key(0), seconds: 25)
         cluster.run { write.result != nil }
         #expect(write.isCommitted)
-        #expect(terms == before)
+        expectEqual(terms, before)
     }
 
     @Test func fullBuffersEverywhereStopApplyingButCostNoLeadership() throws {
@@ -58,14 +58,14 @@ import Testing
         setBacklogs(WriteBacklog(buffers: .reserved))
         let (patient, hasty) = (try write(key(0), seconds: 20), try write(key(1), seconds: 1))
         cluster.run(seconds: 8)
-        #expect(patient.result == nil)
-        #expect(hasty.result == .failure(.unknown))
+        expectNil(patient.result)
+        expectEqual(hasty.result, .failure(.unknown))
         #expect(store.writeStallTicks > 0)
         #expect(store.appliedPosition(of: StoreLoop.metaPartition) != metaIndex)
         setBacklogs(WriteBacklog())
         cluster.run { patient.result != nil }
         #expect(patient.isCommitted)
-        #expect(terms == before)
+        expectEqual(terms, before)
     }
 
     @Test func largeCopiesLeaveTheLastBufferToOtherPartitions() throws {
@@ -82,7 +82,7 @@ import Testing
         let gift = try write([KeySpace.domain, 0xFF, 0, 0])
         cluster.run { gift.result != nil }
         #expect(gift.isCommitted)
-        #expect(deletion.result == nil)
+        expectNil(deletion.result)
         setBacklogs(WriteBacklog())
         cluster.run { deletion.result != nil }
         #expect(deletion.isCommitted)
@@ -94,7 +94,7 @@ import Testing
         cluster[old].engine?.writeBacklog = WriteBacklog(buffers: buffers)
         let write = try write(key(0), at: old % 3 + 1, seconds: 15)
         cluster.run(seconds: 2.5)
-        #expect(leader == old)
+        expectEqual(leader, old)
         cluster.run { write.result != nil }
         cluster.run(seconds: 3)
         #expect(write.isCommitted)
@@ -115,7 +115,7 @@ import Testing
         expectEqual(heavy.count(where: \.isCommitted), 1)
         cluster.run(seconds: 3.5)
         expect(heavy.allSatisfy(\.isCommitted))
-        #expect(late.result == .failure(.overloaded))
+        expectEqual(late.result, .failure(.overloaded))
         try expectNil(cluster.get(key(9)))
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -31,7 +32,7 @@ import Testing
             }
         }
         world.finish()
-        #expect(world.violation == nil)
+        expectNil(world.violation)
         #expect(confirmed > 0)
         #expect(world.counts.committed > 0)
     }

@@ -50,7 +50,7 @@ import Testing
         let duration = cluster.world.scheduler.now - start
         cluster.run(seconds: 0.2)
         #expect(caches.map(\.misses) != misses, sourceLocation: sourceLocation)
-        #expect(caches.map(\.loopDiskReads) == loopReads, sourceLocation: sourceLocation)
+        expectEqual(caches.map(\.loopDiskReads), loopReads, sourceLocation: sourceLocation)
         return duration
     }
 
@@ -104,7 +104,7 @@ import Testing
         loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { result = $0 }
         cluster.run { loop.store.replicas[ScriptedCluster.parent]?.prefetch.awaited != nil }
         try cluster.put(2, at: [ScriptedCluster.operatorKey])
-        #expect(result == nil)
+        expectNil(result)
         cluster.run { result != nil }
         try expectEqual(cluster.get(keys[0]), .bytes([2]))
     }

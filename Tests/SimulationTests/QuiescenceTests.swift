@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -61,7 +62,7 @@ import Testing
     func draining(quiesceTicks: Int) throws {
         let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: quiesceTicks)
         let status = try #require(try cluster.loop(leader).store.status(of: cluster.partition))
-        #expect(status.followers.map(\.isActive) == [true, true])
+        expectEqual(status.followers.map(\.isActive), [true, true])
         try cluster.loop(leader).isDraining = true
         cluster.run { cluster.world.leader(of: cluster.partition).map { $0.0.node != NodeID(leader) } ?? false }
     }
@@ -85,7 +86,7 @@ import Testing
             return (loop.ticks - ticks, loop.tickTimer.number - timers)
         }
         let (usual, idle) = (try count(quiesceTicks: nil), try count(quiesceTicks: 200))
-        #expect(usual.timers == usual.ticks)
+        expectEqual(usual.timers, usual.ticks)
         #expect(idle.timers < idle.ticks / 2)
         // Each simulated timer is a little late or early.
         #expect(abs(idle.ticks - usual.ticks) <= usual.ticks / 10)
@@ -117,7 +118,7 @@ import Testing
             if loop.store.silentNodes.isEmpty { ticksBefore = loop.ticks }
             return !loop.store.silentNodes.isEmpty
         }
-        #expect(loop.ticks == ticksBefore + 1)
+        expectEqual(loop.ticks, ticksBefore + 1)
     }
 
     @Test("A cluster whose placement has settled splits, merges and grows")
@@ -131,7 +132,7 @@ import Testing
             try change()
             cluster.settle()
         }
-        #expect(cluster.state(of: 4) == .up)
+        expectEqual(cluster.state(of: 4), .up)
         cluster.finish()
     }
 }

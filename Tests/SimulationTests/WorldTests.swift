@@ -1,5 +1,6 @@
 import Simulation
 import SimulationTestSupport
+import TestAssertions
 import TestTier
 import Testing
 
@@ -16,7 +17,7 @@ struct WorldTests {
     @Test func eachSeedHasItsOwnRepeatableTrace() {
         let seeds: ClosedRange<UInt64> = 1001...TestTier.choose(short: 1010, long: 1050)
         let hashes = seeds.map { runner.expectDeterminism($0, seconds: 3).traceHash }
-        #expect(Set(hashes).count == seeds.count)
+        expectEqual(Set(hashes).count, seeds.count)
     }
 
     @Test("Under every kind of fault, no acknowledged result is lost or contradicted, and clients make progress")

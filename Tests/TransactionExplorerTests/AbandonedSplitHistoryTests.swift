@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,10 +28,10 @@ import Testing
             V resolution at P2
             """
         )
-        #expect(script.outcome(of: "R") == nil)
+        expectNil(script.outcome(of: "R"))
         script.finish()
-        #expect(script.seen("b", by: "R") == "W")
-        #expect(script.seen("x", by: "R") == "W")
-        #expect(script.seen("n", by: "R") == "V")
+        expectEqual(script.seen("b", by: "R"), "W")
+        expectEqual(script.seen("x", by: "R"), "W")
+        expectEqual(script.seen("n", by: "R"), "V")
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import TransactionExplorer
@@ -10,7 +11,7 @@ struct ExplorationTests {
     @Test("The first states of every world have no violation", arguments: TransactionExplorer.entries.map(\.name))
     func worlds(name: String) throws {
         let report = try #require(TransactionExplorer.explore(name, limit: Self.budget))
-        #expect(report.violation == nil, "\(report.path.joined(separator: "\n"))")
+        expectNil(report.violation, "\(report.path.joined(separator: "\n"))")
         #expect(report.states > 10)
         #expect(report.ends > 0)
     }
@@ -19,20 +20,20 @@ struct ExplorationTests {
     func isDeterministic() throws {
         let first = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         let second = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
-        #expect(first.states == second.states)
-        #expect(first.transitions == second.transitions)
-        #expect(first.depth == second.depth)
+        expectEqual(first.states, second.states)
+        expectEqual(first.transitions, second.transitions)
+        expectEqual(first.depth, second.depth)
     }
 
     @Test("The state limit is enforced and reported")
     func limit() throws {
         let report = try #require(TransactionExplorer.explore("two-writers", limit: 100))
-        #expect(report.states == 100)
+        expectEqual(report.states, 100)
         #expect(!report.isComplete)
     }
 
     @Test("An unlisted name has no world")
-    func unknownName() { #expect(TransactionExplorer.explore("nowhere") == nil) }
+    func unknownName() { expectNil(TransactionExplorer.explore("nowhere")) }
 
     // MARK: The explorer itself
 
@@ -59,11 +60,11 @@ struct ExplorationTests {
     @Test("Every state is visited once, whichever path reaches it")
     func everyState() {
         let exploration = Exploration(of: Counters(), limit: .max)
-        #expect(exploration.states == 16)
-        #expect(exploration.transitions == 24)
-        #expect(exploration.ends == 1)
+        expectEqual(exploration.states, 16)
+        expectEqual(exploration.transitions, 24)
+        expectEqual(exploration.ends, 1)
         #expect(exploration.isComplete)
-        #expect(exploration.violation == nil)
+        expectNil(exploration.violation)
     }
 
     @Test("A violation is reported with a path to it")
@@ -71,6 +72,6 @@ struct ExplorationTests {
         let violation = try #require(Exploration(of: Counters(forbidden: 2), limit: .max).violation)
         var world = Counters(forbidden: 2)
         for choice in violation.path { world.take(choice) }
-        #expect(world.violation == violation.rule)
+        expectEqual(world.violation, violation.rule)
     }
 }

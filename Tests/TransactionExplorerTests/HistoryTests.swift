@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,8 +28,8 @@ struct HistoryTests {
             confirmed: S reads
             """
         )
-        #expect(script.seen("b", by: "R") == "W")
-        #expect(script.outcome(of: "S") == nil, "V is ordered before W, and is not applied")
+        expectEqual(script.seen("b", by: "R"), "W")
+        expectNil(script.outcome(of: "S"), "V is ordered before W, and is not applied")
         try script.play(
             """
             V one round at P1 gets its time
@@ -37,9 +38,9 @@ struct HistoryTests {
             confirmed: T reads at P1
             """
         )
-        #expect(script.seen("a", by: "S") == "V")
-        #expect(script.seen("a", by: "T") == "V")
-        #expect(script.seen("b", by: "T") == nil)
+        expectEqual(script.seen("a", by: "S"), "V")
+        expectEqual(script.seen("a", by: "T"), "V")
+        expectNil(script.seen("b", by: "T"))
         script.finish()
     }
 
@@ -61,7 +62,7 @@ struct HistoryTests {
         #expect(!script.isPossible("P1 applies W prepare at P1") && !script.isPossible("P2 applies V prepare at P2"))
         script.finish()
         #expect(script.commit(of: "V") != nil)
-        #expect(script.outcome(of: "W") == .failed(.conflict(key: key("c"))), "the younger one gives way")
+        expectEqual(script.outcome(of: "W"), .failed(.conflict(key: key("c"))), "the younger one gives way")
     }
 
     @Test("A deposed oracle serves no request, even one from before its successor began")
@@ -95,7 +96,7 @@ struct HistoryTests {
             the meta partition applies an entry
             """
         )
-        #expect(world.violation == nil)
+        expectNil(world.violation)
     }
 
     @Test("A proposal from another term is rejected: a read may have occurred above its timestamp")
@@ -115,8 +116,8 @@ struct HistoryTests {
             P1 applies V one round at P1 once more
             """
         )
-        #expect(script.seen("a", by: "R") == nil)
-        #expect(script.stored("a") == nil)
+        expectNil(script.seen("a", by: "R"))
+        expectNil(script.stored("a"))
         script.finish()
         let commit = try #require(script.commit(of: "V"))
         #expect(commit > script.start(of: "R") ?? .max)
@@ -161,8 +162,8 @@ struct HistoryTests {
         script.finish()
         let (first, second) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
         #expect(first < second)
-        #expect(script.stored("a") == "V")
-        #expect(script.stored("x", at: first) == "V")
+        expectEqual(script.stored("a"), "V")
+        expectEqual(script.stored("x", at: first), "V")
     }
 
     @Test("A duplicate of a committed request gets its outcome, however the partition has changed")
@@ -181,8 +182,8 @@ struct HistoryTests {
         )
         script.finish()
         #expect(script.commit(of: "V") != nil)
-        #expect(script.trial(of: "V") == 1)
-        #expect(script.stored("c") == "2")
+        expectEqual(script.trial(of: "V"), 1)
+        expectEqual(script.stored("c"), "2")
     }
 
     @Test("A transaction reported as having no effect has been barred")
@@ -195,7 +196,7 @@ struct HistoryTests {
             P1 applies V bars itself at P1
             """
         )
-        #expect(script.trial(of: "V") == 2)
+        expectEqual(script.trial(of: "V"), 2)
         try script.play(
             """
             V one round at P1
@@ -203,10 +204,10 @@ struct HistoryTests {
             P1 applies V one round at P1
             """
         )
-        #expect(script.stored("c") == nil)
+        expectNil(script.stored("c"))
         script.finish()
         #expect(script.commit(of: "V") != nil)
-        #expect(script.stored("c") == "1")
+        expectEqual(script.stored("c"), "1")
     }
 
     @Test("A key read under a lock does not change, however many writers wait")
@@ -233,7 +234,7 @@ struct HistoryTests {
         script.finish()
         #expect(commit < script.commit(of: "W") ?? .zero)
         #expect(commit < script.commit(of: "X") ?? .zero)
-        #expect(script.stored("a", at: commit) == "V")
+        expectEqual(script.stored("a", at: commit), "V")
     }
 
     @Test("A transaction that read below the safe point cannot commit: later changes may be garbage-collected")
@@ -254,8 +255,8 @@ struct HistoryTests {
             P1 applies V one round at P1
             """
         )
-        #expect(script.outcome(of: "V") == .failed(.snapshotTooOld))
-        #expect(script.stored("a") == nil)
+        expectEqual(script.outcome(of: "V"), .failed(.snapshotTooOld))
+        expectNil(script.stored("a"))
         script.finish()
     }
 
@@ -271,13 +272,13 @@ struct HistoryTests {
             P1 applies W one round at P1
             """
         )
-        #expect(script.outcome(of: "W") == nil)
-        #expect(script.stored("c") == "5")
+        expectNil(script.outcome(of: "W"))
+        expectEqual(script.stored("c"), "5")
         script.finish()
         let (bounded, unbounded) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
         #expect(bounded < unbounded)
-        #expect(script.stored("c", at: bounded) == "0")
-        #expect(script.stored("c") == "-1")
+        expectEqual(script.stored("c", at: bounded), "0")
+        expectEqual(script.stored("c"), "-1")
     }
 
     @Test("A pending withdrawal alone causes no sold-out rejection")
@@ -291,10 +292,10 @@ struct HistoryTests {
             V crashes
             """
         )
-        #expect(script.outcome(of: "W") == nil)
+        expectNil(script.outcome(of: "W"))
         script.finish()
         #expect(script.commit(of: "W") != nil)
-        #expect(script.stored("c") == "0")
+        expectEqual(script.stored("c"), "0")
     }
 
     @Test("An acknowledged deposit can be withdrawn, whatever the state of its participants")
@@ -315,7 +316,7 @@ struct HistoryTests {
         #expect(script.commit(of: "V") != nil)
         script.finish()
         #expect(script.commit(of: "W") != nil)
-        #expect(script.stored("x") == "0")
+        expectEqual(script.stored("x"), "0")
     }
 
     @Test("An older transaction waiting at its primary is not aborted by waiters elsewhere before it expires")
@@ -374,8 +375,8 @@ struct HistoryTests {
         script.finish()
         let (putIn, takenOut) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
         #expect(putIn < takenOut)
-        #expect(script.stored("c", at: putIn) == "5")
-        #expect(script.stored("c") == "0")
+        expectEqual(script.stored("c", at: putIn), "5")
+        expectEqual(script.stored("c"), "0")
     }
 
     @Test("A read at a timestamp waits at the leader for writers that may commit below it")
@@ -390,14 +391,14 @@ struct HistoryTests {
             confirmed: R reads at P1
             """
         )
-        #expect(script.outcome(of: "R") == nil)
+        expectNil(script.outcome(of: "R"))
         try script.play(
             """
             W one round at P1 gets its time
             P1 applies W one round at P1
             """
         )
-        #expect(script.seen("a", by: "R") == "W")
+        expectEqual(script.seen("a", by: "R"), "W")
         script.finish()
     }
 

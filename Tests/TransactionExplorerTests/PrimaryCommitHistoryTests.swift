@@ -22,8 +22,8 @@ import Testing
             """
         )
         script.finish()
-        #expect(script.seen("a", by: "R") == "V")
-        #expect(script.seen("x", by: "R") == "V")
+        expectEqual(script.seen("a", by: "R"), "V")
+        expectEqual(script.seen("x", by: "R"), "V")
     }
 
     @Test func aTimestampFromAnotherTermDoesNotCommit() throws {
@@ -43,7 +43,7 @@ import Testing
             P1 applies V commit at P1 once more
             """
         )
-        #expect(script.stored("c") == nil)
+        expectNil(script.stored("c"))
         script.finish()
         try expectComparison(#require(script.commit(of: "V")), >, script.start(of: "R") ?? .max)
     }
@@ -61,7 +61,7 @@ import Testing
             """
         )
         #expect(!script.isPossible("P2 asks about V"))
-        #expect(script.outcome(of: "R") == nil)
+        expectNil(script.outcome(of: "R"))
         script.finish()
         #expect(script.commit(of: "V") != nil)
     }
@@ -81,9 +81,9 @@ import Testing
             """
         )
         script.finish()
-        #expect(script.outcome(of: "V") == .failed(.interrupted))
-        #expect(script.stored("a") == nil)
-        #expect(script.stored("x") == nil)
+        expectEqual(script.outcome(of: "V"), .failed(.interrupted))
+        expectNil(script.stored("a"))
+        expectNil(script.stored("x"))
     }
 
     @Test func waitDieCoversThePrimary() throws {
@@ -113,7 +113,7 @@ import Testing
             P1 applies W bars itself at P1
             """
         )
-        #expect(script.outcome(of: "W") == .failed(.conflict(key: key("a"))))
+        expectEqual(script.outcome(of: "W"), .failed(.conflict(key: key("a"))))
         script.finish()
         #expect(script.commit(of: "V") != nil)
     }
@@ -136,9 +136,9 @@ import Testing
             """
         )
         script.finish()
-        #expect(script.trial(of: "V") == 1)
-        #expect(script.stored("c") == "1")
-        #expect(script.stored("x") == "V")
+        expectEqual(script.trial(of: "V"), 1)
+        expectEqual(script.stored("c"), "1")
+        expectEqual(script.stored("x"), "V")
     }
 
     @Test func aRecordIsSettledOnlyAfterItsResolutionsAreDurable() throws {
@@ -161,7 +161,7 @@ import Testing
         #expect(!script.isPossible("P1 proposes a batch"))
         try script.play("P2 applies a batch")
         #expect(script.isPossible("P1 proposes a batch"))
-        #expect(script.stored("x") == "1")
+        expectEqual(script.stored("x"), "1")
         script.finish()
     }
 

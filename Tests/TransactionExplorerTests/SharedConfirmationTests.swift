@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -18,7 +19,7 @@ import Testing
             S reads at P1
             """
         )
-        #expect(script.outcome(of: "S") == .read)
+        expectEqual(script.outcome(of: "S"), .read)
     }
 
     @Test mutating func aLaterSnapshotNeedsItsOwn() throws {
@@ -31,7 +32,7 @@ import Testing
             S reads at P1
             """
         )
-        #expect(script.outcome(of: "S") == nil)
+        expectNil(script.outcome(of: "S"))
         #expect(script.isPossible("confirmed: S reads at P1"))
     }
 

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APIDispatch
@@ -21,7 +22,7 @@ import Testing
                 try await api.post("/v1/events", as: api.rita, #"{"name": "Fair \#(number)", "currency": "USD"}"#)
             }
             let page = try await browser("rita", api).open("/helpers/services/\(api.service())?place=47,8")
-            #expect(page.html.matches(of: /Fair \d+/).count == 35)
+            expectEqual(page.html.matches(of: /Fair \d+/).count, 35)
         }
     }
 
@@ -37,8 +38,8 @@ import Testing
                 _ = try await api.server.platform.socialPosts.receive(post)
             }
             let html = try await browser("rita", api).open("/orders/\(id)").html
-            #expect(html.matches(of: /Late \d+/).count == count)
-            #expect(html.matches(of: /Praise \d+/).count == count)
+            expectEqual(html.matches(of: /Late \d+/).count, count)
+            expectEqual(html.matches(of: /Praise \d+/).count, count)
         }
     }
 
@@ -55,7 +56,7 @@ import Testing
             let first = try await mia.open("/report-schedules/\(id)")
             let link = try #require(first.html.firstMatch(of: /href="([^"]*)">More<\/a><\/p>/)?.1)
             let second = try await mia.open(Browser.unescaped(String(link)))
-            #expect([first, second].map { $0.text.ranges(of: "CSV, scheduled").count } == [10, 2])
+            expectEqual([first, second].map { $0.text.ranges(of: "CSV, scheduled").count }, [10, 2])
         }
     }
 }

@@ -15,7 +15,7 @@ import Testing
         var (queue, seen, pages) = ([start], Set([start, "/docs"]), [Browser.Window]())
         while let address = queue.popLast() {
             let page = try await browser.open(address)
-            #expect(page.status == 200, "\(address)")
+            expectEqual(page.status, 200, "\(address)")
             let links = page.menu("Event") + page.menu("Sections") + page.menu("Pages")
             if !links.isEmpty { pages.append(page) }
             queue += links.map(\.address).filter { seen.insert($0).inserted }
@@ -47,9 +47,13 @@ import Testing
         try await CharityWorld.run { world in
             let pages = try await Self.walk(from: "/organize/\(world.event)", world.browser(world.owner))
             for page in pages {
-                #expect(Self.sections(of: page) == Self.sections, "\(page.address)")
-                #expect(page.menu("Sections").first?.address == "/dashboards/\(world.organization)", "\(page.address)")
-                #expect(page.html.ranges(of: "<h1").count == 1, "\(page.address)")
+                expectEqual(Self.sections(of: page), Self.sections, "\(page.address)")
+                expectEqual(
+                    page.menu("Sections").first?.address,
+                    "/dashboards/\(world.organization)",
+                    "\(page.address)"
+                )
+                expectEqual(page.html.ranges(of: "<h1").count, 1, "\(page.address)")
             }
             let overview = try #require(pages.first { $0.address.hasPrefix("/dashboards/") })
             #expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
@@ -68,8 +72,9 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
             let pages = try await Self.walk(from: "/organizations/\(world.organization)", world.browser(berta))
-            #expect(
-                pages.first.map { Self.sections(of: $0) } == [
+            expectEqual(
+                pages.first.map { Self.sections(of: $0) },
+                [
                     "Causes and events", "Reports", "Meetings", "Team", "More",
                 ]
             )
@@ -99,7 +104,7 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.setRole("admin", of: berta)
             let page = try await world.browser(berta).open("/organizations/\(world.organization)")
-            #expect(page.menu("Main").first?.address == "/console")
+            expectEqual(page.menu("Main").first?.address, "/console")
             #expect(page.html.contains("/events/\(world.event)") && !page.html.contains("/organize/"))
         }
     }
@@ -115,7 +120,7 @@ import Testing
     @Test func aRefusalShowsNoMenuAndNoName() async throws {
         try await CharityWorld.run { world in
             let page = try await world.browser(world.client.user("berta")).open("/organize/\(world.event)/gifts")
-            #expect(page.status == 403)
+            expectEqual(page.status, 403)
             #expect(!page.text.contains("Roofs"))
             #expect(!page.text.contains("River Homes"))
         }
@@ -125,16 +130,16 @@ import Testing
         try await CharityWorld.run { world in
             let (browser, start) = (try await world.browser(world.owner), "/organize/\(world.event)")
             let before = try await browser.open(start)
-            #expect(Self.sections(of: before, in: "Event") == ["Summary", "Gifts", "Balance", "Edit"])
+            expectEqual(Self.sections(of: before, in: "Event"), ["Summary", "Gifts", "Balance", "Edit"])
             try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)
             let pages = try await Self.walk(from: start, browser).filter { !$0.menu("Event").isEmpty }
             #expect(Set(pages.flatMap { $0.entries(of: "Event") }).isSuperset(of: ["Sales", "Seating", "Door"]))
             for page in pages {
                 let sections = Self.sections(of: page, in: "Event")
-                #expect(sections == ["Summary", "Gifts", "Tickets", "Guests", "Balance", "Edit"], "\(page.address)")
+                expectEqual(sections, ["Summary", "Gifts", "Tickets", "Guests", "Balance", "Edit"], "\(page.address)")
                 let names = page.entries(of: "Event") + page.entries(of: "Sections")
-                #expect(Set(names).count == names.count, "\(names)")
-                #expect(page.menu("Breadcrumb").map(\.address) == [start], "\(page.address)")
+                expectEqual(Set(names).count, names.count, "\(names)")
+                expectEqual(page.menu("Breadcrumb").map(\.address), [start], "\(page.address)")
             }
         }
     }
@@ -142,8 +147,8 @@ import Testing
     @Test func theHeaderNamesOnlyATeamThatTheUserHasJoined() async throws {
         try await CharityWorld.run { world in
             let link = try await world.browser(world.owner).open("/me").menu("Main").first
-            #expect(link?.text == "River Homes")
-            #expect(link?.address == "/dashboards/\(world.organization)")
+            expectEqual(link?.text, "River Homes")
+            expectEqual(link?.address, "/dashboards/\(world.organization)")
             let berta = try await world.client.user("berta")
             let browser = try await world.browser(berta)
             try await expectEqual(browser.open("/me").entries(of: "Main"), ["Causes", "Events"])
@@ -179,16 +184,16 @@ import Testing
         try await DispatchAPI.run { api in
             if isOffered { _ = try await api.service() }
             let page = try await Browser(api.client.client).open("/")
-            #expect(page.html.contains(#"href="/helpers""#) == isOffered)
+            expectEqual(page.html.contains(#"href="/helpers""#), isOffered)
         }
     }
 
     @Test func aVisitorReachesSupportAndHelpersInTheirLanguage() async throws {
         try await TestServer(hasMail: true).browse { browser async throws in
             let start = try await browser.open("/?lang=fr")
-            #expect(start.menu("Plus").map(\.address) == ["/", "/support", "/organize"])
+            expectEqual(start.menu("Plus").map(\.address), ["/", "/support", "/organize"])
             let support = try await browser.open("/support")
-            #expect(support.address == "/support/ask")
+            expectEqual(support.address, "/support/ask")
             #expect(support.text.contains("Contacter l’assistance"))
             expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
         }

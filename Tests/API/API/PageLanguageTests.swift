@@ -22,7 +22,7 @@ import Testing
             "fr, de": "fr", "de;q=0": "en", "it, *;q=0.1": "en", "en;q=0, *": "de", "de;q=x, fr;q=2, es;q=0.1": "es",
             "deu": "en", ",;,;q=": "en",
         ]
-        for (header, code) in cases { #expect(PageLanguage.negotiate(header).rawValue == code, "\(header)") }
+        for (header, code) in cases { expectEqual(PageLanguage.negotiate(header).rawValue, code, "\(header)") }
     }
 
     @Test func aPageFollowsTheHeaderAndSaysSo() async throws {
@@ -32,8 +32,8 @@ import Testing
                 let page = try await client.client.executeRequest(uri: path, method: .get, headers: headers, body: nil)
                 let html = String(buffer: page.body)
                 #expect(html.contains(#"<html lang="de">"#) && html.contains("<h1>\(heading)</h1>"))
-                #expect(page.headers[.contentLanguage] == "de")
-                #expect(page.headers[.vary]?.contains("Accept-Language") == true)
+                expectEqual(page.headers[.contentLanguage], "de")
+                expectEqual(page.headers[.vary]?.contains("Accept-Language"), true)
             }
         }
     }
@@ -55,8 +55,9 @@ import Testing
 
     @Test func amountsAndDatesAreLocal() throws {
         let money = Money(1_234_550, try #require(Currency("EUR")))
-        #expect(
-            Language.allCases.map { text(in: $0) { MoneyText.short(money) } } == [
+        expectEqual(
+            Language.allCases.map { text(in: $0) { MoneyText.short(money) } },
+            [
                 "€12,345.50", "12.345,50\u{A0}€", "12.345,50\u{A0}€", "12\u{202F}345,50\u{A0}€",
             ]
         )
@@ -65,37 +66,41 @@ import Testing
         let spans = Language.allCases.map { language in
             text(in: language) { TimeText.span(instant, nil, in: "America/New_York", now: instant) }
         }
-        #expect(
-            spans == [
+        expectEqual(
+            spans,
+            [
                 "Thursday 31 December, 8.30 pm", "Donnerstag, 31. Dezember, 20:30 Uhr",
                 "jueves, 31 de diciembre, 20:30", "jeudi 31 décembre, 20\u{A0}h\u{A0}30",
             ]
         )
-        #expect(TimeText.parts(instant).shortMonth == "Jan")
-        #expect(text(in: .french) { TimeText.parts(instant).fullDate } == "1er janvier 2027")
+        expectEqual(TimeText.parts(instant).shortMonth, "Jan")
+        expectEqual(text(in: .french) { TimeText.parts(instant).fullDate }, "1er janvier 2027")
     }
 
     @Test func pluralsAndPlaceholders() {
         let minutes = { (count: Int) in tr(count, "a minute", "{n} minutes") }
-        #expect([0, 1, 1_200].map(minutes) == ["0 minutes", "a minute", "1,200 minutes"])
-        #expect(text(in: .german) { minutes(1_200) } == "1.200 Minuten")
-        #expect(text(in: .french) { minutes(0) } == "une minute")
-        #expect(text(in: .german) { tr("\("{2}") to \("{n}")") } == "{2} bis {n}")
-        #expect(text(in: .german) { tr("Not in any catalogue: \(7)") } == "Not in any catalogue: 7")
+        expectEqual([0, 1, 1_200].map(minutes), ["0 minutes", "a minute", "1,200 minutes"])
+        expectEqual(text(in: .german) { minutes(1_200) }, "1.200 Minuten")
+        expectEqual(text(in: .french) { minutes(0) }, "une minute")
+        expectEqual(text(in: .german) { tr("\("{2}") to \("{n}")") }, "{2} bis {n}")
+        expectEqual(text(in: .german) { tr("Not in any catalogue: \(7)") }, "Not in any catalogue: 7")
     }
 
     @Test func messagesOfServicesAreMatchedWithTheirValues() {
-        #expect(text(in: .german) { Form.sentence("must be from 1 to 20") } == "Muss zwischen 1 und 20 liegen.")
-        #expect(text(in: .german) { Form.sentence("must be unknown here") } == "Must be unknown here.")
+        expectEqual(text(in: .german) { Form.sentence("must be from 1 to 20") }, "Muss zwischen 1 und 20 liegen.")
+        expectEqual(text(in: .german) { Form.sentence("must be unknown here") }, "Must be unknown here.")
         #expect(text(in: .spanish) { Problem(DomainError.stale).message }.hasPrefix("Los datos han cambiado"))
     }
 
     @Test func messagesOfServicesFollowTheGlossary() {
         let closed = "Event 263220132443070464 is closed and accepts no donations."
-        #expect(Form.sentence(closed) == "A cause that you chose is closed and accepts no gifts.")
-        #expect(text(in: .french) { Form.sentence(closed) } == "Une cause choisie est close et n’accepte plus de dons.")
-        #expect(Form.sentence("must be at most 20 places in total") == "Must be at most 20 tickets in total.")
-        #expect(Form.sentence("Not enough places are left.") == "Not enough tickets are left.")
+        expectEqual(Form.sentence(closed), "A cause that you chose is closed and accepts no gifts.")
+        expectEqual(
+            text(in: .french) { Form.sentence(closed) },
+            "Une cause choisie est close et n’accepte plus de dons."
+        )
+        expectEqual(Form.sentence("must be at most 20 places in total"), "Must be at most 20 tickets in total.")
+        expectEqual(Form.sentence("Not enough places are left."), "Not enough tickets are left.")
     }
 
     @Test func cataloguesAreReadAsEditorsWriteThem() {
@@ -125,8 +130,8 @@ import Testing
             msgstr[1] "viele"
             """#.replacing("\n", with: "\r\n")
         )
-        #expect(catalogue.entries == ["Hello, {{name}}": ["Hallo, \"{{name}}\""], "one": ["eins", "viele"]])
-        #expect(catalogue.translate(template: "<p>[[Hello, {{name}}]] [[Empty]]") == "<p>Hallo, \"{{name}}\" Empty")
+        expectEqual(catalogue.entries, ["Hello, {{name}}": ["Hallo, \"{{name}}\""], "one": ["eins", "viele"]])
+        expectEqual(catalogue.translate(template: "<p>[[Hello, {{name}}]] [[Empty]]"), "<p>Hallo, \"{{name}}\" Empty")
     }
 
     /// `Tests/Lint/translations.py` also checks the texts in Swift.
@@ -136,7 +141,7 @@ import Testing
         let templates = BuiltInFiles.all.filter { $0.key.hasPrefix("Templates/") }.values.map(PageTemplates.normalized)
         let keys = templates.flatMap { $0.matches(of: #/\[\[(.*?)\]\]/#).map { String($0.1) } }
         #expect(!keys.isEmpty)
-        #expect((keys + ServiceMessages.patterns + ServiceMessages.texts).filter { entries[$0] == nil } == [])
+        expectEqual((keys + ServiceMessages.patterns + ServiceMessages.texts).filter { entries[$0] == nil }, [])
         // Parses all templates of the language.
         #expect(!text(in: language) { PageTemplates.render("confirming", NoView()) }.contains("Check again"))
     }
@@ -151,7 +156,7 @@ import Testing
             catalogue.add(text)
             #expect(catalogue.entries.allSatisfy { !$0.key.isEmpty && !$0.value.contains("") })
             #expect(TranslatableText.fill(text, with: ["{1}"]) == text || text.contains("{1"))
-            #expect(ServiceMessages.arguments(of: "a \(text) b", matching: "a {1} b") == [text])
+            expectEqual(ServiceMessages.arguments(of: "a \(text) b", matching: "a {1} b"), [text])
         }
     }
 }

@@ -14,8 +14,8 @@ import Testing
     func unknownRoutesAreNotFound(uri: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(.get, uri)
-            #expect(answer.status == 404)
-            #expect(answer.code == "not-found")
+            expectEqual(answer.status, 404)
+            expectEqual(answer.code, "not-found")
         }
     }
 
@@ -28,17 +28,17 @@ import Testing
     func unsupportedMethodsListTheAllowedOnes(method: String, uri: String, allowed: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(try #require(HTTPRequest.Method(method)), uri)
-            #expect(answer.status == 405)
-            #expect(answer.code == "method-not-allowed")
-            #expect(answer.headers[.allow] == allowed)
+            expectEqual(answer.status, 405)
+            expectEqual(answer.code, "method-not-allowed")
+            expectEqual(answer.headers[.allow], allowed)
         }
     }
 
     @Test func unknownMethodsAreNotImplemented() async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(try #require(HTTPRequest.Method("BREW")), "/v1/kv/a")
-            #expect(answer.status == 501)
-            #expect(answer.code == "method-unknown")
+            expectEqual(answer.status, 501)
+            expectEqual(answer.code, "method-unknown")
         }
     }
 
@@ -46,12 +46,12 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let own = try await client.send(.get, "/v1/kv/a", [.requestID: "my-request.1"])
-            #expect(own.headers[.requestID] == "my-request.1")
-            #expect(own.json["requestId"] == .string("my-request.1"))
-            #expect(server.store.state.withLockedValue { $0.traces.last } == "my-request.1")
+            expectEqual(own.headers[.requestID], "my-request.1")
+            expectEqual(own.json["requestId"], .string("my-request.1"))
+            expectEqual(server.store.state.withLockedValue { $0.traces.last }, "my-request.1")
             let first = try await client.send(.get, "/livez").headers[.requestID]
             let second = try await client.send(.get, "/livez").headers[.requestID]
-            #expect(first?.utf8.count == 16)
+            expectEqual(first?.utf8.count, 16)
             #expect(first != second)
             for bad in ["with space", "a\"b", String(repeating: "a", count: 129), ""] {
                 try await expectComparison(client.send(.get, "/livez", [.requestID: bad]).headers[.requestID], !=, bad)
@@ -70,7 +70,7 @@ import Testing
             _ = try await client.send(.get, "/livez", [.requestID: "my-request.2"])
         }
         let told = lines.withLockedValue { $0 }.first { $0.contains("Request completed.") }
-        #expect(told?.contains(#""requestId":"my-request.2""#) == true)
+        expectEqual(told?.contains(#""requestId":"my-request.2""#), true)
     }
 
     @Test func wellFormedTraceHeadersAreEchoed() async throws {

@@ -1,5 +1,6 @@
 import HTTPTypes
 import Hummingbird
+import TestAssertions
 import Testing
 
 @testable import API
@@ -21,7 +22,7 @@ struct RoutingTests {
             client.contract = nil
             return try await client.send(.trace, path, [.authorization: ""])
         }
-        #expect(response.status == status)
+        expectEqual(response.status, status)
         #expect((response.headers[.allow]?.contains("HEAD") == true) == (status == 405))
     }
 }

@@ -24,7 +24,7 @@ import Testing
             let first = try await browser.open("/me/tickets")
             let second = try await Self.nextPage(of: first, browser)
             #expect(first.html.contains("Show the code at the door"))
-            #expect([first, second].map { $0.html.ranges(of: ">Cancelled<").count } == [39, 3])
+            expectEqual([first, second].map { $0.html.ranges(of: ">Cancelled<").count }, [39, 3])
             #expect(!second.html.contains("no upcoming tickets") && !second.html.contains("More tickets"))
         }
     }

@@ -22,7 +22,7 @@ import Testing
             let random = try #require(made.json["secret"].string).suffix(43)
             for row in world.server.backend.contents {
                 guard case .bytes(let value) = row.entry.content else { continue }
-                #expect((row.key + value).firstRange(of: random.utf8) == nil)
+                expectNil((row.key + value).firstRange(of: random.utf8))
             }
             let id = try #require(made.json["id"].string)
             let list = "/v1/api-keys?organizationId=\(world.organization)"
@@ -45,7 +45,7 @@ import Testing
             }
             let reads = server.backend.reads
             try await expectEqual(client.send(.get, Self.shop, invented(120).headers).status, 429)
-            #expect(server.backend.reads == reads)
+            expectEqual(server.backend.reads, reads)
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 200)
         }
     }
@@ -55,10 +55,10 @@ import Testing
     @Test func aKnownKeyCostsNoReadAndNoWrite() async throws {
         try await withShop { server, client, key async throws in
             let (reads, commits) = (server.backend.reads, server.backend.commits)
-            #expect(server.knownCaller(key)?.key?.scopes == [.read])
+            expectEqual(server.knownCaller(key)?.key?.scopes, [.read])
             try await expectEqual(client.send(.get, "/v1/cluster", key.headers).status, 403)
-            #expect(server.backend.reads == reads)
-            #expect(server.backend.commits == commits)
+            expectEqual(server.backend.reads, reads)
+            expectEqual(server.backend.commits, commits)
         }
     }
 
@@ -71,7 +71,7 @@ import Testing
                 Actor(user: UserID(1), roles: .admin)
             )
             if readsLog { try await server.readRevocations() } else { server.advance(seconds: 2) }
-            #expect(server.knownCaller(key) == nil)
+            expectNil(server.knownCaller(key))
             #expect(await server.authentication.isRevoked(caller))
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
@@ -80,13 +80,13 @@ import Testing
     @Test func aRevocationOutlastsItsLogEntry() async throws {
         try await withShop { server, client, key async throws in
             try await expectEqual(client.send(.delete, "/v1/api-keys/\(key.id)").status, 204)
-            #expect(server.knownCaller(key) == nil)
+            expectNil(server.knownCaller(key))
             server.advance(seconds: 2_000)
             try await server.readRevocations()
             try await server.users.revocations.sweep()
             server.advance(seconds: 2_000)
             try await server.readRevocations()
-            #expect(server.knownCaller(key) == nil)
+            expectNil(server.knownCaller(key))
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
     }
@@ -117,7 +117,7 @@ import Testing
             let caller = try #require(server.knownCaller(key))
             server.advance(seconds: 10)
             try await server.readRevocations()
-            #expect(server.knownCaller(key) == nil)
+            expectNil(server.knownCaller(key))
             #expect(await server.authentication.isRevoked(caller))
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
@@ -145,7 +145,7 @@ import Testing
             for row in try carryOver.finish(newSigningKey: { ([], []) }) { live.damage(row.key, row.entry.content) }
             let keys = APIKeys(Services(database: Database(live), ids: CountingIDs()), secrets: SystemSecrets())
             let all = try await keys.list(of: nil, PageRequest(), Actor(user: UserID(1), roles: .admin))
-            #expect(all.items.map(\.id.description) == [key.id, metrics.id])
+            expectEqual(all.items.map(\.id.description), [key.id, metrics.id])
         }
     }
 
@@ -179,7 +179,7 @@ import Testing
             let (client, carl) = (world.client, try await world.add("carl", as: "manager"))
             let key = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
             try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, 200)
-            #expect(world.server.knownCaller(key) == nil)
+            expectNil(world.server.knownCaller(key))
             let ended =
                 switch ending {
                 case "demotion": try await world.put("/members/\(carl.id)", #"{"role": "member"}"#)
@@ -271,10 +271,11 @@ import Testing
             )
             try await expectEqual(world.client.send(.delete, "/v1/api-keys/\(key.id)", as: world.owner).status, 204)
             let entries = try await world.get(world.uri + "/activity").json["items"].array?.prefix(3) ?? []
-            #expect(
-                entries.map { $0["action"].string } == ["api-key-revoked", "offline-gift-recorded", "api-key-created"]
+            expectEqual(
+                entries.map { $0["action"].string },
+                ["api-key-revoked", "offline-gift-recorded", "api-key-created"]
             )
-            #expect(entries.map { $0["apiKeyId"].string } == [nil, key.id, nil])
+            expectEqual(entries.map { $0["apiKeyId"].string }, [nil, key.id, nil])
             let page = try await world.browser(world.owner).open("/organizations/\(world.organization)/activity")
             #expect(page.text.contains("with the API key Sync"))
         }
@@ -290,7 +291,7 @@ import Testing
             )
             let shown = try await browser.send(form, typed)
             let key = TestAPIKey(id: "", secret: String(try #require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
-            #expect(shown.headers[.cacheControl]?.contains("no-store") == true)
+            expectEqual(shown.headers[.cacheControl]?.contains("no-store"), true)
             #expect(try await browser.send(form, typed).text.contains("Another key has this name"))
             try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 200)
             try await expectNil(world.server.authentication.caller(key.secret))

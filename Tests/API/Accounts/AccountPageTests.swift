@@ -12,22 +12,22 @@ import Testing
         try await TestServer().browse { browser async throws in
             try await browser.signUp("ada")
             let form = try await browser.open("/me/settings").form()
-            #expect(form.fields["email"] == "ada@example.org")
-            #expect(form.fields["events-email"] == "on")
+            expectEqual(form.fields["email"], "ada@example.org")
+            expectEqual(form.fields["events-email"], "on")
             var change = ["name": "Ada L.", "phone": "+49 (30) 901820", "language": "de", "location": "Łódź"]
             let saved = try await browser.send(form, change)
             #expect(saved.text.contains("Your settings are saved"), "\(saved.text)")
             let again = try saved.form("/me/settings")
-            #expect(again.fields["phone"] == "+4930901820")
-            #expect(again.fields["language"] == "de")
-            #expect(again.fields["location"] == "Łódź")
+            expectEqual(again.fields["phone"], "+4930901820")
+            expectEqual(again.fields["language"], "de")
+            expectEqual(again.fields["location"], "Łódź")
             // A stale form changes nothing.
             let stale = try await browser.send(form, ["name": "Eva"])
-            #expect(stale.status == 412)
+            expectEqual(stale.status, 412)
             try expectEqual(stale.form("/me/settings").fields["name"], "Eva")
             change["phone"] = "seven"
             let wrong = try await browser.send(again, change)
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("Must be a phone number with a country code"))
         }
     }
@@ -49,8 +49,8 @@ import Testing
             form.fields["events-email"] = nil
             form.fields["events-inbox"] = nil
             let saved = try await browser.send(form).form("/me/settings")
-            #expect(saved.fields["events-email"] == nil)
-            #expect(saved.fields["offers-email"] == "on")
+            expectNil(saved.fields["events-email"])
+            expectEqual(saved.fields["offers-email"], "on")
         }
     }
 
@@ -63,7 +63,7 @@ import Testing
             _ = try await browser.send(gate, ["username": "ada", "password": "password of ada"])
             let page = try await browser.open("/me/password").form()
             let wrong = try await browser.send(page, ["current": "another one", "new": "a new password"])
-            #expect(wrong.status == 403)
+            expectEqual(wrong.status, 403)
             #expect(wrong.text.contains("This is not your current password."))
             let done = try await browser.send(page, ["current": "password of ada", "new": "a new password"])
             #expect(done.text.contains("Your password has been changed"))
@@ -98,7 +98,7 @@ import Testing
                 "/me", "/me/gifts", "/me/gifts/5/receipt", "/me/wallet", "/me/settings", "/me/password",
             ] {
                 let gate = try await browser.open(page)
-                #expect(gate.address == "/sign-in?next=" + URLText.encoded(page))
+                expectEqual(gate.address, "/sign-in?next=" + URLText.encoded(page))
             }
             try await browser.signUp("ada")
             try await expectEqual(browser.open("/me/gifts/5").status, 404)

@@ -29,14 +29,14 @@ import Testing
             let before = site.server.backend.contents
             try await expectNil(browser.open(link).form().fields["password"])
             let form = try await phone.open(link).form()
-            #expect(site.server.backend.contents == before)
+            expectEqual(site.server.backend.contents, before)
             try await expectEqual(phone.send(form).status, 422)
             try await expectEqual(phone.send(form, ["password": "wrong"]).status, 403)
             expect(try await browser.open("/me/settings").text.contains("Not confirmed"))
             expect(
                 try await phone.send(form, ["password": "password of ada"]).text.contains("Your address is confirmed")
             )
-            #expect(phone.session == nil)
+            expectNil(phone.session)
             expect(try await !browser.open("/me/settings").text.contains("Not confirmed"))
             try await expectEqual(phone.open("/confirm-email?token=x").status, 410)
         }
@@ -77,7 +77,7 @@ import Testing
                 "code": try await site.token("password-reset", to: "ada@example.org"), "password": "qwerty123",
             ]
             let refused = try await browser.send(browser.open("/new-password").form(), fields)
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("commonly used password"))
         }
     }
@@ -130,20 +130,20 @@ import Testing
             _ = try await client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
             let browser = Browser(client.client)
             let start = try await Self.signIn(browser, "ada")
-            #expect(start.address == "/me/second-factor")
+            expectEqual(start.address, "/me/second-factor")
             #expect(start.text.contains("admins need a second factor"))
             try await expectEqual(browser.open("/console").status, 403)
             let setup = try await browser.send(start.form(), ["password": "password of ada"])
-            #expect(setup.headers[.cacheControl] == "no-store")
+            expectEqual(setup.headers[.cacheControl], "no-store")
             #expect(setup.html.contains("<svg xmlns"))
             let secret = String(try #require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
             let codes = try await browser.send(setup.form(), ["code": site.code(secret)])
-            #expect(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){5}/#).count == 10)
+            expectEqual(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){5}/#).count, 10)
             try await expectEqual(browser.open("/console").status, 200)
 
             try await site.advance(seconds: 30)
             let second = try await Self.signIn(browser, "ada")
-            #expect(browser.session == nil)
+            expectNil(browser.session)
             #expect(!second.html.contains("password of ada"))
             let form = try second.form("/sign-in/code")
             expect(try await browser.send(form, ["code": "wrong"]).text.contains("This code is wrong"))

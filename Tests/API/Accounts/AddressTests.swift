@@ -52,13 +52,13 @@ extension TestServer.Client {
                 "/v1/email-confirmations",
                 strings: ["token": token, "password": bob.password]
             )
-            #expect(wrong.code == "wrong-password")
+            expectEqual(wrong.code, "wrong-password")
             expect(try await !client.isConfirmed(ada))
             let right = try await client.post(
                 "/v1/email-confirmations",
                 strings: ["token": token, "password": ada.password]
             )
-            #expect(right.status == 204)
+            expectEqual(right.status, 204)
             expect(try await client.isConfirmed(ada))
             try await expectEqual(client.confirm(token, as: ada).status, 204)
         }
@@ -113,8 +113,8 @@ extension TestServer.Client {
 
     @Test func addressesThatOnlyLookAlikeAreDifferent() {
         #expect(FoldedAddress("mi\u{212A}e@example.org") != FoldedAddress("mike@example.org"))
-        #expect(FoldedAddress("A@BU\u{308}CHER.example") == FoldedAddress("a@bücher.example"))
-        #expect(FoldedAddress("Ada+1@example.org").mailbox == "ada@example.org")
+        expectEqual(FoldedAddress("A@BU\u{308}CHER.example"), FoldedAddress("a@bücher.example"))
+        expectEqual(FoldedAddress("Ada+1@example.org").mailbox, "ada@example.org")
     }
 }
 
@@ -153,7 +153,7 @@ extension TestServer.Client {
                 [.authorization: user.authorization, .idempotencyKey: "\(key)"],
                 body: body
             )
-            #expect(answer.status == 201, "\(answer.text)")
+            expectEqual(answer.status, 201, "\(answer.text)")
         }
     }
 
@@ -186,7 +186,7 @@ extension TestServer.Client {
             try await Self.send("/v1/donations", gift, keys: 0..<1, mallory, client)
             try await client.askForReset("username", "mallory")
             let exempt = try await site.mails(to: "stranger@example.org").dropFirst(10).compactMap(\.kind)
-            #expect(exempt.sorted() == ["donation-receipt", "password-reset"])
+            expectEqual(exempt.sorted(), ["donation-receipt", "password-reset"])
 
             try await site.advance(seconds: day)
             let later = try await client.again("mallory", id: mallory.id)
@@ -280,7 +280,7 @@ extension TestServer.Client {
             try await expectEqual(client.refresh(ada.refreshToken).status, 401)
             try await expectEqual([client.undo(thiefs), client.undo(owners)], [410, 410])
             let profile = try await client.send(.get, me, as: client.again("ada", id: ada.id)).json
-            #expect(profile["email"].string == "ada@example.org")
+            expectEqual(profile["email"].string, "ada@example.org")
             #expect(profile["emailConfirmed"].isJSONTrue)
         }
     }
@@ -312,7 +312,7 @@ extension TestServer.Client {
                 #"{"email": "king@example.org", "currentPassword": "no"}"#,
                 as: ada
             )
-            #expect(wrong.code == "wrong-password")
+            expectEqual(wrong.code, "wrong-password")
             let body = #"{"email": "king@example.org", "currentPassword": "password of ada"}"#
             try await expectEqual(client.patchCurrent(me, body, as: ada).status, 200)
             try await client.askForReset("username", "ada")
@@ -412,7 +412,7 @@ extension TestServer.Client {
             try await client.changeAddress(to: "king@example.org", as: ada)
             try await expectEqual(site.mails(to: "king@example.org").count, 1)
             let settings = try await client.send(.get, me + "/notification-settings", as: ada)
-            #expect(settings.json["emailStatus"].string == "active")
+            expectEqual(settings.json["emailStatus"].string, "active")
         }
     }
 
@@ -434,7 +434,7 @@ extension TestServer.Client {
             try await client.askForReset("email", "nobody@example.org")
             try await client.askForReset("email", "Home@example.org")
             let mails = try await site.mails(to: "home@example.org", "password-reset")
-            #expect(mails.count == 2)
+            expectEqual(mails.count, 2)
             for mail in mails { try await expectEqual(client.completeReset(mail.token), 204) }
             try await expectEqual(
                 [client.login("old", "a new one, too").status, client.login("new", "a new one, too").status],

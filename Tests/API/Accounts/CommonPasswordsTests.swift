@@ -1,10 +1,11 @@
+import TestAssertions
 import Testing
 
 @testable import APIKit
 
 @Suite struct CommonPasswordsTests {
     @Test func theEmbeddedListIsCompleteAndOmitsItsCredit() {
-        #expect(CommonPasswords.all.count == 12_369)
+        expectEqual(CommonPasswords.all.count, 12_369)
         #expect(CommonPasswords.contains("Password") && CommonPasswords.contains("broderick"))
         #expect(!CommonPasswords.contains("# MIT License"))
     }

@@ -16,8 +16,8 @@ import Testing
                 form.fields["dateOfBirth"] = step.typed
                 let page = try await browser.send(form)
                 form = try page.form()
-                #expect(page.status == step.status)
-                #expect(form.fields["dateOfBirth"] == step.typed ?? step.stored)
+                expectEqual(page.status, step.status)
+                expectEqual(form.fields["dateOfBirth"], step.typed ?? step.stored)
                 try await expectEqual(world.get("/v1/users/me").json["dateOfBirth"].string, step.stored)
             }
         }

@@ -40,10 +40,10 @@ import Testing
                 let updated = try await Self.update(#"{"email": "\#(email)"}"#, as: user, client)
                 for answer in [created, updated] {
                     let error = try #require(answer.json["errors"].array?.first, "\(email): \(answer.text)")
-                    #expect(answer.status == 422)
-                    #expect(error["pointer"].string == "/email")
-                    #expect(error["code"].string == "no-address")
-                    #expect(error["detail"].string?.contains(rule) == true, "\(email): \(answer.text)")
+                    expectEqual(answer.status, 422)
+                    expectEqual(error["pointer"].string, "/email")
+                    expectEqual(error["code"].string, "no-address")
+                    expectEqual(error["detail"].string?.contains(rule), true, "\(email): \(answer.text)")
                 }
             }
         }
@@ -55,19 +55,19 @@ import Testing
             for (email, rule) in Self.malformed {
                 let fields = ["name": "Eva", "email": email, "username": "eva", "password": "password of eva"]
                 let page = try await browser.send(signUp, fields)
-                #expect(page.status == 422, "\(email): \(page.text)")
+                expectEqual(page.status, 422, "\(email): \(page.text)")
                 #expect(page.text.contains(rule), "\(email): \(page.text)")
             }
             try await browser.signUp("ada")
             let settings = try await browser.open("/me/settings").form()
             for (email, rule) in Self.malformed {
                 let page = try await browser.send(settings, ["email": email, "language": "de"])
-                #expect(page.status == 422, "\(email): \(page.text)")
+                expectEqual(page.status, 422, "\(email): \(page.text)")
                 #expect(page.text.contains(rule), "\(email): \(page.text)")
             }
             let after = try await browser.open("/me/settings").form()
-            #expect(after.fields["email"] == "ada@example.org")
-            #expect(after.fields["language"] == "en")
+            expectEqual(after.fields["email"], "ada@example.org")
+            expectEqual(after.fields["language"], "en")
         }
     }
 
@@ -80,7 +80,7 @@ import Testing
             try await expectEqual(Self.signUp(" \(email) ", client).json["email"].string, email)
             let user = try await client.user("ada")
             let updated = try await Self.update(#"{"email": " \#(email) "}"#, as: user, client)
-            #expect(updated.json["email"].string == email)
+            expectEqual(updated.json["email"].string, email)
         }
     }
 
@@ -96,8 +96,8 @@ import Testing
             }
 
             let renamed = try await Self.update(#"{"name": "Ada L."}"#, as: user, client)
-            #expect(renamed.status == 200)
-            #expect(renamed.json["email"].string == "a..b@example.org")
+            expectEqual(renamed.status, 200)
+            expectEqual(renamed.json["email"].string, "a..b@example.org")
             try await expectEqual(Self.update(#"{"email": "a..b@example.org"}"#, as: user, client).status, 200)
             try await expectEqual(Self.update(#"{"email": "a..c@example.org"}"#, as: user, client).status, 422)
 

@@ -24,7 +24,7 @@ import Testing
             as: site.olga,
             body: #"{"role": "\#(role)"}"#
         )
-        #expect(added.status == 200)
+        expectEqual(added.status, 200)
         return path
     }
 
@@ -101,8 +101,8 @@ import Testing
                 "/v1/webhooks/"
                 + (try await site.make(path + "/webhooks", #"{"url": "https://example.org/olga"}"#, as: olga))
             let kinds = try await site.notifications(of: olga)
-            #expect(kinds.count { $0 == "manager-added" } == 1)
-            #expect(kinds.count { $0 == "webhook-added" } == 2)
+            expectEqual(kinds.count { $0 == "manager-added" }, 1)
+            expectEqual(kinds.count { $0 == "webhook-added" }, 2)
             expect(try await !site.notifications(of: site.dora).contains("webhook-added"))
             // These requests are already queued when she loses her role.
             for webhook in [hers, own] {
@@ -116,9 +116,9 @@ import Testing
                 body: isRemoved ? nil : #"{"role": "member"}"#
             )
             try await expectEqual(site.notifications(of: olga).count { $0 == "webhook-paused" }, 1)
-            #expect(outside.posts.withLockedValue { $0.map(\.url) } == ["https://example.org/olga"])
+            expectEqual(outside.posts.withLockedValue { $0.map(\.url) }, ["https://example.org/olga"])
             let paused = try await client.send(.get, hers, as: olga)
-            #expect(paused.json["status"].string == "disabled")
+            expectEqual(paused.json["status"].string, "disabled")
             #expect(paused.json["pausedAt"].string != nil)
             let enabled = try await client.send(
                 .patch,
@@ -127,11 +127,11 @@ import Testing
                 ifMatch: paused.headers[.eTag],
                 body: #"{"status": "active"}"#
             )
-            #expect(enabled.status == 200)
-            #expect(enabled.json["pausedAt"].string == nil)
+            expectEqual(enabled.status, 200)
+            expectNil(enabled.json["pausedAt"].string)
             _ = try await client.send(.post, hers + "/test", as: olga)
             try await site.runJobs()
-            #expect(outside.posts.withLockedValue { $0.last?.url } == "https://example.org/dora")
+            expectEqual(outside.posts.withLockedValue { $0.last?.url }, "https://example.org/dora")
         }
     }
 }

@@ -11,19 +11,20 @@ import Testing
             try await expectEqual(world.put("/profile", CharityWorld.profile).status, 200)
             let profile = try await world.client.send(.get, world.uri + "/profile", [.authorization: ""]).json
             let members = ["path", "address", "contactEmail", "timeZone", "taxYearStart"].map { profile[$0].string }
-            #expect(
-                members == ["/o/river-homes", "1 Quay\nBristol", "help@river.example", "America/New_York", "01-01"]
+            expectEqual(
+                members,
+                ["/o/river-homes", "1 Quay\nBristol", "help@river.example", "America/New_York", "01-01"]
             )
 
             try await world.put("/profile", CharityWorld.profile)
             let log = try await world.get(world.uri + "/activity").json["items"].array ?? []
-            #expect(log.map { $0["action"].string } == ["profile-changed", "event-created"])
+            expectEqual(log.map { $0["action"].string }, ["profile-changed", "event-created"])
 
             for (member, value) in [
                 ("timeZone", "Mars"), ("taxYearStart", "02-29"), ("slug", "2026"), ("contactEmail", "a"),
             ] {
                 let refused = try await world.put("/profile", #"{"\#(member)": "\#(value)"}"#)
-                #expect(refused.json["errors"].array?.map { $0["pointer"].string } == ["/\(member)"])
+                expectEqual(refused.json["errors"].array?.map { $0["pointer"].string }, ["/\(member)"])
             }
         }
     }
@@ -42,7 +43,7 @@ import Testing
             let visitor = Browser(world.client.client)
             for name in ["river-homes", "St-Marys-Cafe", world.organization] {
                 let page = try await visitor.open("/o/\(name)")
-                #expect(page.address == "/o/st-marys-cafe")
+                expectEqual(page.address, "/o/st-marys-cafe")
                 #expect(page.text.contains("Roofs"))
             }
             expect(try await visitor.open("/o/st-marys-cafe/terms").text.contains("<b>Be kind</b>"))
@@ -57,13 +58,13 @@ import Testing
             try await world.put("/profile", CharityWorld.profile)
             let donation = try await world.give(500, as: world.client.user("berta"))
             let mail = try #require(try await world.mails("donation-receipt", to: "berta").first)
-            #expect(mail.value("From") == "River Homes via Gala <gala@localhost>")
-            #expect(mail.value("Reply-To") == "<help@river.example>")
+            expectEqual(mail.value("From"), "River Homes via Gala <gala@localhost>")
+            expectEqual(mail.value("Reply-To"), "<help@river.example>")
             for text in ["/me/gifts/\(donation)", "River Homes Trust\r\n1 Quay\r\nBristol\r\nCharity 112233"] {
                 #expect(mail.firstText.contains(text), "\(mail.firstText)")
             }
-            #expect(mail.attachedFiles.map(\.isPDF) == [true])
-            #expect(mail.attachedFiles.first?.type.parameters["name"] == "receipt-\(donation).pdf")
+            expectEqual(mail.attachedFiles.map(\.isPDF), [true])
+            expectEqual(mail.attachedFiles.first?.type.parameters["name"], "receipt-\(donation).pdf")
         }
     }
 
@@ -76,7 +77,7 @@ import Testing
             try await expectEqual(world.put("/bank-account", account.replacing("89", with: "88")).status, 422)
             try await expectEqual(world.put("/bank-account", account).status, 200)
             let form = try await world.browser(manager).open("/organize/\(world.event)/money").form()
-            #expect(form.fields["bankAccount"] == "DE89 3704 0044 0532 0130 00")
+            expectEqual(form.fields["bankAccount"], "DE89 3704 0044 0532 0130 00")
             try await expectEqual(world.notifications("bank-account-changed", of: world.owner).count, 1)
             expect(try await !world.get(world.uri + "/profile").text.contains("3704"))
         }
@@ -88,16 +89,16 @@ import Testing
             let browser = try await world.browser(treasurer)
             let form = try await browser.open("/organizations/new").form()
             let wrong = try await browser.send(form, ["name": "Choir", "timeZone": "Mars"])
-            #expect(wrong.status == 422)
-            #expect(wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
+            expectEqual(wrong.status, 422)
+            expectEqual(wrong.html.matches(of: #/aria-invalid="true"/#).count, 1)
             let typed = ["name": "Choir", "timeZone": "europe/london", "taxYearMonth": "4", "taxYearDay": "6"]
             let home = try await browser.send(form, typed)
             try await expectEqual(browser.send(form, typed).address, home.address)
             let id = try #require(home.address.split(separator: "/").last)
             try await expectEqual(world.get("/v1/organizations/\(id)/profile").json["taxYearStart"].string, "04-06")
             let fields = try await browser.open("/organize/new").form().fields
-            #expect(fields["organization"] == String(id))
-            #expect(fields["timeZone"] == "Europe/London")
+            expectEqual(fields["organization"], String(id))
+            expectEqual(fields["timeZone"], "Europe/London")
             for tab in ["profile", "team", "statements", "activity", "notifications"] {
                 try await expectEqual(browser.open("\(home.address)/\(tab)").status, 200, "\(tab)")
                 try await expectEqual(browser.open("/organizations/\(world.organization)/\(tab)").status, 403, "\(tab)")

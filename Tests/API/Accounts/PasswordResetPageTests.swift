@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -7,7 +8,7 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let page = try await browser.open("/forgot-password")
-            #expect(page.status == 200)
+            expectEqual(page.status, 200)
             #expect(page.text.contains("Password reset is not available"))
             #expect(!page.text.contains("Send the link"))
 

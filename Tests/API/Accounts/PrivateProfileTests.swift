@@ -22,7 +22,7 @@ import Testing
         try await server.test { client async throws in
             let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
             let saved = try await client.send(.put, Self.path, as: ada, body: Self.body).json
-            #expect(saved["lifeEvents"].array?.map { $0["title"].string } == ["Degree", "Wedding"])
+            expectEqual(saved["lifeEvents"].array?.map { $0["title"].string }, ["Degree", "Wedding"])
             let read = try await client.send(.get, Self.path, as: ada)
             try await expectEqual(client.send(.put, Self.path, as: ada, body: read.text).json, saved)
             try await expectEqual(client.send(.get, "/v1/users/me/export", as: ada).json["privateProfile"], saved)
@@ -34,7 +34,7 @@ import Testing
                 as: ada,
                 body: Self.body.replacing("2004", with: "2005")
             )
-            #expect(refused.json["errors"].array?.first?["pointer"].string == "/lifeEvents/1/date")
+            expectEqual(refused.json["errors"].array?.first?["pointer"].string, "/lifeEvents/1/date")
             _ = try await client.send(.put, Self.path, as: ada, body: "{}")
             try await expectEqual(client.send(.get, Self.path, as: ada).json["lifeEvents"], .array([]))
             server.backend.level = .realMoney
@@ -57,8 +57,8 @@ import Testing
             let page = try await browser.send(form, ["title1": "", "title3": "Move", "date3": "2020-01-31"])
             #expect(page.text.contains("are saved"))
             let saved = try await client.send(.get, Self.path, as: ada).json
-            #expect(saved["lifeEvents"].array?.map { $0["title"].string } == ["Move", "Wedding"])
-            #expect(saved["postalAddress"]["street"].string == "1 Zebra Lane\nFlat 2")
+            expectEqual(saved["lifeEvents"].array?.map { $0["title"].string }, ["Move", "Wedding"])
+            expectEqual(saved["postalAddress"]["street"].string, "1 Zebra Lane\nFlat 2")
         }
     }
 }

@@ -42,13 +42,13 @@ import Testing
     )
     func codesMatchTheRFC(seconds: UInt64, code: String) {
         let step = TOTP.step(at: Instant(milliseconds: seconds * 1_000))
-        #expect(TOTP.system.code(Array("12345678901234567890".utf8), step: step) == code)
+        expectEqual(TOTP.system.code(Array("12345678901234567890".utf8), step: step), code)
     }
 
     @Test func theKeyURIEncodesItsParts() throws {
-        #expect(["f", "foob", "foobar"].map { TOTP.base32(Array($0.utf8)) } == ["MY", "MZXW6YQ", "MZXW6YTBOI"])
+        expectEqual(["f", "foob", "foobar"].map { TOTP.base32(Array($0.utf8)) }, ["MY", "MZXW6YQ", "MZXW6YTBOI"])
         let setup = TOTPSetup(secret: Array("fooba".utf8), issuer: "Gö: &", username: try #require(Username("a+b@c")))
-        #expect(setup.uri == "otpauth://totp/G%C3%B6%20%26:a%2Bb%40c?secret=MZXW6YTB&issuer=G%C3%B6%20%26")
+        expectEqual(setup.uri, "otpauth://totp/G%C3%B6%20%26:a%2Bb%40c?secret=MZXW6YTB&issuer=G%C3%B6%20%26")
     }
 
     @Test func addingAndRemovingNeedThePassword() async throws {
@@ -86,7 +86,7 @@ import Testing
             )
             try await expectEqual(client.login("ada", ada.password).status, 201)
             let kinds = try await site.mails(to: "ada@example.org").compactMap(\.kind)
-            #expect(kinds.sorted() == ["second-factor-added", "second-factor-removed", "welcome"])
+            expectEqual(kinds.sorted(), ["second-factor-added", "second-factor-removed", "welcome"])
         }
     }
 
@@ -195,7 +195,7 @@ import Testing
             try await expectEqual(listUsers(full), 401)
             try await expectEqual(listUsers(client.refresh(full.json["refreshToken"].string ?? "")), 403)
             let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array
-            #expect(checks?.first { $0["name"].string == "second-factor" }?["status"].string == "ok")
+            expectEqual(checks?.first { $0["name"].string == "second-factor" }?["status"].string, "ok")
         }
     }
 

@@ -12,10 +12,10 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let session = try await client.login("admin", "secret")
-            #expect(session.status == 201)
-            #expect(session.json["tokenType"] == .string("Bearer"))
-            #expect(session.json["expiresIn"] == .int(600))
-            #expect(session.headers[.cacheControl] == "no-store")
+            expectEqual(session.status, 201)
+            expectEqual(session.json["tokenType"], .string("Bearer"))
+            expectEqual(session.json["expiresIn"], .int(600))
+            expectEqual(session.headers[.cacheControl], "no-store")
             let token = try #require(session.json["accessToken"].string)
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status, 200)
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "bearer  \(token)"]).status, 200)
@@ -42,10 +42,10 @@ import Testing
     func allWrongCredentialsGetTheSameResponse(username: String, password: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.login(username, password)
-            #expect(answer.status == 401)
-            #expect(answer.code == "unauthenticated")
-            #expect(answer.headers[.wwwAuthenticate]?.hasPrefix("Bearer") == true)
-            #expect(answer.json["detail"] == .string("The user name or the password is wrong."))
+            expectEqual(answer.status, 401)
+            expectEqual(answer.code, "unauthenticated")
+            expectEqual(answer.headers[.wwwAuthenticate]?.hasPrefix("Bearer"), true)
+            expectEqual(answer.json["detail"], .string("The user name or the password is wrong."))
         }
     }
 
@@ -54,9 +54,9 @@ import Testing
         try await server.test { client async throws in
             for _ in 0..<5 { try await expectEqual(client.login("eve", "wrong").status, 401) }
             let refused = try await client.login("eve", "public")
-            #expect(refused.status == 429)
-            #expect(refused.code == "rate-limited")
-            #expect(refused.headers[.retryAfter] == "1")
+            expectEqual(refused.status, 429)
+            expectEqual(refused.code, "rate-limited")
+            expectEqual(refused.headers[.retryAfter], "1")
             try await expectEqual(client.login("admin", "secret").status, 201)
             server.advance(seconds: 1)
             try await expectEqual(client.login("eve", "wrong").status, 401)
@@ -74,8 +74,8 @@ import Testing
             try await expectEqual(client.login("admin", "secret").status, 201)
             for name in ["admin", "eve", "admin"] { try await expectEqual(client.login(name, "wrong").status, 401) }
             let refused = try await client.login("eve", "public")
-            #expect(refused.status == 429)
-            #expect(refused.code == "rate-limited")
+            expectEqual(refused.status, 429)
+            expectEqual(refused.code, "rate-limited")
             #expect(refused.headers[.retryAfter] != nil)
         }
     }
@@ -101,9 +101,9 @@ import Testing
     func malformedBodiesGetSpecificErrors(body: String, status: Int, pointer: String?) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(.post, "/v1/sessions", body: body)
-            #expect(answer.status == status)
+            expectEqual(answer.status, status)
             #expect(answer.code == (status == 413 ? "body-too-large" : pointer == nil ? "malformed-json" : "invalid"))
-            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
     }
 
@@ -118,8 +118,8 @@ import Testing
         try await TestServer().test { client async throws in
             let headers: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]
             let answer = try await client.send(.post, "/v1/sessions", headers, body: "username=admin&password=secret")
-            #expect(answer.status == 415)
-            #expect(answer.code == "unsupported-media-type")
+            expectEqual(answer.status, 415)
+            expectEqual(answer.code, "unsupported-media-type")
         }
     }
 

@@ -58,7 +58,7 @@ import Testing
             #expect([signUp, change, reset].map(\.status) == (refuses ? [422, 422, 422] : [201, 204, 204]))
             guard refuses else { return }
             let errors = [signUp, change, reset].compactMap { $0.json["errors"].array?.first }
-            #expect(errors.map { $0["pointer"].string } == ["/password", "/newPassword", "/password"])
+            expectEqual(errors.map { $0["pointer"].string }, ["/password", "/newPassword", "/password"])
             #expect(errors.allSatisfy { $0["code"].string == "common-password" })
         }
     }

@@ -14,14 +14,14 @@ import Testing
         try await server.browse { browser async throws in
             try await browser.signUp("ada", name: "Ada")
             let known = try await browser.open("/sign-in?next=%2Fnowhere")
-            #expect(known.address == "/nowhere")
+            expectEqual(known.address, "/nowhere")
             #expect(known.text.contains("Ada"))
             let out = try await browser.send(known.form("/sign-out"))
-            #expect(browser.session == nil)
+            expectNil(browser.session)
             #expect(out.text.contains("Sign in"))
             let gate = try await browser.open("/sign-in?next=%2Fnowhere%3Fa%3D1")
             let back = try await browser.send(gate.form(), ["username": "ADA", "password": "password of ada"])
-            #expect(back.address == "/nowhere?a=1")
+            expectEqual(back.address, "/nowhere?a=1")
             #expect(back.text.contains("Ada"))
         }
     }
@@ -31,7 +31,7 @@ import Testing
         try await server.browse { browser async throws in
             let gate = try await browser.open("/sign-in")
             let refused = try await browser.send(gate.form(), ["username": "nobody", "password": "a wrong one"])
-            #expect(refused.status == 401)
+            expectEqual(refused.status, 401)
             #expect(refused.text.contains("Username and password do not match"))
             try expectEqual(refused.form().fields["username"], "nobody")
             #expect(!refused.html.contains("a wrong one"))
@@ -46,7 +46,7 @@ import Testing
             let page = try await browser.open("/sign-up")
             let fields = ["name": " Eva ", "email": "eva@", "username": "eva", "password": "short"]
             let refused = try await browser.send(page.form(), fields)
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("Two things to change"))
             #expect(refused.text.contains("Must be an email address."))
             #expect(refused.html.contains(#"id="password-error""#))
@@ -54,7 +54,7 @@ import Testing
             #expect(!refused.html.contains("short"))
             let better = ["email": "eva@example.org", "username": "Ada", "password": "long enough"]
             let taken = try await browser.send(refused.form(), better)
-            #expect(taken.status == 409)
+            expectEqual(taken.status, 409)
             #expect(taken.text.contains("“Ada” is already taken"))
             let done = try await browser.send(taken.form(), ["username": "eva", "password": "long enough"])
             #expect(done.text.contains("Eva"))
@@ -86,10 +86,10 @@ import Testing
             let before = server.backend.contents
             let form = try await browser.open("/nowhere").form("/sign-out")
             let refused = try await browser.send(form, headers: headers)
-            #expect(refused.status == 403)
+            expectEqual(refused.status, 403)
             #expect(refused.text.contains("came from another site") || refused.text.contains("Please fill it in again"))
             #expect(browser.session != nil)
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -99,7 +99,7 @@ import Testing
             let form = try await browser.open("/forgot-password").form()
             try await browser.signUp("ada")
             let again = try await browser.send(form, ["username": "ada"])
-            #expect(again.status == 403)
+            expectEqual(again.status, 403)
             #expect(again.text.contains("Please check the form and send it again"))
             expect(try await browser.send(again.form()).text.contains("Check your email"))
         }
@@ -107,9 +107,9 @@ import Testing
 
     @Test func redirectTargetsMustBeLocal() {
         for place in ["//evil.example", "https://evil.example", "/\\evil.example", "evil", "/a b", "/ä", "", "\n/"] {
-            #expect(URLText.local(place) == "/", "\(place)")
+            expectEqual(URLText.local(place), "/", "\(place)")
         }
-        #expect(URLText.local("/me?a=%2F") == "/me?a=%2F")
+        expectEqual(URLText.local("/me?a=%2F"), "/me?a=%2F")
     }
 
     // MARK: Sessions
@@ -140,7 +140,7 @@ import Testing
                 server.users.revocations.note(try await server.users.accounts.endSession(session.id, of: user))
             }
             #expect(!(try await browser.open("/nowhere").text.contains("Ada")))
-            #expect(browser.session == nil)
+            expectNil(browser.session)
         }
     }
 

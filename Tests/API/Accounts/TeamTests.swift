@@ -119,8 +119,8 @@ import Testing
                 #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
             )
             let log = (try await world.get(world.uri + "/activity").json["items"].array ?? []).prefix(2)
-            #expect(log.map { $0["action"].string } == ["payout-requested", "gift-refunded"])
-            #expect(log.map { $0["amount"]["amount"].int } == [300, 200])
+            expectEqual(log.map { $0["action"].string }, ["payout-requested", "gift-refunded"])
+            expectEqual(log.map { $0["amount"]["amount"].int }, [300, 200])
             #expect(log.allSatisfy { $0["userId"].string == world.owner.id && $0["eventId"].string == world.event })
         }
     }

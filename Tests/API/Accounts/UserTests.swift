@@ -18,28 +18,28 @@ import Testing
                  "dateOfBirth": "1990-02-28", "location": "Reno"}
                 """
             let made = try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
-            #expect(made.status == 201)
+            expectEqual(made.status, 201)
             let id = try #require(made.json["id"].string)
-            #expect(made.headers[.location] == "/v1/users/me")
+            expectEqual(made.headers[.location], "/v1/users/me")
             #expect(!id.isEmpty)
-            #expect(made.json["username"] == .string("Amelie"))
-            #expect(made.json["roles"] == .array([.string("donor")]))
-            #expect(made.json["password"] == .null)
+            expectEqual(made.json["username"], .string("Amelie"))
+            expectEqual(made.json["roles"], .array([.string("donor")]))
+            expectEqual(made.json["password"], .null)
             #expect(!made.text.contains("long enough") && !made.text.contains("scrypt"))
             let session = try await client.login("amelie", "long enough")
-            #expect(session.status == 201)
+            expectEqual(session.status, 201)
             let token = try #require(session.json["accessToken"].string)
             let own = try await client.send(.get, "/v1/users/me", [.authorization: "Bearer \(token)"])
-            #expect(own.status == 200)
-            #expect(own.json == made.json)
-            #expect(own.headers[.eTag] == made.headers[.eTag])
+            expectEqual(own.status, 200)
+            expectEqual(own.json, made.json)
+            expectEqual(own.headers[.eTag], made.headers[.eTag])
             let tag = try #require(own.headers[.eTag])
             let known = try await client.send(
                 .get,
                 "/v1/users/me",
                 [.authorization: "Bearer \(token)", .ifNoneMatch: tag]
             )
-            #expect(known.status == 304)
+            expectEqual(known.status, 304)
             #expect(known.text.isEmpty)
         }
     }
@@ -50,8 +50,8 @@ import Testing
                 for _ in 0..<20 { group.addTask { try await client.signUp("amelie") } }
                 return try await group.reduce(into: []) { $0.append($1) }
             }
-            #expect(answers.filter { $0.status == 201 }.count == 1)
-            #expect(answers.filter { $0.status == 409 && $0.code == "username-taken" }.count == 19)
+            expectEqual(answers.filter { $0.status == 201 }.count, 1)
+            expectEqual(answers.filter { $0.status == 409 && $0.code == "username-taken" }.count, 19)
         }
     }
 
@@ -59,8 +59,8 @@ import Testing
     func operatorNamesAreReserved(name: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.signUp(name)
-            #expect(answer.status == 409)
-            #expect(answer.code == "username-taken")
+            expectEqual(answer.status, 409)
+            expectEqual(answer.code, "username-taken")
             try await expectEqual(client.login("admin", "password of admin").status, 401)
         }
     }
@@ -75,17 +75,17 @@ import Testing
                 return try await group.reduce(into: []) { $0.append($1) }
             }
             #expect(answers.allSatisfy { $0.status == 201 })
-            #expect(Set(answers.map(\.bytes)).count == 1)
-            #expect(Set(answers.map { $0.headers[.eTag] }).count == 1)
-            #expect(answers.filter { $0.headers[.idempotentReplayed] == nil }.count == 1)
+            expectEqual(Set(answers.map(\.bytes)).count, 1)
+            expectEqual(Set(answers.map { $0.headers[.eTag] }).count, 1)
+            expectEqual(answers.filter { $0.headers[.idempotentReplayed] == nil }.count, 1)
             try await expectEqual(client.login("amelie", "password of amelie").status, 201)
             let other = try await client.send(.post, "/v1/users", headers, body: TestServer.Client.signUpBody("Amelie"))
-            #expect(other.status == 422)
-            #expect(other.code == "idempotency-key-reused")
+            expectEqual(other.status, 422)
+            expectEqual(other.code, "idempotency-key-reused")
             let late: HTTPFields = [.authorization: "", .idempotencyKey: "k-2"]
             for isReplay in [false, true] {
                 let taken = try await client.send(.post, "/v1/users", late, body: body)
-                #expect(taken.code == "username-taken")
+                expectEqual(taken.code, "username-taken")
                 #expect((taken.headers[.idempotentReplayed] == "true") == isReplay)
             }
             // Neither the password nor a fast digest of it is stored.
@@ -108,8 +108,8 @@ import Testing
             let before = server.backend.contents
             for _ in 0..<5 {
                 let answer = try await client.send(.post, "/v1/users", headers, body: other)
-                #expect(answer.status == 422)
-                #expect(answer.code == "idempotency-key-reused")
+                expectEqual(answer.status, 422)
+                expectEqual(answer.code, "idempotency-key-reused")
                 #expect(!answer.text.contains(try #require(first.json["id"].string)))
             }
             // These guesses share the login's failure limit, which is now exhausted.
@@ -117,10 +117,10 @@ import Testing
             try await expectEqual(client.login("amelie", "password of amelie").status, 429)
             server.advance(seconds: 1)
             let again = try await client.send(.post, "/v1/users", headers, body: body)
-            #expect(again.status == 201)
-            #expect(again.bytes == first.bytes)
-            #expect(again.headers[.idempotentReplayed] == "true")
-            #expect(server.backend.contents == before)
+            expectEqual(again.status, 201)
+            expectEqual(again.bytes, first.bytes)
+            expectEqual(again.headers[.idempotentReplayed], "true")
+            expectEqual(server.backend.contents, before)
             try await expectEqual(client.login("amelie", "no pass of amelie").status, 401)
         }
     }
@@ -137,8 +137,8 @@ import Testing
                 var headers: HTTPFields = [.authorization: ""]
                 headers[.idempotencyKey] = key
                 let answer = try await client.send(.post, "/v1/users", headers, body: body)
-                #expect(answer.status == 409)
-                #expect(answer.code == "username-taken")
+                expectEqual(answer.status, 409)
+                expectEqual(answer.code, "username-taken")
                 #expect((answer.headers[.idempotentReplayed] == "true") == isReplay)
             }
             try await expectComparison(client.signUp("berta").status, !=, 201)
@@ -169,9 +169,9 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
-            #expect(answer.status == status)
-            #expect(answer.code == code)
-            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            expectEqual(answer.status, status)
+            expectEqual(answer.code, code)
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             #expect(server.backend.contents.isEmpty)
         }
     }
@@ -194,18 +194,18 @@ import Testing
             try await expectEqual(client.send(.patch, me, as: user, ifMatch: "\"1\"", body: "{}").status, 412)
             let body = #"{"location": "Reno", "dateOfBirth": "1990-01-01"}"#
             let changed = try await client.send(.patch, me, as: user, ifMatch: tag, body: body)
-            #expect(changed.status == 200)
-            #expect(changed.json["location"] == .string("Reno"))
-            #expect(changed.json["name"] == .string("Name of amelie"))
+            expectEqual(changed.status, 200)
+            expectEqual(changed.json["location"], .string("Reno"))
+            expectEqual(changed.json["name"], .string("Name of amelie"))
             let stale = try await client.send(.patch, me, as: user, ifMatch: tag, body: #"{"name": "B"}"#)
-            #expect(stale.code == "precondition-failed")
+            expectEqual(stale.code, "precondition-failed")
             let next = changed.headers[.eTag]
             for wrong in [#"{"id": "5"}"#, #"{"roles": ["admin"]}"#, #"{"username": "b"}"#, #"{"name": null}"#] {
                 try await expectEqual(client.send(.patch, me, as: user, ifMatch: next, body: wrong).status, 422)
             }
             let taken = try await client.send(.patch, me, as: user, ifMatch: next, body: #"{"location": null}"#)
-            #expect(taken.json["location"] == .null)
-            #expect(taken.json["dateOfBirth"] == .string("1990-01-01"))
+            expectEqual(taken.json["location"], .null)
+            expectEqual(taken.json["dateOfBirth"], .string("1990-01-01"))
         }
     }
 
@@ -215,20 +215,20 @@ import Testing
             let user = try await client.user("amelie")
             server.backend.failures = FailureOdds(noLeader: 1_000)
             let answer = try await client.send(.get, "/v1/users/me", as: user)
-            #expect(answer.status == 503)
-            #expect(answer.code == "no-leader")
+            expectEqual(answer.status, 503)
+            expectEqual(answer.code, "no-leader")
             #expect(answer.headers[.retryAfter] != nil)
             // Operators can still log in.
             try await expectEqual(client.login("admin", "secret").status, 201)
             server.backend.failures = FailureOdds(unknownWithoutEffect: 1_000)
             let unknown = try await client.signUp("berta")
-            #expect(unknown.status == 504)
-            #expect(unknown.code == "outcome-unknown")
-            #expect(unknown.headers[.location] == "/v1/users/me")
+            expectEqual(unknown.status, 504)
+            expectEqual(unknown.code, "outcome-unknown")
+            expectEqual(unknown.headers[.location], "/v1/users/me")
             let keyed: HTTPFields = [.authorization: "", .idempotencyKey: "k"]
             let lost = try await client.send(.post, "/v1/users", keyed, body: TestServer.Client.signUpBody("berta"))
-            #expect(lost.status == 504)
-            #expect(lost.headers[.location] == "/v1/users/me")
+            expectEqual(lost.status, 504)
+            expectEqual(lost.headers[.location], "/v1/users/me")
         }
     }
 }
@@ -239,10 +239,10 @@ import Testing
         try await server.test { client async throws in
             let user = try await client.user("amelie")
             let answer = try await client.refresh(user.refreshToken)
-            #expect(answer.status == 201)
-            #expect(answer.json["tokenType"] == .string("Bearer"))
-            #expect(answer.json["expiresIn"] == .int(600))
-            #expect(answer.headers[.cacheControl] == "no-store")
+            expectEqual(answer.status, 201)
+            expectEqual(answer.json["tokenType"], .string("Bearer"))
+            expectEqual(answer.json["expiresIn"], .int(600))
+            expectEqual(answer.headers[.cacheControl], "no-store")
             let next = try #require(answer.json["refreshToken"].string)
             // A retry succeeds, because the response may have been lost.
             try await expectEqual(client.refresh(user.refreshToken).json["refreshToken"].string, next)
@@ -292,7 +292,7 @@ import Testing
             let uri = "/v1/users/\(one.id)/sessions"
             for _ in 0..<2 {
                 let answer = try await client.send(.delete, uri)
-                #expect(answer.status == 204)
+                expectEqual(answer.status, 204)
                 #expect(answer.bytes.isEmpty)
                 for session in [one, other] {
                     try await expectEqual(client.send(.get, "/v1/users/me", as: session).status, 401)
@@ -307,8 +307,8 @@ import Testing
             try await expectEqual(client.send(.delete, uri, as: again).code, "forbidden")
             for unknown in ["5", "0", "amelie", "99999999999999999999"] {
                 let answer = try await client.send(.delete, "/v1/users/\(unknown)/sessions")
-                #expect(answer.status == 404, "\(unknown)")
-                #expect(answer.code == "not-found", "\(unknown)")
+                expectEqual(answer.status, 404, "\(unknown)")
+                expectEqual(answer.code, "not-found", "\(unknown)")
             }
         }
     }
@@ -333,8 +333,8 @@ import Testing
             let uri = "/v1/users/me/password"
             let wrong = #"{"currentPassword": "wrong", "newPassword": "another one"}"#
             let answer = try await client.send(.put, uri, as: one, body: wrong)
-            #expect(answer.status == 403)
-            #expect(answer.code == "wrong-password")
+            expectEqual(answer.status, 403)
+            expectEqual(answer.code, "wrong-password")
             let short = #"{"currentPassword": "\#(one.password)", "newPassword": "short"}"#
             try await expectEqual(client.send(.put, uri, as: one, body: short).status, 422)
             let right = #"{"currentPassword": "\#(one.password)", "newPassword": "another one"}"#
@@ -352,11 +352,11 @@ import Testing
             _ = try await client.user("amelie")
             let wrong = try await client.login("amelie", "wrong")
             let nobody = try await client.login("nobody", "wrong")
-            #expect(wrong.status == 401)
-            #expect(nobody.status == 401)
-            #expect(wrong.json["title"] == nobody.json["title"])
-            #expect(wrong.json["detail"] == nobody.json["detail"])
-            #expect(wrong.headers[.wwwAuthenticate] == nobody.headers[.wwwAuthenticate])
+            expectEqual(wrong.status, 401)
+            expectEqual(nobody.status, 401)
+            expectEqual(wrong.json["title"], nobody.json["title"])
+            expectEqual(wrong.json["detail"], nobody.json["detail"])
+            expectEqual(wrong.headers[.wwwAuthenticate], nobody.headers[.wwwAuthenticate])
         }
     }
 
@@ -381,7 +381,7 @@ import Testing
             try await expectEqual(client.send(.get, "/v1/users/me", as: other).status, 200)
             server.backend.failures = .each(perMille: 1_000)
             let blind = try await client.send(.get, "/v1/users/me", as: other)
-            #expect(blind.status == 503)
+            expectEqual(blind.status, 503)
             #expect(blind.headers[.retryAfter] != nil)
             try await expectEqual(client.send(.get, "/v1/kv").status, 200)
             server.backend.failures = .none
@@ -438,7 +438,7 @@ import Testing
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status, 401)
             server.operators.replace(file)
             try await expectEqual(status(), 200)
-            #expect(file.endingTokens(of: "nobody") == nil)
+            expectNil(file.endingTokens(of: "nobody"))
         }
     }
 
@@ -454,14 +454,14 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.get, "/.well-known/jwks.json", [.authorization: ""])
-            #expect(answer.status == 200)
+            expectEqual(answer.status, 200)
             let key = try #require(answer.json["keys"].array?.first)
-            #expect(key["kid"].string == server.keys.keys[0].id)
-            #expect(key["kty"] == .string("OKP"))
-            #expect(key["crv"] == .string("Ed25519"))
+            expectEqual(key["kid"].string, server.keys.keys[0].id)
+            expectEqual(key["kty"], .string("OKP"))
+            expectEqual(key["crv"], .string("Ed25519"))
             let x = try #require(key["x"].string.flatMap { Base64.decodeForAddresses($0) })
-            #expect(x == [UInt8](server.keys.keys[0].key.publicKey.rawRepresentation))
-            #expect(key["d"] == .null)
+            expectEqual(x, [UInt8](server.keys.keys[0].key.publicKey.rawRepresentation))
+            expectEqual(key["d"], .null)
         }
     }
 }

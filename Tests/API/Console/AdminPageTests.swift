@@ -33,7 +33,7 @@ import Testing
             let grant = ["step": "make-admin", "sure": "on"]
             expect(try await admin.send(page.form(), grant).text.contains("This user is an admin."))
             let roles = try await site.client.send(.get, "/v1/users/\(site.dora.id)").json["roles"].array
-            #expect(roles?.compactMap(\.string) == ["donor", "admin"])
+            expectEqual(roles?.compactMap(\.string), ["donor", "admin"])
 
             let dora = try await site.browser(site.dora)
             _ = try await admin.send(page.form(), grant)
@@ -56,7 +56,7 @@ import Testing
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let form = try await admin.open("/console/moderation/users?q=ada").form()
             let unconfirmed = try await admin.send(form, ["step": "remove-second-factor"])
-            #expect(unconfirmed.status == 422)
+            expectEqual(unconfirmed.status, 422)
             #expect(unconfirmed.text.contains("Remove the second factor"))
             let removed = try await admin.send(form, ["step": "remove-second-factor", "sure": "on"])
             #expect(removed.text.contains("They have no second factor."))
@@ -118,7 +118,7 @@ import Testing
             let (form, typed) = (try await admin.open("/console/mail-test").form(), ["address": "tim@example.org"])
             try await expectEqual(admin.send(form, ["address": "tim"]).status, 422)
             expect(try await admin.send(form, typed).text.contains("accepted the email"))
-            #expect(outside.accepted.withLockedValue { $0.map(\.recipient) } == ["tim@example.org"])
+            expectEqual(outside.accepted.withLockedValue { $0.map(\.recipient) }, ["tim@example.org"])
             outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: "554 <tim> Relay denied") }
             expect(try await admin.send(form, typed).text.contains("The email was not sent. 554 <tim> Relay denied"))
         }

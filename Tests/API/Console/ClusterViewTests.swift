@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APIConsole
@@ -23,12 +24,12 @@ import Testing
     @Test func aDownVoterLeavesNoMargin() {
         let view = view(voters: [1, 2, 3])
         #expect(view.lead.contains("no other node may stop"))
-        #expect(view.advice?.contains("galactl node replace") == true)
+        expectEqual(view.advice?.contains("galactl node replace"), true)
     }
 
     @Test func aDownNodeWhoseReplicasWereRebuiltCanBeDecommissioned() {
         let view = view(voters: [1, 3, 4])
-        #expect(view.lead == "Every partition has all its replicas on the other nodes.")
-        #expect(view.advice?.contains("galactl node decommission") == true)
+        expectEqual(view.lead, "Every partition has all its replicas on the other nodes.")
+        expectEqual(view.advice?.contains("galactl node decommission"), true)
     }
 }

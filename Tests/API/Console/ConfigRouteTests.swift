@@ -18,21 +18,21 @@ import Testing
         try await server.test { client async throws in
             let path = "/v1/config/effects"
             let first = try await client.send(.get, path)
-            #expect(first.json["value"].string == "run")
-            #expect(first.json["changedAt"].string == nil)
+            expectEqual(first.json["value"].string, "run")
+            expectNil(first.json["changedAt"].string)
             let tag = try #require(first.headers[.eTag])
             let body = #"{"value": "hold", "comment": "A copy"}"#
             try await expectEqual(client.send(.put, path, body: body).status, 428)
             let held = try await client.send(.put, path, [.ifMatch: tag], body: body)
-            #expect(held.status == 200)
-            #expect(held.json["value"].string == "hold")
-            #expect(held.json["comment"].string == "A copy")
+            expectEqual(held.status, 200)
+            expectEqual(held.json["value"].string, "hold")
+            expectEqual(held.json["comment"].string, "A copy")
             try await expectEqual(client.send(.put, path, [.ifMatch: tag], body: body).status, 412)
             let wrong = try await client.send(.put, path, [.ifMatch: tag], body: #"{"value": "stop"}"#)
-            #expect(wrong.status == 422)
-            #expect(wrong.json["errors"].array?.first?["pointer"].string == "/value")
+            expectEqual(wrong.status, 422)
+            expectEqual(wrong.json["errors"].array?.first?["pointer"].string, "/value")
             let all = try await client.send(.get, "/v1/config").json["items"].array
-            #expect(all?.first?["value"].string == "hold")
+            expectEqual(all?.first?["value"].string, "hold")
             try await expectEqual(client.send(.get, "/v1/config/nothing").status, 404)
         }
     }
@@ -40,29 +40,29 @@ import Testing
     @Test func changesAreVersionedListedAndRolledBack() async throws {
         try await TestServer().test { client async throws in
             let first = try await client.configure("tickets.holdSeconds", "120")
-            #expect(first.json["value"].int == 120)
-            #expect(first.json["default"].int == 600)
-            #expect(first.json["version"].int == 1)
-            #expect(first.json["changedBy"].string == "1")
+            expectEqual(first.json["value"].int, 120)
+            expectEqual(first.json["default"].int, 600)
+            expectEqual(first.json["version"].int, 1)
+            expectEqual(first.json["changedBy"].string, "1")
             try await client.configure("effects", #""hold""#)
             try await client.configure("tickets.holdSeconds", "60")
             let body = #"{"version": 1, "comment": "Too short"}"#
             let back = try await client.send(.post, "/v1/config/rollback", [.idempotencyKey: "k"], body: body)
-            #expect(back.json["version"].int == 4, "\(back.text)")
-            #expect(back.json["changes"].array?.count == 2, "\(back.text)")
+            expectEqual(back.json["version"].int, 4, "\(back.text)")
+            expectEqual(back.json["changes"].array?.count, 2, "\(back.text)")
             let again = try await client.send(.post, "/v1/config/rollback", [.idempotencyKey: "k"], body: body)
-            #expect(again.text == back.text)
+            expectEqual(again.text, back.text)
             try await expectEqual(client.send(.get, "/v1/config/effects").json["value"].string, "run")
             let all = try await client.send(.get, "/v1/config/history").json["items"].array
-            #expect(all?.map { $0["version"].int } == [4, 4, 3, 2, 1])
+            expectEqual(all?.map { $0["version"].int }, [4, 4, 3, 2, 1])
             let one = try await client.send(.get, "/v1/config/history?name=tickets.holdSeconds").json["items"].array
-            #expect(one?.map { $0["value"].int } == [120, 60, 120])
+            expectEqual(one?.map { $0["value"].int }, [120, 60, 120])
             let path = "/v1/config/tickets.holdSeconds"
             try await expectEqual(client.send(.delete, path, [.ifMatch: "\"3\""]).status, 412)
             try await expectEqual(client.send(.delete, path, [.ifMatch: "\"4\""]).status, 204)
             try await expectEqual(client.send(.get, path).json["source"].string, "default")
             let nodes = try await client.send(.get, "/v1/cluster").json["nodes"].array
-            #expect(nodes?.map { $0["configVersion"].int } == [5, 0])
+            expectEqual(nodes?.map { $0["configVersion"].int }, [5, 0])
         }
     }
 
@@ -72,14 +72,14 @@ import Testing
             let before = server.backend.contents
             for value in ["0", "86401", "1.5", "null", #""60""#, "[60]", "99999999999999999999"] {
                 let error = try await client.configure("tickets.holdSeconds", value, expecting: 422).json["errors"]
-                #expect(error.array?.first?["detail"].string == "must be a whole number from 1 to 86400")
+                expectEqual(error.array?.first?["detail"].string, "must be a whole number from 1 to 86400")
             }
             for method in [HTTPRequest.Method.get, .put, .delete] {
                 try await expectEqual(client.send(method, "/v1/config/http.listen").code, "not-dynamic")
             }
             try await expectEqual(client.send(.post, "/v1/config/rollback", body: #"{"version": 1}"#).status, 422)
             try await expectEqual(client.send(.get, "/v1/config/history?name=colour").status, 422)
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -97,7 +97,7 @@ import Testing
             }
             return names
         }
-        #expect(names.sorted() == declared.map(\.name))
+        expectEqual(names.sorted(), declared.map(\.name))
     }
 
     @Test func rateLimitsChangeButNeverKeepAnAdminFromChangingThemBack() async throws {
@@ -107,13 +107,13 @@ import Testing
             try await expectEqual(client.signUp("berta").status, 429)
             try await client.configure("http.userRequestsPerSecond", "1")
             let first = try await client.send(.get, "/v1/wallet", as: user)
-            #expect(first.status == 200)
-            #expect(first.headers[.rateLimitPolicy] == #""user";q=1;w=1"#)
+            expectEqual(first.status, 200)
+            expectEqual(first.headers[.rateLimitPolicy], #""user";q=1;w=1"#)
             try await expectEqual(client.send(.get, "/v1/wallet", as: user).status, 429)
             try await expectEqual(client.send(.get, "/v1/config", as: user).status, 429)
             try await expectEqual(client.send(.get, "/v1/cluster").status, 429)
             let back = try await client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#)
-            #expect(back.status == 200)
+            expectEqual(back.status, 200)
             try await expectEqual(
                 client.send(.get, "/v1/wallet", as: user).headers[.rateLimitPolicy],
                 #""user";q=200;w=1"#
@@ -138,13 +138,13 @@ import Testing
         }
         let (platform, registry) = (server.platform, server.platform.registry)
         #expect(platform.policy.listsApprovedOnly)
-        #expect(platform.policy.declinesPerAddress == 4)
-        #expect(platform.payments.cardTesting.perUser == 3)
-        #expect(platform.payments.answerTime == .seconds(9))
+        expectEqual(platform.policy.declinesPerAddress, 4)
+        expectEqual(platform.payments.cardTesting.perUser, 3)
+        expectEqual(platform.payments.answerTime, .seconds(9))
         let (mail, tickets) = (registry[NotificationSettings.self], registry[TicketSettings.self])
-        #expect(mail.unconfirmedPerDay == 0)
-        #expect(mail.firstRetrySeconds == 2)
-        #expect([tickets.holdSeconds, tickets.paymentSeconds, tickets.offerSeconds] == [30, 31, 32])
+        expectEqual(mail.unconfirmedPerDay, 0)
+        expectEqual(mail.firstRetrySeconds, 2)
+        expectEqual([tickets.holdSeconds, tickets.paymentSeconds, tickets.offerSeconds], [30, 31, 32])
     }
 
     @Test func aRestartedNodeReadsTheConfigurationBeforeItServes() async throws {
@@ -171,7 +171,7 @@ import Testing
             _ = try await store.set("log.level", to: "debug", ifTag: .zero, by: author)
             _ = try await store.set("effects", to: "run", ifTag: store.status(of: "effects").tag, by: author)
             let export = try await client.send(.get, "/v1/users/me/export", as: world.zelda)
-            #expect(export.json["configurationChanges"].array?.map { $0["name"].string } == ["effects", "log.level"])
+            expectEqual(export.json["configurationChanges"].array?.map { $0["name"].string }, ["effects", "log.level"])
             try await expectComparison(client.send(.delete, "/v1/users/\(world.zelda.id)").status, <, 300)
             try await world.runJobs(after: .seconds(5))
             for path in ["/v1/config", "/v1/config/history"] {

@@ -55,7 +55,7 @@ import Testing
             let admin = try await site.browser("admin", "secret")
             site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
             let page = try await admin.open("/console")
-            #expect(page.status == 200)
+            expectEqual(page.status, 200)
             #expect(page.text.contains("One partition cannot be reached"))
             #expect(page.text.contains("have not been checked yet") && !page.text.contains("Nothing is waiting"))
             expect(try await admin.open("/console/checks").text.contains("Most checks cannot run"))
@@ -71,7 +71,7 @@ import Testing
             let reads = site.server.backend.reads
             // Nothing is cached in this language.
             try await expectEqual(Browser(site.client.client).open("/sign-in?lang=de").status, 200)
-            #expect(site.server.backend.reads == reads)
+            expectEqual(site.server.backend.reads, reads)
         }
     }
 
@@ -91,7 +91,7 @@ import Testing
             for hours in [0, 2, 3] {
                 let now = platform.services.now.advanced(by: .seconds(hours * 3_600))
                 let found = try await open.list(.requested, of: platform.payouts, at: now)
-                #expect(found.items.map(\.id.description) == [ids[1]])
+                expectEqual(found.items.map(\.id.description), [ids[1]])
                 await expectEqual(open.closedThrough?.description, hours == 0 ? nil : ids[0])
             }
         }
@@ -103,7 +103,7 @@ import Testing
             AdminQueue("Endless", "/") { _ in Page(items: [1], places: [[1]], next: [1]) },
             AdminQueue("Unreadable", "/") { _ -> Page<Int> in throw TransactionError.noLeader },
         ])
-        #expect(rows.map { "\($0.text): \($0.size)" } == ["Endless: More than 20", "Unreadable: Unknown"])
+        expectEqual(rows.map { "\($0.text): \($0.size)" }, ["Endless: More than 20", "Unreadable: Unknown"])
     }
 
     @Test func slowChecksContinueAndRunOnceInFiveMinutes() async throws {
@@ -122,7 +122,7 @@ import Testing
         for (seconds, expected) in [(0, 1), (299, 1), (1, 2)] {
             now.withLockedValue { $0 = $0.advanced(by: .seconds(seconds)) }
             await cache.current()
-            #expect(runs.withLockedValue { $0 } == expected)
+            expectEqual(runs.withLockedValue { $0 }, expected)
         }
     }
 
@@ -135,6 +135,6 @@ import Testing
         let expected = [
             "Made \(time.consoleText), too long ago", "Complete the organization's profile", "site.url is set",
         ]
-        #expect(rows.map(\.detail) == expected)
+        expectEqual(rows.map(\.detail), expected)
     }
 }

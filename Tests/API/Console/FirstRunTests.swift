@@ -27,10 +27,10 @@ import Testing
             let form = try await browser.open(link).form()
             for (name, text) in [("currency", "£"), ("color", "red"), ("timeZone", "Mars"), ("cause", "")] {
                 let wrong = try await browser.send(form, Self.typed.merging([name: text]) { $1 })
-                #expect(wrong.html.matches(of: #/id="(\w+)-error"/#).map { String($0.1) } == [name])
+                expectEqual(wrong.html.matches(of: #/id="(\w+)-error"/#).map { String($0.1) }, [name])
             }
             let refused = try await browser.send(form, Self.typed)
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
             #expect(refused.text.contains("Roofs"))
             try await expectEqual(world.post("/v1/events/\(world.event)/close", "{}").status, 200)
 
@@ -41,8 +41,8 @@ import Testing
             #expect(start.contains("A new floor") && start.contains("Village Hall</title>"))
             let site = await world.server.platform.siteIdentity()
             #expect(site.isCharity)
-            #expect(site.owner?.profile.color?.description == "#aa2200")
-            #expect(site.owner?.profile.taxYearStart.description == "04-06")
+            expectEqual(site.owner?.profile.color?.description, "#aa2200")
+            expectEqual(site.owner?.profile.taxYearStart.description, "04-06")
             try await expectEqual(browser.open("/organize/new").form().fields["currency"], "GBP")
 
             try await expectEqual(world.browser(world.owner).open(link).status, 403)

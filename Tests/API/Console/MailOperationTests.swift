@@ -29,8 +29,8 @@ import Testing
             try await expectEqual(site.give().status, 201)
             try await site.runJobs()
             let (check, shown) = (try await Self.mailCheck(site.client), "554 5.7.1 [hidden] Relay access denied")
-            #expect(check["status"].string == "failed")
-            #expect(check["detail"].string?.contains(shown) == true)
+            expectEqual(check["status"].string, "failed")
+            expectEqual(check["detail"].string?.contains(shown), true)
             let metrics = try await site.client.send(.get, "/metrics").text
             #expect(metrics.contains(#"gala_mail_waiting{reply="554 5.7.1"} 1"#) && !metrics.contains("dora@"))
             let otherNode = MailMonitor(site.server.platform.notifications.mailDiagnostics)
@@ -40,7 +40,7 @@ import Testing
             outside.accepted.withLockedValue { $0 = [] }
             site.server.backend.advance(by: .seconds(60))
             try await site.runJobs()
-            #expect(outside.accepted.withLockedValue { $0.map(\.recipient) } == ["dora@example.org"])
+            expectEqual(outside.accepted.withLockedValue { $0.map(\.recipient) }, ["dora@example.org"])
             try await expectEqual(Self.mailCheck(site.client)["status"].string, "ok")
             expect(try await !site.client.send(.get, "/metrics").text.contains("gala_mail_waiting{"))
         }
@@ -55,8 +55,8 @@ import Testing
             try await expectEqual(site.give().status, 201)
             try await site.runJobs()
             let check = try await Self.mailCheck(site.client)
-            #expect(check["status"].string == "ok")
-            #expect(check["detail"].string?.contains(reason) == true)
+            expectEqual(check["status"].string, "ok")
+            expectEqual(check["detail"].string?.contains(reason), true)
         }
     }
 
@@ -78,7 +78,7 @@ import Testing
             outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true) }
             let before = site.server.backend.contents
             try await expectEqual(site.post("/v1/mail/test", body, as: nil).json["reason"].string, "550 5.1.1 unknown")
-            #expect(site.server.backend.contents == before)
+            expectEqual(site.server.backend.contents, before)
             try await expectEqual(site.post("/v1/mail/test", #"{"address": "a@b.org\r\nRSET"}"#, as: nil).status, 422)
         }
     }
@@ -107,7 +107,7 @@ import Testing
             try await expectEqual(client.send(.get, settings, as: site.olga).json["emailStatus"].string, "bounced")
             _ = try await site.give()
             try await site.runJobs()
-            #expect(outside.accepted.withLockedValue { $0.map(\.recipient) } == ["dora@example.org"])
+            expectEqual(outside.accepted.withLockedValue { $0.map(\.recipient) }, ["dora@example.org"])
         }
     }
 }

@@ -62,8 +62,8 @@ import Testing
             for answer in [
                 try await site.give(), try await site.give(source: card), try await site.reserve(as: site.dora),
             ] {
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"][0]["code"].string == "unknown-event")
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"][0]["code"].string, "unknown-event")
             }
             try await expectEqual(site.client.send(.post, "/v1/verify").json["holds"], .bool(true))
             try await expectEqual(site.admin("/v1/events/\(site.event)/show"), 200)
@@ -124,8 +124,8 @@ import Testing
             let waiting = try await site.client.send(.get, "/v1/moderation/events?listing=awaiting-approval").json[
                 "items"
             ]
-            #expect(waiting[0]["organizer"].string == "olga")
-            #expect(waiting[0]["organizationId"].string == site.olga.id)
+            expectEqual(waiting[0]["organizer"].string, "olga")
+            expectEqual(waiting[0]["organizationId"].string, site.olga.id)
             try await expectEqual(site.admin("/v1/organizations/77/approve"), 404)
             for _ in 0..<2 { try await expectEqual(site.admin("/v1/organizations/\(site.olga.id)/approve"), 204) }
             expect(try await visitor.open("/?q=well").text.contains("Tamale"))
@@ -149,7 +149,7 @@ import Testing
             let signIn = try await browser.open("/me")
             #expect(signIn.address.hasPrefix("/sign-in"))
             let refused = try await browser.send(signIn.form(), ["username": "dora", "password": dora.password])
-            #expect(refused.status == 403)
+            expectEqual(refused.status, 403)
             #expect(refused.text.contains("This account is blocked"))
             try await expectEqual(
                 client.send(.get, "/v1/moderation/blocked-users").json["items"][0]["userId"].string,
@@ -173,7 +173,7 @@ import Testing
             ] {
                 try await expectEqual(site.client.send(.post, path).code, "upgrade-not-finished")
             }
-            #expect(site.server.backend.contents == before)
+            expectEqual(site.server.backend.contents, before)
         }
     }
 
@@ -185,7 +185,7 @@ import Testing
             var page = try await admin.open("/console/moderation/events/\(site.event)")
             for (step, result) in [("approve", "is approved"), ("hide", "Show it again"), ("close", "Closed")] {
                 page = try await admin.send(page.form(), ["step": step])
-                #expect(page.status == 200, "\(page.text)")
+                expectEqual(page.status, 200, "\(page.text)")
                 #expect(page.text.contains(result), "\(page.text)")
             }
             expect(try await admin.open("/console/moderation?only=hidden&q=well").text.contains("Tamale"))

@@ -131,8 +131,8 @@ import Testing
         try await Site.run(.live) { site in
             try await LedgerIdentity(site.server.platform.services, gateway: nil).requireMatchingMode()
             let answer = try await site.give(1_000)
-            #expect(answer.status == 503)
-            #expect(answer.code == "gateway-unavailable")
+            expectEqual(answer.status, 503)
+            expectEqual(answer.code, "gateway-unavailable")
             #expect(site.world.charges().isEmpty)
             try await expectEqual(site.check("mode"), "failed")
             expect(try await site.client.send(.get, "/metrics").text.contains("gala_gateway_mode_mismatch 1"))
@@ -146,11 +146,11 @@ import Testing
             for _ in 0..<12 {
                 statuses.append(try await site.give(500, #"{"type": "card", "token": "tok_declined"}"#).status)
             }
-            #expect(statuses == Array(repeating: 402, count: 10) + [429, 429])
+            expectEqual(statuses, Array(repeating: 402, count: 10) + [429, 429])
             let refused = try await site.give(500)
-            #expect(refused.code == "rate-limited")
+            expectEqual(refused.code, "rate-limited")
             #expect((1...600).contains(Int(refused.headers[.retryAfter] ?? "") ?? 0))
-            #expect(site.world.with { $0.allIntents(at: 0) }.count == 10)
+            expectEqual(site.world.with { $0.allIntents(at: 0) }.count, 10)
         }
     }
 
@@ -162,7 +162,7 @@ import Testing
             _ = try await browser.send(browser.open("/sign-in").form(), credentials)
             let form = try await browser.open("/me/wallet").form("/me/wallet")
             let page = try await browser.send(form, ["amount": "20", "currency": "USD", "card": "tok_ok"])
-            #expect(page.status == 429, "\(page.text)")
+            expectEqual(page.status, 429, "\(page.text)")
             #expect(page.text.contains("Too many cards were declined"), "\(page.text)")
             #expect(site.world.charges().isEmpty)
         }
@@ -188,8 +188,8 @@ import Testing
             try await site.advance(seconds: 2)
             let mails = try await site.mails(to: "dora@example.org")
             let marked = mails.filter { $0.text.contains("TEST: This site is in test mode.") }
-            #expect(mails.count == 2)
-            #expect(marked.map(\.kind) == ["donation-receipt"])
+            expectEqual(mails.count, 2)
+            expectEqual(marked.map(\.kind), ["donation-receipt"])
         }
     }
 
@@ -238,9 +238,9 @@ import Testing
             for number in [1, 2, 3, 4, 5, 6, 7, 8, 9, 9, 1] {
                 try await site.callBack("setup_intent.setup_failed", setup, id: "evt_\(number)")
             }
-            #expect(site.world.sessions().last?.status == .open)
+            expectEqual(site.world.sessions().last?.status, .open)
             try await site.callBack("setup_intent.setup_failed", setup, id: "evt_10")
-            #expect(site.world.sessions().last?.status == .expired)
+            expectEqual(site.world.sessions().last?.status, .expired)
             try await expectEqual(site.post(path, as: site.donor, "{\(source)}").status, 429)
         }
     }
@@ -327,7 +327,7 @@ import Testing
                 }
             }
             try await expectEqual(site.raised(), 10_700)
-            #expect(site.world.charges().map(\.refunded) == [0, 0, 900])
+            expectEqual(site.world.charges().map(\.refunded), [0, 0, 900])
             try await expectEqual(site.check("reconciliation"), "ok")
         }
     }
@@ -412,7 +412,7 @@ import Testing
                 .drain()
             let payout = try await site.requestPayout(5_000)
             let refused = try await site.submit(payout, ["step": "approve"])
-            #expect(refused.status == 409, "\(refused.text)")
+            expectEqual(refused.status, 409, "\(refused.text)")
             #expect(refused.text.contains("Override the warning"), "\(refused.text)")
             expect(
                 try await site.submit(payout, ["step": "approve", "override": "on"]).text.contains("To be transferred")

@@ -21,7 +21,7 @@ import Testing
             let admin = Browser(client.client)
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let created = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
-            #expect(created.address == Self.home)
+            expectEqual(created.address, Self.home)
             #expect(created.text.contains("0 bytes of 1 GiB"))
             try await script(admin, server.platform.namespaces.open("shop"), server, client)
         }
@@ -30,14 +30,14 @@ import Testing
     @Test(arguments: [Array("a\\xff ü\u{202E}\n".utf8), [0xFF, 0x5C, 0x78, 0xE4, 0]])
     func escapedBytesAreVisibleAndReadBack(bytes: [UInt8]) {
         let text = ByteText.escaped(bytes)
-        #expect(ByteText.unescaped(text) == bytes)
+        expectEqual(ByteText.unescaped(text), bytes)
         #expect([#"a\\xff ü\xe2\x80\xae\x0a"#, #"\xff\\x\xe4\x00"#].contains(text))
     }
 
     @Test func limitsAreCheckedAndAFullNamespaceIsReported() async throws {
         try await withShop { admin, shop, server, client in
             let again = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
-            #expect(again.status == 409)
+            expectEqual(again.status, 409)
             #expect(again.text.contains("A namespace with this name exists."))
             let form = try await admin.open(Self.home).form()
             for quota in ["1023", "1.5 GiB", "9999999999 TiB", ""] {
@@ -87,10 +87,10 @@ import Testing
         try await withShop { admin, _, _, client in
             let (form, typed) = (try await admin.open(Self.home + "/api-keys").form(), ["name": "a", "access": "read"])
             let issued = try await admin.send(form, typed)
-            #expect(issued.headers[.cacheControl] == "no-store")
+            expectEqual(issued.headers[.cacheControl], "no-store")
             let secret = String(try #require(issued.html.firstMatch(of: #/id="secret">([^<]*)/#)?.1))
             let again = try await admin.send(form, typed)
-            #expect(again.status == 422)
+            expectEqual(again.status, 422)
             #expect(!again.html.contains(secret))
             let headers: HTTPFields = [.authorization: "Bearer \(secret)"]
             try await expectEqual(client.send(.get, "/v1/namespaces/shop", headers).status, 200)

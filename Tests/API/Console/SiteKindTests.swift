@@ -71,8 +71,8 @@ import Testing
         }
         var balance = try await EventBalance(event, currency, in: database.snapshot())
         balance.banked = BankedFunds(balance).amounts
-        #expect(balance.banked == [.gifts: 970])
-        #expect(balance.surplus(of: .gifts) == 0)
+        expectEqual(balance.banked, [.gifts: 970])
+        expectEqual(balance.surplus(of: .gifts), 0)
     }
 
     @Test func anEventCreatedDuringThePreparationStopsTheChange() async throws {
@@ -84,7 +84,7 @@ import Testing
             let error = await #expect(throws: DomainError.self) {
                 _ = try await services.database.transact { try await hook.apply(value, by: nil, in: $0) }
             }
-            #expect(error?.code == "other-organizers")
+            expectEqual(error?.code, "other-organizers")
         }
     }
 
@@ -96,7 +96,7 @@ import Testing
             }
             world.server.backend.level = .realMoney
             let early = try await world.client.configure(name, "\"\(world.organization)\"", expecting: 409)
-            #expect(early.code == "upgrade-not-finished")
+            expectEqual(early.code, "upgrade-not-finished")
             world.server.backend.level = .newest
         }
     }
@@ -136,9 +136,9 @@ import Testing
                 try await world.ownSite(isOwn)
                 let money = try await browser.open("/organize/\(world.event)/money").html
                 #expect(money.contains(#"name="bankAccount""#) != isOwn)
-                #expect(money.contains("Deposits and fees") == isOwn)
+                expectEqual(money.contains("Deposits and fees"), isOwn)
                 try await expectComparison(browser.open("/me/wallet").html.contains(#"name="amount""#), !=, isOwn)
-                #expect(world.server.platform.payments.deductsFees == isOwn)
+                expectEqual(world.server.platform.payments.deductsFees, isOwn)
             }
             expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
         }
@@ -155,8 +155,8 @@ import Testing
             try await world.create("/v1/donations/\(early)/refunds", "{}")
             for _ in 0..<2 { try await world.fund(cause: world.event) }
             let outlook = try await world.server.platform.payouts.outlook(of: #require(EventID(world.event)))
-            #expect(outlook.payableGifts == 1_000)
-            #expect(outlook.banked == 1_000)
+            expectEqual(outlook.payableGifts, 1_000)
+            expectEqual(outlook.banked, 1_000)
             try await expectEqual(world.askForPayout(1_001, of: world.event).code, "insufficient-funds")
             try await expectEqual(world.askForPayout(1_000, of: world.event).status, 201)
         }
@@ -231,9 +231,9 @@ import Testing
 
     @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {
         let (passing, failing) = (try #require(BrandColor("#767676")), try #require(BrandColor("#777777")))
-        #expect(passing.darkened() == passing)
+        expectEqual(passing.darkened(), passing)
         #expect(failing.darkened() != failing)
-        #expect(BrandColor("#FFFF00")?.darkened().description == "#7a7a00")
-        for text in ["", "#fff", "ff00000", "#+fffff", "#ＦＦＦＦＦＦ"] { #expect(BrandColor(text) == nil) }
+        expectEqual(BrandColor("#FFFF00")?.darkened().description, "#7a7a00")
+        for text in ["", "#fff", "ff00000", "#+fffff", "#ＦＦＦＦＦＦ"] { expectNil(BrandColor(text)) }
     }
 }

@@ -38,7 +38,7 @@ import Testing
         let (full, reduced) = (try await TestServer().service, try await Self.server().service)
         let lost = Set(full.routes.map(\.path)).subtracting(reduced.routes.map(\.path))
         let pattern = #/^/v1/(kv|namespaces|api-keys|cluster|backup|restore|config|sessions|verify)/#
-        #expect(lost.filter { $0.contains(pattern) } == [])
+        expectEqual(lost.filter { $0.contains(pattern) }, [])
     }
 
     @Test func theChecksAskForNoMailAndNoGateway() async throws {
@@ -46,7 +46,7 @@ import Testing
             let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array ?? []
             let names = Set(checks.compactMap { $0["name"].string })
             #expect(names.isSuperset(of: ["site", "backup"]))
-            #expect(names.filter { $0.contains(#/mail|gateway|mode|owner|listing|reconcil/#) } == [])
+            expectEqual(names.filter { $0.contains(#/mail|gateway|mode|owner|listing|reconcil/#) }, [])
         }
     }
 
@@ -65,10 +65,10 @@ import Testing
                 "Overview", "Namespaces", "Settings", "History", "Checks", "Security log", "Cluster", "Nodes",
                 "Failed jobs", "Cluster keys", "API reference",
             ]
-            #expect(console.entries(of: "Sections") == entries)
+            expectEqual(console.entries(of: "Sections"), entries)
             var (pages, seen) = ([signIn, console], Set(["/docs"]))
             while let page = pages.popLast() {
-                #expect(page.status == 200, "\(page.address)")
+                expectEqual(page.status, 200, "\(page.address)")
                 for link in page.html.matches(of: #/<a [^>]*href="(/[^"#?]*)/#) where seen.insert("\(link.1)").inserted
                 {
                     pages.append(try await browser.open("\(link.1)"))

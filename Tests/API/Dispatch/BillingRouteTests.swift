@@ -43,9 +43,9 @@ import Testing
             try await expectEqual(api.post(order + "/payment", as: api.alan, Self.wallet).status, 403)
             try await Self.topUp(api, api.rita)
             let paid = try await api.post(order + "/payment", as: api.rita, Self.wallet, key: "pay")
-            #expect(paid.status == 200)
-            #expect(paid.json["status"].string == "closed")
-            #expect(paid.json["bill"]["total"].int == 1_659)
+            expectEqual(paid.status, 200)
+            expectEqual(paid.json["status"].string, "closed")
+            expectEqual(paid.json["bill"]["total"].int, 1_659)
             try await expectEqual(api.post(order + "/payment", as: api.rita, Self.wallet, key: "pay").bytes, paid.bytes)
             try await expectEqual(api.post(order + "/payment", as: api.rita, Self.wallet).code, "already-paid")
             try await expectEqual(Self.balance(api), 1_475)
@@ -64,21 +64,21 @@ import Testing
                 "order-tax"
             )
             let promo = try await api.client.send(.get, "/v1/dispatch/promo-codes").json["items"].array?.first
-            #expect(promo?["used"].int == 150)
-            #expect(promo?["remaining"].int == 750)
+            expectEqual(promo?["used"].int, 150)
+            expectEqual(promo?["remaining"].int, 750)
 
             let path = "/v1/invoices/" + (try #require(paid.json["invoiceId"].string))
             let invoice = try await api.get(path, as: api.rita).json
-            #expect(invoice["number"].string?.hasSuffix("-000001") == true)
-            #expect(invoice["paidBy"].string == "wallet")
-            #expect(invoice["seller"]["name"].string == "Helping Hands")
-            #expect(invoice["bill"]["commission"].int == nil)
+            expectEqual(invoice["number"].string?.hasSuffix("-000001"), true)
+            expectEqual(invoice["paidBy"].string, "wallet")
+            expectEqual(invoice["seller"]["name"].string, "Helping Hands")
+            expectNil(invoice["bill"]["commission"].int)
             try await expectEqual(api.get(path, as: api.alan).json["bill"]["earnings"].int, 1_475)
 
             try await expectEqual(api.post(order + "/refunds", as: api.rita, "{}").status, 403)
             let refund = try await api.post(order + "/refunds", as: api.mia, #"{"amount": 659}"#)
-            #expect(refund.status == 201)
-            #expect(refund.json["creditNote"]["bill"]["total"].int == 659)
+            expectEqual(refund.status, 201)
+            expectEqual(refund.json["creditNote"]["bill"]["total"].int, 659)
             try await expectEqual(api.get(#require(refund.headers[.location]), as: api.mia).json["to"].string, "wallet")
             try await expectEqual(api.post(order + "/refunds", as: api.mia).json["amount"].int, 1_000)
             try await expectEqual(Self.balance(api), 0)
@@ -107,7 +107,7 @@ import Testing
             }
             let ended = try await api.client.send(.post, "/v1/dispatch/promo-codes/end", body: #"{"code": "b"}"#)
             #expect(ended.json["endsAt"].string != nil)
-            #expect(ended.json["reserved"].int == 1)
+            expectEqual(ended.json["reserved"].int, 1)
             try await expectEqual(api.ask(service, #", "promoCode": "B""#).code, "unknown-promo-code")
         }
     }
@@ -118,9 +118,9 @@ import Testing
             try await expectEqual(api.get(order, as: api.alan).json["address"].string, "Elm Street 1")
             try await api.post(request + "/cancel", as: api.rita)
             let seen = try await api.get(order, as: api.alan).json
-            #expect(seen["status"].string == "cancelled")
-            #expect(seen["address"].string == nil)
-            #expect(seen["place"].object == nil)
+            expectEqual(seen["status"].string, "cancelled")
+            expectNil(seen["address"].string)
+            expectNil(seen["place"].object)
             try await expectEqual(api.get(order, as: api.rita).json["address"].string, "Elm Street 1")
         }
     }
@@ -134,24 +134,24 @@ import Testing
                 as: api.rita,
                 #"{"source": \#(CheckoutScene.card("tok_declined"))}"#
             )
-            #expect(declined.status == 402)
-            #expect(declined.code == "payment-declined")
+            expectEqual(declined.status, 402)
+            expectEqual(declined.code, "payment-declined")
             let begun = try await api.post(
                 order + "/payment",
                 as: api.rita,
                 #"{"source": \#(CheckoutScene.checkout), "tip": 78}"#
             )
-            #expect(begun.status == 202)
-            #expect(begun.json["status"].string == "processing")
-            #expect(begun.headers[.location] == order)
+            expectEqual(begun.status, 202)
+            expectEqual(begun.json["status"].string, "processing")
+            expectEqual(begun.headers[.location], order)
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
             let url = try #require(begun.json["nextAction"]["url"].string)
             #expect(sandbox.pay(session: url, method: "paypal", at: now))
             try await api.pass(seconds: 10)
             let closed = try await api.get(order, as: api.rita).json
-            #expect(closed["status"].string == "closed")
-            #expect(closed["payment"]["type"].string == "card")
-            #expect(sandbox.charges(at: now).map(\.amount) == [1_700])
+            expectEqual(closed["status"].string, "closed")
+            expectEqual(closed["payment"]["type"].string, "card")
+            expectEqual(sandbox.charges(at: now).map(\.amount), [1_700])
             let paper = try await api.get("/v1/invoices/\(closed["invoiceId"].string ?? "")/paper", as: api.rita)
             try paper.pdfText.expect(has: "Paid with PayPal.", lacks: "by card")
         }
@@ -175,12 +175,12 @@ import Testing
             )
             try await api.post(order + "/payment", as: api.rita, Self.cash)
             let closed = try await api.post(order + "/cash", as: api.alan, yes).json
-            #expect(closed["status"].string == "closed")
-            #expect(closed["bill"]["tip"].int == 100)
+            expectEqual(closed["status"].string, "closed")
+            expectEqual(closed["bill"]["tip"].int, 100)
             try await expectEqual(Self.balance(api), -347)
 
             let erased = try await api.client.send(.delete, "/v1/users/\(api.alan.id)")
-            #expect(erased.code == "debt-remains")
+            expectEqual(erased.code, "debt-remains")
             let (path, all) = ("/v1/associates/me/repayments", #"{"amount": 347, "currency": "USD"}"#)
             try await expectEqual(api.post(path, as: api.alan, all).code, "insufficient-funds")
             try await expectEqual(api.post(path, as: api.rita, all).status, 404)
@@ -271,13 +271,13 @@ import Testing
                 try await api.client.send(.get, path, [.authorization: api.mia.authorization, .accept: accept])
             }
             let page = try await get("text/html,application/xml;q=0.9,*/*;q=0.8")
-            #expect(page.headers[.contentType] == "text/html; charset=utf-8")
+            expectEqual(page.headers[.contentType], "text/html; charset=utf-8")
             let text = String(decoding: page.bytes.filter { $0 < 0x80 }, as: UTF8.self)
             #expect(text.contains("&lt;b&gt;Song &amp; &quot;dance&quot;") && !text.contains("<b>"))
             #expect(text.contains("Tax, 8.1%") && text.contains("16.22USD") && text.contains("Paid in cash."))
             expect(try await get("application/pdf").bytes.starts(with: Array("%PDF-".utf8)))
             let before = try await get("text/html;q=0.5, application/json")
-            #expect(before.json["kind"].string == "invoice")
+            expectEqual(before.json["kind"].string, "invoice")
             try await expectEqual(api.get("/v1/users/me/export", as: api.rita).json["invoices"].array?.count, 1)
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await api.pass(seconds: 60)

@@ -31,7 +31,7 @@ import Testing
             for path in ["", "/board", "/orders", "/requests"] {
                 let text = try await mia.open(api.scene + path).text
                 let states = text.matches(of: #/Helper is late|No helper \w+|Not assigned/#).map { String($0.output) }
-                #expect(states == ["Helper is late", "No helper yet", "No helper found", "Not assigned"])
+                expectEqual(states, ["Helper is late", "No helper yet", "No helper found", "Not assigned"])
             }
             try await mia.open(api.scene + "/orders?list=cancelled").shows("This list is empty")
         }
@@ -98,11 +98,11 @@ import Testing
     }
 
     @Test func aContactNumberIsReadAsPeopleWriteIt() {
-        #expect(ContactNumber("(415) 555-0123")?.number == "4155550123")
-        #expect(ContactNumber("+44 (0)20 7946 0958")?.number == "+442079460958")
-        #expect(ContactNumber("\u{202A}+1\u{202F}415\u{2011}555\u{2011}0123\u{202C}")?.number == "+14155550123")
+        expectEqual(ContactNumber("(415) 555-0123")?.number, "4155550123")
+        expectEqual(ContactNumber("+44 (0)20 7946 0958")?.number, "+442079460958")
+        expectEqual(ContactNumber("\u{202A}+1\u{202F}415\u{2011}555\u{2011}0123\u{202C}")?.number, "+14155550123")
         for text in ["112", "ring twice", "*21*030901820#", "030+901820"] {
-            #expect(ContactNumber(text)?.number == nil)
+            expectNil(ContactNumber(text)?.number)
         }
     }
 
@@ -154,7 +154,7 @@ import Testing
             let alan = try await api.browser("alan")
             for list in ["board", "services"] {
                 let page = try await alan.open("/dispatch/\(api.alan.id)/\(list)")
-                #expect(page.status == 200)
+                expectEqual(page.status, 200)
                 #expect(!page.html.contains("/services/new"))
             }
             try await expectEqual(api.ask(earlier, by: api.alan).status, 201)

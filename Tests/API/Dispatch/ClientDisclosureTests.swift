@@ -14,7 +14,7 @@ import Testing
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             for path in [order, "/v1/orders", "/v1/associates/me", "/v1/notifications", "/v1/users/me/export"] {
                 let response = try await api.get(path, as: api.alan)
-                #expect(response.status == 200, "\(path)")
+                expectEqual(response.status, 200, "\(path)")
                 #expect(!response.text.contains("Zebra"), "\(path)")
             }
             for user in [api.rita, api.mia] { expect(try await api.get(order, as: user).text.contains("Zebra")) }
@@ -30,9 +30,9 @@ import Testing
             let order = try await api.finishedOrder(api.service(), minutes: 1, Self.details)
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             let seen = try await api.get(order, as: api.alan)
-            #expect(seen.json["releasedAt"] == .null)
+            expectEqual(seen.json["releasedAt"], .null)
             #expect(!seen.text.contains("Zebra"))
-            #expect(seen.json["requester"]["name"].string == "[withheld]")
+            expectEqual(seen.json["requester"]["name"].string, "[withheld]")
 
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             let closed = try await api.get(order, as: api.rita).json

@@ -40,13 +40,13 @@ private struct Proofreader {
         status: Int = 200,
         at location: SourceLocation = #_sourceLocation
     ) -> Browser.Window {
-        #expect(page.status == status, sourceLocation: location)
-        #expect(page.headers[.contentLanguage] == language.rawValue, sourceLocation: location)
+        expectEqual(page.status, status, sourceLocation: location)
+        expectEqual(page.headers[.contentLanguage], language.rawValue, sourceLocation: location)
         // The names of months come from tables of their own.
         let html = page.html.replacing(#/<time.*?</time>|Name of \w+|&\w+;/#, with: " ")
         let labels = html.matches(of: #/aria-label="([^"]*)"/#).map { String($0.1) }
         let unknown = ([html] + labels).flatMap(Self.words).filter { !vocabulary.contains($0) }
-        #expect(unknown == [], "\(page.address)", sourceLocation: location)
+        expectEqual(unknown, [], "\(page.address)", sourceLocation: location)
         return page
     }
 }
@@ -119,7 +119,7 @@ private struct Proofreader {
             let request = try await api.request(service).replacing("/v1/dispatch", with: "/helpers")
             for path in [page, page + "/history", invoice, request] {
                 let shown = try await mia.open(path)
-                #expect(shown.headers[.contentLanguage] == "en", "\(path)")
+                expectEqual(shown.headers[.contentLanguage], "en", "\(path)")
                 #expect(shown.html.contains(api.scene + "/services"), "\(path)")
                 expect(try await !rita.open(path).html.contains(api.scene))
             }

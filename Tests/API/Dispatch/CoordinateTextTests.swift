@@ -1,5 +1,6 @@
 import Domain
 import Raft
+import TestAssertions
 import Testing
 
 @testable import APIDispatch
@@ -23,12 +24,12 @@ import Testing
 
     @Test func aPlaceIsReadHoweverItIsWritten() {
         let read = { (text: String) in (try? CoordinateText.read(text).get())?.description }
-        for text in Self.zurich { #expect(read(text) == "47.3769, 8.5417", "\(text)") }
+        for text in Self.zurich { expectEqual(read(text), "47.3769, 8.5417", "\(text)") }
         for text in ["-0.5, -70.25", "−0.5 –70.25", "0°30'S 70°15'W", "-0 30 -70 15", "W 70.25 S 0.5"] {
-            #expect(read(text) == "-0.5, -70.25", "\(text)")
+            expectEqual(read(text), "-0.5, -70.25", "\(text)")
         }
-        #expect(read("47,8") == "47, 8")
-        #expect(read("90, -179.999999") == "90, -179.999999")
+        expectEqual(read("47,8"), "47, 8")
+        expectEqual(read("90, -179.999999"), "90, -179.999999")
     }
 
     @Test func anythingElseIsRefusedWithItsReason() {
@@ -44,7 +45,7 @@ import Testing
             (.latitudeOutOfRange, ["151.2, -33.8"]), (.longitudeOutOfRange, ["47, 180.1"]),
         ]
         for (failure, texts) in cases {
-            for text in texts { #expect(CoordinateText.read(text) == .failure(failure), "\(text)") }
+            for text in texts { expectEqual(CoordinateText.read(text), .failure(failure), "\(text)") }
         }
     }
 
@@ -61,7 +62,7 @@ import Testing
             }
             guard case .success(let point) = CoordinateText.read(String(text)) else { continue }
             accepted += 1
-            #expect(CoordinateText.read(point.description) == .success(point))
+            expectEqual(CoordinateText.read(point.description), .success(point))
         }
         #expect(accepted > 100)
     }
@@ -69,9 +70,9 @@ import Testing
     @Test func theMapPointsAcrossTheDateLine() throws {
         let place = try #require(GeoPoint(latitude: 0, longitude: 179.999))
         let helper = try #require(GeoPoint(latitude: 0, longitude: -179.999))
-        #expect(OrderMap.offset(of: helper, from: place) == "220 m east of the location")
+        expectEqual(OrderMap.offset(of: helper, from: place), "220 m east of the location")
         let map = OrderMap(place, helper: ("Ivo", helper), requester: nil)
-        #expect(map.rings.map(\.label) == ["300 m", "200 m", "100 m"])
-        #expect(map.markers.map { [$0.x, $0.y] } == [[133, 0]])
+        expectEqual(map.rings.map(\.label), ["300 m", "200 m", "100 m"])
+        expectEqual(map.markers.map { [$0.x, $0.y] }, [[133, 0]])
     }
 }

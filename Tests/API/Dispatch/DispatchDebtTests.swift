@@ -27,8 +27,8 @@ import Testing
             try await api.pass(seconds: 121)
             try await api.post(request + "/cancel", as: api.rita)
             let closed = try await api.post(order + "/cash", as: api.mia, Self.received).json
-            #expect(closed["bill"]["total"].int == 2_000)
-            #expect(closed["payment"]["guarantorId"].string == api.mia.id)
+            expectEqual(closed["bill"]["total"].int, 2_000)
+            expectEqual(closed["payment"]["guarantorId"].string, api.mia.id)
             try await expectEqual(Self.debts(api), [api.mia.id: 300])
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 1000}"#)
             try await expectEqual(Self.debts(api), [api.mia.id: 150])
@@ -46,7 +46,7 @@ import Testing
                 "/v1/users/\(api.alan.id)/debt/write-off",
                 body: Self.writeOff
             )
-            #expect(settled.json["amount"].int == 225)
+            expectEqual(settled.json["amount"].int, 225)
             try await expectEqual(Self.debts(api), [:])
             try await expectEqual(api.post(order + "/refunds", as: api.mia).status, 201)
             try await expectEqual(api.me(api.alan)["balances"].array?.first?["amount"].int, 0)
@@ -63,10 +63,10 @@ import Testing
             try await api.pass(seconds: 301)
             try await expectEqual(api.ask(service).code, "unpaid-order")
             let unpaid = try await api.client.send(.get, "/v1/users/\(api.rita.id)/unpaid-orders")
-            #expect(unpaid.json["items"].array?.count == 1)
+            expectEqual(unpaid.json["items"].array?.count, 1)
             #expect(!unpaid.text.contains("Zebra"))
             let waived = try await api.client.send(.post, order + "/waive", body: #"{"reason": "Abuse"}"#)
-            #expect(waived.json["status"].string == "closed")
+            expectEqual(waived.json["status"].string, "closed")
             #expect(!waived.text.contains("Zebra"))
             try await expectEqual(api.ask(service).status, 201)
         }

@@ -79,8 +79,8 @@ import Testing
             try await api.pass()
             let mails = outside.mails.filter { $0.recipient.hasPrefix("rita") }
                 .map { String(decoding: $0.message, as: UTF8.self) }.filter { $0.contains("Cheer") }
-            #expect(mails.count == 12)
-            #expect(mails.count { $0.contains("The bill is") } == 4)
+            expectEqual(mails.count, 12)
+            expectEqual(mails.count { $0.contains("The bill is") }, 4)
         }
     }
 
@@ -175,7 +175,7 @@ import Testing
             }
             try await expectEqual(api.list("source", feedback, as: api.alan), ["associate"])
             let export = try await api.get("/v1/users/me/export", as: api.alan)
-            #expect(export.status == 200)
+            expectEqual(export.status, 200)
             #expect(!export.text.contains("Zebra"))
 
             try await api.request(service)

@@ -28,7 +28,7 @@ import Testing
             let tracked = try await rita.open(waiting.address)
             tracked.shows("is on the way", "100 m north of the location", "<b>Twelve</b> tables")
             let code = String(try #require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
-            #expect(tracked.address == page)
+            expectEqual(tracked.address, page)
             #expect(!tracked.text.contains("Commission"))
             for other in [alan, try await api.browser("mia")] {
                 expect(try await !other.open(page).html.contains("secret-code"))
@@ -219,7 +219,7 @@ import Testing
             try await mia.send(form, typed).shows("Centre of zone 1", "Radius of zone 1", "from 5 to 60")
             typed.merge(["offerSeconds": "60", "centre1": "47, 8", "radius1": "2,5 km"]) { $1 }
             let editor = try await mia.follow("Carry", on: mia.send(form, typed)).form()
-            #expect(["taxBasisPoints", "radius1", "minuteFee"].map { editor.fields[$0] } == ["8.1", "2.5", "0.40"])
+            expectEqual(["taxBasisPoints", "radius1", "minuteFee"].map { editor.fields[$0] }, ["8.1", "2.5", "0.40"])
             let lake = ["zone2": "Lake", "centre2": "46 8", "radius2": "1"]
             for _ in 0..<2 { try await mia.send(editor, lake).shows("€24 an hour, two zones") }
             try await mia.send(editor, ["name": "Lift"]).shows("Lift", "two zones")

@@ -66,8 +66,8 @@ extension DispatchAPI {
             default: try await api.post(request + "/cancel", as: api.rita)
             }
             let ended = try await api.get(order, as: api.rita).json
-            #expect(ended["status"].string == "cancelled")
-            #expect(ended["bill"]["total"].int == 0)
+            expectEqual(ended["status"].string, "cancelled")
+            expectEqual(ended["bill"]["total"].int, 0)
             try await expectEqual(api.status(of: request), "cancelled")
         }
     }
@@ -78,11 +78,11 @@ extension DispatchAPI {
             try await api.start(order)
             try await api.pass(seconds: 3_570)
             let first = try await api.post(order + "/stop", as: api.alan, api.stop(inSeconds: 600)).json
-            #expect(first["minutes"].int == 60)
+            expectEqual(first["minutes"].int, 60)
             for (user, seconds, minutes) in [(api.rita, -1_800, 60), (api.alan, -600, 50), (api.alan, -60, 50)] {
                 let stopped = try await api.post(order + "/stop", as: user, api.stop(inSeconds: seconds)).json
-                #expect(stopped["bill"]["time"].int.map { Int($0) } == minutes * 50)
-                #expect(stopped["endedAt"] == first["endedAt"])
+                expectEqual(stopped["bill"]["time"].int.map { Int($0) }, minutes * 50)
+                expectEqual(stopped["endedAt"], first["endedAt"])
             }
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             try await expectEqual(api.post(order + "/stop", as: api.alan, api.stop(inSeconds: -1_800)).status, 409)
@@ -113,7 +113,7 @@ extension DispatchAPI {
             api.server.platform.positions.setDeviceClock { ahead }
             try await expectEqual(alan.take("position", on: page.address, ["place": "47, 8"]).status, 200)
             let stopped = try await api.post(order + "/stop", as: api.alan, api.stop(inSeconds: 3_600 - 300))
-            #expect(stopped.json["minutes"].int == 5)
+            expectEqual(stopped.json["minutes"].int, 5)
         }
     }
 
@@ -170,8 +170,8 @@ extension DispatchAPI {
 
             try await api.request(service, by: api.mia, #", "callerName": "Mrs Zebra""#)
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan).json
-            #expect(accepted["code"].string == nil)
-            #expect(accepted["requester"]["name"].string == "Mrs Zebra")
+            expectNil(accepted["code"].string)
+            expectEqual(accepted["requester"]["name"].string, "Mrs Zebra")
             let order = "/v1/orders/" + (try #require(accepted["id"].string))
             try await expectEqual(api.post(order + "/arrive", as: api.mia, #"{"code": "x"}"#).status, 422)
             try api.move(api.alan, to: 900)

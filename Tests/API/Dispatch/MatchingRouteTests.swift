@@ -22,27 +22,27 @@ import Testing
                 "searchSeconds": 600, "offerSeconds": 45, "freeCancelSeconds": 120, "noShowSeconds": 300,
                 "paymentSeconds": 300,
             ]
-            for (name, value) in defaults { #expect(read.json[name].int == value, "\(name)") }
+            for (name, value) in defaults { expectEqual(read.json[name].int, value, "\(name)") }
             let request = try await api.request(id, #", "minutes": 20"#)
 
             func patch(_ body: String) async throws -> APIResponse {
                 try await api.client.send(.patch, path, as: api.mia, ifMatch: read.headers[.eTag], body: body)
             }
             let refused = try await patch(#"{"minimumMinutes": 481}"#)
-            #expect(refused.json["errors"].array?.first?["pointer"].string == "/minimumMinutes")
+            expectEqual(refused.json["errors"].array?.first?["pointer"].string, "/minimumMinutes")
             let changed = try await patch(#"{"baseFee": 9000}"#).json
-            #expect(changed["baseFee"].int == 9_000)
-            #expect(changed["minuteFee"].int == 50)
+            expectEqual(changed["baseFee"].int, 9_000)
+            expectEqual(changed["minuteFee"].int, 50)
             try await expectEqual(patch(#"{"baseFee": 1}"#).status, 412)
             api.server.platform.registry[ClusterSettings.self].set(.dispatchCommission, to: 5_000)
 
             let own = try await api.get(request, as: api.rita).json["estimate"]
-            #expect(own["total"].int == 2_162)
-            #expect(own["commission"] == .null)
+            expectEqual(own["total"].int, 2_162)
+            expectEqual(own["commission"], .null)
             try await expectEqual(api.get(request, as: api.mia).json["estimate"]["commission"].int, 300)
             let order = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan).json
-            #expect(order["bill"]["baseFee"].int == 1_000)
-            #expect(order["bill"]["earnings"].int == 1_700)
+            expectEqual(order["bill"]["baseFee"].int, 1_000)
+            expectEqual(order["bill"]["earnings"].int, 1_700)
         }
     }
 
@@ -56,10 +56,10 @@ import Testing
             try api.move(api.alan, to: 1_100)
             let path = "/v1/services?latitude=47&longitude=8&minutes=30"
             let items = try #require(try await api.get(path, as: api.rita).json["items"].array)
-            #expect(items.map { $0["zone"].string } == ["Inner", "City"])
-            #expect(items.map { $0["free"].int } == [1, 0])
-            #expect(items.map { $0["arrivalMinutes"].int } == [4, nil])
-            #expect(items.first?["estimate"]["total"].int == 500)
+            expectEqual(items.map { $0["zone"].string }, ["Inner", "City"])
+            expectEqual(items.map { $0["free"].int }, [1, 0])
+            expectEqual(items.map { $0["arrivalMinutes"].int }, [4, nil])
+            expectEqual(items.first?["estimate"]["total"].int, 500)
             let cursor = try #require(try await api.get(path + "&limit=1", as: api.rita).json["nextCursor"].string)
             try await expectEqual(api.list("id", path + "&cursor=" + cursor, as: api.rita), [other])
             try await expectEqual(api.list("zone", "/v1/services?latitude=47.1&longitude=8", as: api.rita), ["City"])
@@ -73,13 +73,13 @@ import Testing
             try await api.engage(berta, at: 900)
             let body = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "note": "Zebra"}"#
             let made = try await api.post("/v1/dispatch/requests", as: api.rita, body, key: "once")
-            #expect(made.status == 201)
-            #expect(made.json["status"].string == "searching")
+            expectEqual(made.status, 201)
+            expectEqual(made.json["status"].string, "searching")
             try await expectEqual(api.post("/v1/dispatch/requests", as: api.rita, body, key: "once").bytes, made.bytes)
             let request = try #require(made.headers[.location])
 
             let status = try await api.get("/v1/associates/me", as: api.alan)
-            #expect(status.json["offer"]["distanceMeters"].int == 100)
+            expectEqual(status.json["offer"]["distanceMeters"].int, 100)
             #expect(!status.text.contains("Zebra"))
             try await expectEqual(api.get(request, as: api.alan).status, 404)
             let offer = try await api.offer(to: api.alan)
@@ -89,9 +89,9 @@ import Testing
             try await expectEqual(api.me(berta)["order"]["id"], order["id"])
             expectEqual(order["code"], .null)
             let matched = try await api.get(request, as: api.rita).json
-            #expect(matched["status"].string == "matched")
-            #expect(matched["offers"].int == 2)
-            #expect(matched["orderId"] == order["id"])
+            expectEqual(matched["status"].string, "matched")
+            expectEqual(matched["offers"].int, 2)
+            expectEqual(matched["orderId"], order["id"])
 
             try await api.post("/v1/orders/\(order["id"].string ?? "")/cancel", as: berta)
             try await api.pass(seconds: 1)
@@ -120,10 +120,10 @@ import Testing
             try await expectEqual(api.get("/v1/associates/me", as: api.rita).status, 404)
             try await expectEqual(api.shift(api.rita, online: true).status, 404)
             let nobody = try await api.client.send(.put, api.organization + "/associates/5", as: api.mia, body: "{}")
-            #expect(nobody.code == "unknown-user")
+            expectEqual(nobody.code, "unknown-user")
             var codes: [String?] = []
             for _ in 0...10 { codes.append(try await api.ask(service, #", "promoCode": "GUESS""#).code) }
-            #expect(codes == Array(repeating: "unknown-promo-code", count: 10) + ["rate-limited"])
+            expectEqual(codes, Array(repeating: "unknown-promo-code", count: 10) + ["rate-limited"])
 
             _ = try await api.finishedOrder(service)
             try await expectEqual(api.ask(service).status, 201)
@@ -155,13 +155,13 @@ import Testing
             try await expectEqual(api.me(api.alan)["offer"], .null)
 
             let again = try await api.client.send(.put, "\(associates)/\(api.alan.id)", as: api.mia, body: "{}")
-            #expect(again.code == "engagement-refused")
+            expectEqual(again.code, "engagement-refused")
             let refusal = api.organization.replacing("/organizations/", with: "/associates/me/refusals/")
             try await expectEqual(api.client.send(.delete, refusal, as: api.alan).status, 204)
             try await api.engage(api.alan)
             try await api.pass()
             let kinds = try await api.list("kind", "/v1/notifications", as: api.alan)
-            #expect(kinds.count { $0 == "associate-engaged" } == 2)
+            expectEqual(kinds.count { $0 == "associate-engaged" }, 2)
         }
     }
 
@@ -185,11 +185,11 @@ import Testing
             let details = #", "address": "Zebra", "recipient": "Zebra", "note": "Zebra""#
             let request = try await api.request(service, details)
             let export = try await api.get("/v1/users/me/export", as: api.rita).json["dispatchRequests"].array?.first
-            #expect(export?["note"].string == "Zebra")
+            expectEqual(export?["note"].string, "Zebra")
             #expect(export?["place"] != .null)
             let own = try await api.get("/v1/users/me/export", as: api.alan).json
-            #expect(own["engagements"].array?.count == 1)
-            #expect(own["dispatchOffers"].array?.count == 1)
+            expectEqual(own["engagements"].array?.count, 1)
+            expectEqual(own["dispatchOffers"].array?.count, 1)
 
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
             try await api.pass()
@@ -201,8 +201,8 @@ import Testing
             try await expectEqual(api.post(offer + "/accept", as: berta).status, 409)
             try await api.pass()
             let erased = try await api.get(request, as: api.mia)
-            #expect(erased.json["status"].string == "cancelled")
-            #expect(erased.json["place"] == .null)
+            expectEqual(erased.json["status"].string, "cancelled")
+            expectEqual(erased.json["place"], .null)
             #expect(!erased.text.contains("Zebra"))
             try await expectEqual(api.me(berta)["offer"], .null)
         }

@@ -83,10 +83,10 @@ import Testing
             }
             _ = try await api.requestEarnings()
             let refused = try await api.post(order + "/refunds", as: api.mia, Self.tenth)
-            #expect(refused.code == "insufficient-funds")
+            expectEqual(refused.code, "insufficient-funds")
             #expect(refused.text.contains("cancel an open payout"))
             let admin = try await api.refundAsAdmin(order, Self.tenth)
-            #expect(admin.status == 403)
+            expectEqual(admin.status, 403)
             #expect(admin.text.contains("dashboard"))
         }
     }
@@ -103,8 +103,8 @@ import Testing
             try await api.pageText(String(order.dropFirst("/v1".count)), as: user).expect(has: button)
             let closed = try await api.post(order + "/cash", as: withdrawsDenial ? api.alan : api.mia, Self.received)
                 .json
-            #expect(closed["status"].string == "closed")
-            #expect(closed["payment"]["guarantorId"].string == nil)
+            expectEqual(closed["status"].string, "closed")
+            expectNil(closed["payment"]["guarantorId"].string)
             try await expectEqual(api.earnings(of: api.alan), -3_500)
             try await expectEqual(api.earnings(of: api.mia), 0)
         }
@@ -128,7 +128,7 @@ import Testing
             try await api.post(order + "/stop", as: api.mia)
             try await expectEqual(api.post(order + "/cash", as: api.alan, Self.received).status, 200)
             let refund = try await api.post(order + "/refunds", as: api.mia).json
-            #expect(refund["creditNote"]["buyer"]["name"].string == "Edith Marsh")
+            expectEqual(refund["creditNote"]["buyer"]["name"].string, "Edith Marsh")
             try await api.pass()
             expect(try await !api.list("kind", "/v1/notifications", as: api.mia).contains("refund"))
         }
@@ -142,12 +142,12 @@ import Testing
             let order = try await api.cardOrder()
             func check(_ settlement: String, earnings: Int) async throws {
                 let found = try await api.get(order, as: api.alan).json
-                #expect(found["payment"]["settlement"].string == settlement)
-                #expect(found["netBill"]["earnings"].int == earnings)
-                #expect(found["bill"]["earnings"].int == 8_500)
+                expectEqual(found["payment"]["settlement"].string, settlement)
+                expectEqual(found["netBill"]["earnings"].int, earnings)
+                expectEqual(found["bill"]["earnings"].int, 8_500)
                 try await expectEqual(api.earnings(of: api.alan), earnings)
                 let entries = try await api.get("/v1/associates/me/entries", as: api.alan).json["items"].array ?? []
-                #expect(entries.compactMap { $0["amount"].int }.reduce(0, +) == earnings)
+                expectEqual(entries.compactMap { $0["amount"].int }.reduce(0, +), earnings)
                 #expect(entries.allSatisfy { $0["orderId"] == found["id"] })
             }
             try await check("paid", earnings: 8_500)
@@ -206,7 +206,7 @@ import Testing
             try await api.post(second + "/refunds", as: api.mia, Self.tenth)
             let actions = try await api.list("action", api.organization + "/activity", as: api.mia)
             let expected = ["refunded", "cash-confirmed", "cash-denied", "waived", "corrected"].map { "order-" + $0 }
-            #expect(actions.filter { $0.hasPrefix("order-") } == expected)
+            expectEqual(actions.filter { $0.hasPrefix("order-") }, expected)
         }
     }
 }

@@ -28,8 +28,8 @@ import Testing
             try await expectEqual(rate(second, 3, as: api.alan).status, 201)
             try await expectEqual(rate(first, 1, as: api.alan).code, "feedback-closed")
             let order = try await api.get(first, as: api.mia).json
-            #expect(order["associate"]["rating"] == .fraction(3.5))
-            #expect(order["requester"]["rating"].int == 3)
+            expectEqual(order["associate"]["rating"], .fraction(3.5))
+            expectEqual(order["requester"]["rating"].int, 3)
             try await expectEqual(api.list("source", second + "/feedback", as: api.mia), ["requester", "associate"])
         }
     }
@@ -43,8 +43,8 @@ import Testing
             try await expectEqual(api.socialPost("1", "A", #", "url": "javascript:alert(1)""#).status, 422)
 
             let matched = try await api.socialPost("1", #" Great!\r\n#gala 7 #Gala \#(id). "#)
-            #expect(matched.json["status"].string == "matched")
-            #expect(matched.json["orderId"].string == id)
+            expectEqual(matched.json["status"].string, "matched")
+            expectEqual(matched.json["orderId"].string, id)
             try await expectEqual(api.socialPost("1", "#gala \(otherID)").text, matched.text)
             try await expectEqual(
                 api.list("comment", first + "/feedback", as: api.alan),
@@ -53,8 +53,8 @@ import Testing
             try await expectEqual(api.me(api.alan)["rating"], .null)
 
             let stray = try await api.socialPost("2", "Thanks").json
-            #expect(stray["status"].string == "quarantined")
-            #expect(stray["orderId"] == .null)
+            expectEqual(stray["status"].string, "quarantined")
+            expectEqual(stray["orderId"], .null)
             func quarantined() async throws -> [ReadJSON]? {
                 try await api.client.send(.get, "/v1/social/posts?status=quarantined").json["items"].array?
                     .map { $0["id"] }
@@ -91,13 +91,13 @@ import Testing
 
     @Test func tagsAreFoundInAnyText() {
         func tags(_ text: String) -> [UInt64] { SocialPost.taggedOrders(in: text).map(\.rawValue) }
-        #expect(tags("#GALA\n12, (#gala  34)") == [12, 34])
-        #expect(tags("gala 1 #gala2026 #galas 1 #gala x1 #gala 01 #gala 99999999999999999999 #gala") == [])
+        expectEqual(tags("#GALA\n12, (#gala  34)"), [12, 34])
+        expectEqual(tags("gala 1 #gala2026 #galas 1 #gala x1 #gala 01 #gala 99999999999999999999 #gala"), [])
         let pieces = ["#", "#gala", "gala", " ", "\n", "0", "17", "9223372036854775807", "é", "\u{301}", "İ", "🎉", "٣"]
         var random = SeededGenerator(seed: 1)
         for _ in 0..<500 {
             let noise = (0..<8).compactMap { _ in pieces.randomElement(using: &random) }.joined()
-            #expect(tags(noise + "#gala 42 ").last == 42, "\(noise)")
+            expectEqual(tags(noise + "#gala 42 ").last, 42, "\(noise)")
         }
     }
 }

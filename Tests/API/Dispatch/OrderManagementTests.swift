@@ -34,13 +34,14 @@ import Testing
             }
             for _ in 0..<2 { try await expectEqual(correct(#""minutes": 20, "#).json["bill"]["total"].int, 1_980) }
             let bill = try await correct(#""price": 800, "#).json["bill"]
-            #expect(
-                ["baseFee", "time", "discount", "tax", "commission"].map { bill[$0].int } == [800, 0, 80, 72, 120]
+            expectEqual(
+                ["baseFee", "time", "discount", "tax", "commission"].map { bill[$0].int },
+                [800, 0, 80, 72, 120]
             )
             try await expectEqual(api.notices(of: api.rita).count { $0 == "order-bill" }, 3)
             let closed = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#).json
-            #expect(closed["bill"]["total"].int == 792)
-            #expect(closed["correctionReason"].string == "Zebra")
+            expectEqual(closed["bill"]["total"].int, 792)
+            expectEqual(closed["correctionReason"].string, "Zebra")
             try await expectEqual(correct(#""price": 1, "#).code, "illegal-transition")
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await api.pass(seconds: 700)
@@ -53,7 +54,7 @@ import Testing
             let order = try await api.finishedOrder(api.service())
             for _ in 0..<2 {
                 let closed = try await api.post(order + "/correct", as: api.mia, #"{"price": 0, "reason": "Sorry"}"#)
-                #expect(closed.json["status"].string == "closed")
+                expectEqual(closed.json["status"].string, "closed")
             }
         }
     }

@@ -103,7 +103,7 @@ extension Browser {
             _ = try await api.client.send(.patch, path, as: api.mia, ifMatch: version, body: #"{"paused": true}"#)
             let refused = try await rita.send(form)
             refused.shows("This service is paused", "See other services")
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
         }
     }
 }

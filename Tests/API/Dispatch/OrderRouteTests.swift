@@ -18,17 +18,17 @@ import Testing
         try await DispatchAPI.run { api in
             let order = try await api.order(api.service(), #", "note": "Ring twice", "minutes": 20"#).order
             let own = try await api.get(order, as: api.rita).json
-            #expect(own["code"].string?.count == 4)
-            #expect(own["bill"].object?["commission"] == nil)
-            #expect(own["note"].string == "Ring twice")
-            #expect(own["expectedMinutes"].int == 20)
-            #expect(own["minutes"] == .null)
-            #expect(own["associate"]["name"].string == "Name of alan")
-            #expect(own["associate"]["rating"] == .null)
+            expectEqual(own["code"].string?.count, 4)
+            expectNil(own["bill"].object?["commission"])
+            expectEqual(own["note"].string, "Ring twice")
+            expectEqual(own["expectedMinutes"].int, 20)
+            expectEqual(own["minutes"], .null)
+            expectEqual(own["associate"]["name"].string, "Name of alan")
+            expectEqual(own["associate"]["rating"], .null)
             for user in [api.alan, api.mia] {
                 let seen = try await api.get(order, as: user).json
-                #expect(seen.object?["code"] == nil)
-                #expect(seen["bill"]["commission"].int == 300)
+                expectNil(seen.object?["code"])
+                expectEqual(seen["bill"]["commission"].int, 300)
             }
             try await expectEqual(api.client.send(.get, order).status, 404)
 
@@ -37,22 +37,22 @@ import Testing
             try await expectEqual(api.post(order + "/waive", as: api.alan, #"{"reason": "Mine"}"#).status, 403)
             try await expectEqual(api.get(order + "/feed", as: api.mia).status, 403)
             let early = try await api.post(order + "/stop", as: api.alan)
-            #expect(early.code == "illegal-transition")
-            #expect(early.json["possible"] == .array([.string("arrive"), .string("cancel")]))
+            expectEqual(early.code, "illegal-transition")
+            expectEqual(early.json["possible"], .array([.string("arrive"), .string("cancel")]))
 
             let arrived = try await api.post(order + "/arrive", as: api.alan, key: "once")
             let replayed = try await api.post(order + "/arrive", as: api.alan, key: "once")
-            #expect(arrived.status == 200)
-            #expect(replayed.text == arrived.text)
-            #expect(replayed.headers[.idempotentReplayed] == "true")
+            expectEqual(arrived.status, 200)
+            expectEqual(replayed.text, arrived.text)
+            expectEqual(replayed.headers[.idempotentReplayed], "true")
             for _ in 0..<5 {
                 let wrong = try await api.post(order + "/start", as: api.alan, #"{"code": "12345"}"#)
-                #expect(wrong.status == 422)
-                #expect(wrong.code == "wrong-code")
+                expectEqual(wrong.status, 422)
+                expectEqual(wrong.code, "wrong-code")
             }
             let locked = try await api.post(order + "/start", as: api.alan, api.code(of: order))
-            #expect(locked.status == 429)
-            #expect(locked.headers[.retryAfter] == "60")
+            expectEqual(locked.status, 429)
+            expectEqual(locked.headers[.retryAfter], "60")
             try await expectEqual(api.list("actorId", order + "/history", as: api.mia), [api.alan.id, api.alan.id])
         }
     }
@@ -126,11 +126,11 @@ import Testing
             let steps = ["accepted", "arrived", "started"]
             try await expectEqual(api.notices(of: api.rita), (steps + ["bill", "closed"]).map { "order-" + $0 })
             let ofAlan = try await api.notices(of: api.alan).filter { $0 != "order-offer" }
-            #expect(ofAlan == ["order-bill", "order-cash", "order-closed"])
+            expectEqual(ofAlan, ["order-bill", "order-cash", "order-closed"])
             let statuses = steps + ["unpaid", "closed"]
-            #expect(receiver.types == statuses.map { "order." + $0 })
-            #expect(receiver.messages.map { $0["data"]["status"].string } == statuses)
-            #expect(receiver.messages.map { $0["data"]["invoiceId"] == .null } == [true, true, true, true, false])
+            expectEqual(receiver.types, statuses.map { "order." + $0 })
+            expectEqual(receiver.messages.map { $0["data"]["status"].string }, statuses)
+            expectEqual(receiver.messages.map { $0["data"]["invoiceId"] == .null }, [true, true, true, true, false])
             let text = String(decoding: receiver.bodies.withLockedValue { $0.joined() }, as: UTF8.self)
             for secret in ["Zebra", "Name of", "latitude", #""code""#] { #expect(!text.contains(secret)) }
         }
@@ -139,20 +139,20 @@ import Testing
     @Test func aFailingFactHoldsUpItsOrderUntilItIsDeadAndCanBeReplayed() async throws {
         try await withWebhook(#", "events": ["event.updated", "order.cancelled"]"#) { api, receiver in
             let listed = try await api.get(api.organization + "/webhooks", as: api.mia).json["items"].array?.first
-            #expect(listed?["events"] == .array([.string("event.updated"), .string("order.cancelled")]))
+            expectEqual(listed?["events"], .array([.string("event.updated"), .string("order.cancelled")]))
             let database = api.server.platform.services.database
             let preferences = NotificationKeys.preferences(of: try #require(UserID(api.rita.id)))
             try await api.pass()
             _ = try await database.transact { $0.put([0xFF], at: preferences.bytes) }
             try await api.post(api.order(api.service()).request + "/cancel", as: api.rita)
             try await api.pass()
-            #expect(receiver.types == [])
+            expectEqual(receiver.types, [])
 
             for _ in 0..<12 { try await api.pass(seconds: 1_500) }
-            #expect(receiver.types == ["order.cancelled"])
+            expectEqual(receiver.types, ["order.cancelled"])
             try await expectEqual(api.notices(of: api.alan).last, "order-cancelled")
             let dead = try await api.client.send(.get, "/v1/jobs?status=dead&kind=order-fact").json["items"].array
-            #expect(dead?.count == 1)
+            expectEqual(dead?.count, 1)
             _ = try await database.transact { $0.delete(preferences) }
             let job = try #require(dead?.first?["id"].string)
             try await expectComparison(api.client.send(.post, "/v1/jobs/\(job)/replay").status, <, 300)
@@ -172,9 +172,9 @@ import Testing
             try await api.post(order + "/feedback", as: api.alan, #"{"rating": 4, "comment": "Okapi"}"#)
             _ = try await api.socialPost("1", "Zebra #gala \(order.dropFirst(11))", #", "author": "Zebra""#)
             let export = try await api.get("/v1/users/me/export", as: api.rita).json
-            #expect(export["orders"].array?.first?["address"].string == "Zebra Street")
-            #expect(export["orderFeedback"].array?.map { $0["comment"].string } == ["Zebra says"])
-            #expect(export["orderFeedbackReceived"].array?.map { $0["comment"].string } == ["Okapi"])
+            expectEqual(export["orders"].array?.first?["address"].string, "Zebra Street")
+            expectEqual(export["orderFeedback"].array?.map { $0["comment"].string }, ["Zebra says"])
+            expectEqual(export["orderFeedbackReceived"].array?.map { $0["comment"].string }, ["Okapi"])
             try await expectEqual(
                 api.get("/v1/users/me/export", as: api.alan).json["orders"].array?.first?["note"],
                 .null
@@ -186,10 +186,10 @@ import Testing
             let after = try await api.get(order, as: api.mia)
             #expect(!after.text.contains("Zebra"))
             #expect(!after.text.contains("of rita"))
-            #expect(after.json["place"] == .null)
-            for member in ["bill", "invoiceId", "associate"] { #expect(after.json[member] == before[member]) }
+            expectEqual(after.json["place"], .null)
+            for member in ["bill", "invoiceId", "associate"] { expectEqual(after.json[member], before[member]) }
             let feedback = try await api.get(order + "/feedback", as: api.mia)
-            #expect(feedback.json["items"].array?.map { $0["rating"].int } == [5, 4, nil])
+            expectEqual(feedback.json["items"].array?.map { $0["rating"].int }, [5, 4, nil])
             #expect(!feedback.text.contains("Zebra") && !feedback.text.contains("Okapi"))
         }
     }

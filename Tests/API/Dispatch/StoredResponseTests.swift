@@ -35,7 +35,7 @@ private struct Sent {
         let replay = try await api.post(path, as: user, body, key: "once")
         let outcome = try await api.get(OutcomeURL.path(key), as: user)
         #expect(replay.status < 300, "\(path)")
-        #expect(outcome.status == 200, "\(path)")
+        expectEqual(outcome.status, 200, "\(path)")
         return [replay.text, outcome.text]
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import API
@@ -10,5 +11,5 @@ import Testing
     ] as [(String, String?)]
 )
 func theTokenIsParsedAfterItsScheme(header: String, token: String?) {
-    #expect(Authentication.bearerToken(in: header.utf8).map { String(Substring($0)) } == token)
+    expectEqual(Authentication.bearerToken(in: header.utf8).map { String(Substring($0)) }, token)
 }

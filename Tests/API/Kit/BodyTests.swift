@@ -43,8 +43,9 @@ import Testing
         )
         #expect(errors.isEmpty)
         let day = try #require(CalendarDate("2028-02-29"))
-        #expect(
-            pledge == Pledge(event: EventID(7), amount: 5, note: nil, days: [day], role: .owner, isPublic: true)
+        expectEqual(
+            pledge,
+            Pledge(event: EventID(7), amount: 5, note: nil, days: [day], role: .owner, isPublic: true)
         )
     }
 
@@ -52,13 +53,13 @@ import Testing
         let (pledge, errors) = try read(
             #"{"amount": 0, "note": "a", "days": ["2028-02-29", "2027-02-29", 5], "role": "king", "~/": 1}"#
         )
-        #expect(pledge == nil)
+        expectNil(pledge)
         let places = errors.map { fault in
             if case .pointer(let pointer) = fault.place { pointer } else { "" }
         }
-        #expect(places == ["/eventId", "/amount", "/note", "/days/1", "/days/2", "/role", "/~0~1"])
+        expectEqual(places, ["/eventId", "/amount", "/note", "/days/1", "/days/2", "/role", "/~0~1"])
         let codes = ["invalid", "out-of-range", "too-short", "invalid", "invalid", "invalid", "unknown-member"]
-        #expect(errors.map(\.code) == codes)
+        expectEqual(errors.map(\.code), codes)
     }
 
     @Test func crossFieldRulesAreCheckedLast() throws {
@@ -74,11 +75,11 @@ import Testing
     @Test func aBodyGeneratesItsSchema() throws {
         let (schema, example) = Body.describe(Pledge.read)
         let json = ReadJSON(Array(schema.json.text.readableBytesView))
-        #expect(json["required"] == .array([.string("eventId"), .string("amount")]))
-        #expect(json["additionalProperties"] == .bool(false))
-        #expect(json["properties"]["amount"]["maximum"].int == 1_000_000_000_000_000)
-        #expect(json["properties"]["note"]["type"] == .array([.string("string"), .string("null")]))
-        #expect(json["properties"]["days"]["items"]["format"].string == "date")
+        expectEqual(json["required"], .array([.string("eventId"), .string("amount")]))
+        expectEqual(json["additionalProperties"], .bool(false))
+        expectEqual(json["properties"]["amount"]["maximum"].int, 1_000_000_000_000_000)
+        expectEqual(json["properties"]["note"]["type"], .array([.string("string"), .string("null")]))
+        expectEqual(json["properties"]["days"]["items"]["format"].string, "date")
         // The generated example is valid.
         var errors = ValidationErrors()
         #expect(Body.read(example, &errors, Pledge.read) != nil && errors.isEmpty)
@@ -97,11 +98,11 @@ import Testing
         }
         var note: String? = "old"
         try #require(try read("{}")).note.apply(to: &note)
-        #expect(note == "old")
+        expectEqual(note, "old")
         try #require(try read(#"{"note": "new"}"#)).note.apply(to: &note)
-        #expect(note == "new")
+        expectEqual(note, "new")
         try #require(try read(#"{"note": null}"#)).note.apply(to: &note)
-        #expect(note == nil)
+        expectNil(note)
         try expectNil(read(#"{"name": null}"#))
     }
 }

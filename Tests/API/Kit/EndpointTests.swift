@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import APIGiving
@@ -7,7 +8,7 @@ import Testing
 @Suite struct EndpointTests {
     /// Scopes are part of stored idempotency keys, so a retry after an upgrade must produce the same bytes.
     @Test func idempotencyScopesAreStable() {
-        #expect(Endpoint.donate.idempotencyScope == "POST /v1/donations")
-        #expect(Endpoint.requestPayout.with(EventID(17)).idempotencyScope == "POST /v1/events/17/payouts")
+        expectEqual(Endpoint.donate.idempotencyScope, "POST /v1/donations")
+        expectEqual(Endpoint.requestPayout.with(EventID(17)).idempotencyScope, "POST /v1/events/17/payouts")
     }
 }

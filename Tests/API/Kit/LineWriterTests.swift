@@ -38,7 +38,7 @@ struct LineWriterTests {
         let whole = taken.filter { $0 == line }.count
         try #require(later.count == 2)
         #expect(later[0].contains("\"lines\":\(200 - whole)"))
-        #expect(later.last == "again")
+        expectEqual(later.last, "again")
     }
 
     @Test("A truncated line does not run into the next")

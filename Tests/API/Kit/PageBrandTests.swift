@@ -34,7 +34,7 @@ import Testing
             for address in ["/causes/\(world.event)", "/causes/\(world.event)/screen", "/me/gifts/\(gift)"] {
                 let page = try await browser.open(address)
                 #expect(page.html.contains("brand-ffff00.css"), "\(address)")
-                #expect(page.entries(of: "About the charity") == ["River Homes", "Privacy notice"], "\(address)")
+                expectEqual(page.entries(of: "About the charity"), ["River Homes", "Privacy notice"], "\(address)")
             }
             let start = try await browser.open("/")
             #expect(start.html.contains("– Gala</title>") && !start.html.contains("brand-"))
@@ -77,7 +77,7 @@ import Testing
     @Test func onlyAColourNamesAStyleSheet() async throws {
         try await TestServer().browse { browser async throws in
             let sheet = try await browser.open(PageAssets.root + "brand-c2185b.css")
-            #expect(sheet.headers[.contentType] == "text/css; charset=utf-8")
+            expectEqual(sheet.headers[.contentType], "text/css; charset=utf-8")
             #expect(sheet.html.contains("--brand: #c2185b;"))
             for name in ["brand-.css", "brand-red.css", "brand-c2185b0.css", "brand-c2185b.js"] {
                 try await expectEqual(browser.open(PageAssets.root + name).status, 404)

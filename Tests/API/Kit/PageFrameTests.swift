@@ -15,19 +15,19 @@ import Testing
         try await server.browse { browser async throws in
             let form = try await browser.open("/sign-up").form()
             let page = try await browser.send(form, ["name": text, "username": text, "email": text])
-            #expect(page.status == 422)
+            expectEqual(page.status, 422)
             try expectEqual(page.form().fields["name"], text)
             // The input adds no tags.
             let tags = page.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }
             let plain = try await browser.send(form, ["name": "a", "username": "a b", "email": "a"])
-            #expect(Set(tags) == Set(plain.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }))
+            expectEqual(Set(tags), Set(plain.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }))
             #expect(!page.html.contains(#/ on[a-z]+="/#))
         }
     }
 
     @Test func markupIsEscapedByteForByte() {
-        #expect(EscapedText().escapeText("\"\u{301}<\u{301}'&>a") == "&quot;\u{301}&lt;\u{301}&#39;&amp;&gt;a")
-        #expect(EscapedText().escapeText("Ada 🕯️") == "Ada 🕯️")
+        expectEqual(EscapedText().escapeText("\"\u{301}<\u{301}'&>a"), "&quot;\u{301}&lt;\u{301}&#39;&amp;&gt;a")
+        expectEqual(EscapedText().escapeText("Ada 🕯️"), "Ada 🕯️")
     }
 
     @Test func templatesGetTheFieldsOfAView() throws {
@@ -44,12 +44,12 @@ import Testing
             let isOpen = false
         }
         let view = try #require(PageTemplates.read(View()) as? [String: Any])
-        #expect(Set(view.keys) == ["parts", "first", "field", "count", "isOpen"])
-        #expect(view["parts"] as? [[String: String]] == [["name": "a"], ["name": "b", "note": "c"]])
-        #expect(view["first"] as? [String: String] == ["name": "d"])
-        #expect((view["field"] as? FormField)?.value == "f")
-        #expect(view["count"] as? Int == 2)
-        #expect(view["isOpen"] as? Bool == false)
+        expectEqual(Set(view.keys), ["parts", "first", "field", "count", "isOpen"])
+        expectEqual(view["parts"] as? [[String: String]], [["name": "a"], ["name": "b", "note": "c"]])
+        expectEqual(view["first"] as? [String: String], ["name": "d"])
+        expectEqual((view["field"] as? FormField)?.value, "f")
+        expectEqual(view["count"] as? Int, 2)
+        expectEqual(view["isOpen"] as? Bool, false)
     }
 
     @Test func aBackslashContinuesATemplateLine() {
@@ -60,7 +60,7 @@ import Testing
 
               <input pattern="\d+">
             """#
-        #expect(PageTemplates.normalized(template) == "<p>[[One text]]</p>\n" + #"<input pattern="\d+">"#)
+        expectEqual(PageTemplates.normalized(template), "<p>[[One text]]</p>\n" + #"<input pattern="\d+">"#)
     }
 
     @Test func allPageFilesAreEmbedded() throws {
@@ -75,8 +75,8 @@ import Testing
             found.insert(name)
             expectEqual(BuiltInFiles.all[name], (try String(contentsOf: folder.appending(path: path), encoding: .utf8)))
         }
-        #expect(found == Set(BuiltInFiles.all.keys))
-        #expect(BuiltInFiles.all["Assets/style.css"]?.hasSuffix("}\n") == true)
+        expectEqual(found, Set(BuiltInFiles.all.keys))
+        expectEqual(BuiltInFiles.all["Assets/style.css"]?.hasSuffix("}\n"), true)
     }
 
     @Test func fingerprintedAssetsAreImmutable() async throws {
@@ -85,12 +85,12 @@ import Testing
             let page = try await browser.open("/nowhere")
             let style = try #require(page.html.firstMatch(of: #/href="([^"]*style.css)"/#)?.1)
             let found = try await browser.open(String(style))
-            #expect(found.status == 200)
-            #expect(found.headers[.cacheControl] == "public, max-age=31536000, immutable")
-            #expect(found.headers[.contentType] == "text/css; charset=utf-8")
+            expectEqual(found.status, 200)
+            expectEqual(found.headers[.cacheControl], "public, max-age=31536000, immutable")
+            expectEqual(found.headers[.contentType], "text/css; charset=utf-8")
             let other = try await browser.open("/assets/000000000000/style.css")
-            #expect(other.html == found.html)
-            #expect(other.headers[.cacheControl] == "public, max-age=60")
+            expectEqual(other.html, found.html)
+            expectEqual(other.headers[.cacheControl], "public, max-age=60")
             expect(try await browser.open("/assets/000000000000/scene-3-rose.svg").html.contains("#35426c"))
             for name in ["scene-9-rose.svg", "nothing.css", "..%2FTemplates%2Flayout.mustache", "layout.mustache"] {
                 try await expectEqual(browser.open("/assets/000000000000/\(name)").status, 404)
@@ -104,7 +104,7 @@ import Testing
         try await server.browse { browser async throws in
             for address in ["/sign-in", "/sign-up", "/forgot-password", "/new-password", "/nowhere"] {
                 let page = try await browser.open(address)
-                #expect(page.headers[.pagePolicy]?.contains("script-src 'self'") == true)
+                expectEqual(page.headers[.pagePolicy]?.contains("script-src 'self'"), true)
                 #expect(!page.html.contains("<style"))
                 #expect(!page.html.contains(" style="))
                 for source in page.html.matches(of: #/ (?:src|href|action)="([^"]*)"/#) {
@@ -119,7 +119,7 @@ import Testing
         try await server.test { client async throws in
             let browser = Browser(client.client)
             let lost = try await browser.open("/causes")
-            #expect(lost.status == 404)
+            expectEqual(lost.status, 404)
             #expect(lost.text.contains("Page not found"))
             try await expectEqual(browser.open("/sign-out").status, 405)
             try await expectEqual(client.send(.get, "/causes").code, "not-found")
@@ -146,25 +146,25 @@ import Testing
         let (dollar, yen, franc) = (
             try #require(Currency("USD")), try #require(Currency("JPY")), try #require(Currency("CHF"))
         )
-        #expect(MoneyText.short(Money(1_248_000, dollar)) == "$12,480")
-        #expect(MoneyText.short(Money(1_248_005, dollar)) == "$12,480.05")
-        #expect(MoneyText.exact(Money(-500, dollar)) == "−$5.00")
-        #expect(MoneyText.exact(Money(1_234_567, yen)) == "¥1,234,567")
-        #expect(MoneyText.short(Money(100, franc)) == "CHF\u{A0}1")
+        expectEqual(MoneyText.short(Money(1_248_000, dollar)), "$12,480")
+        expectEqual(MoneyText.short(Money(1_248_005, dollar)), "$12,480.05")
+        expectEqual(MoneyText.exact(Money(-500, dollar)), "−$5.00")
+        expectEqual(MoneyText.exact(Money(1_234_567, yen)), "¥1,234,567")
+        expectEqual(MoneyText.short(Money(100, franc)), "CHF\u{A0}1")
     }
 
     @Test func timesAreFormattedInTheirZone() throws {
         let start = try #require(Instant(rfc3339: "2027-06-12T17:00:00Z"))
         let end = try #require(Instant(rfc3339: "2027-06-12T21:30:00Z"))
         let now = try #require(Instant(rfc3339: "2027-01-01T00:00:00Z"))
-        #expect(TimeText.span(start, end, in: "Europe/Berlin", now: now) == "Saturday 12 June, 7 pm to 11.30 pm")
-        #expect(TimeText.span(start, nil, in: nil, now: now) == "Saturday 12 June, 5 pm")
+        expectEqual(TimeText.span(start, end, in: "Europe/Berlin", now: now), "Saturday 12 June, 7 pm to 11.30 pm")
+        expectEqual(TimeText.span(start, nil, in: nil, now: now), "Saturday 12 June, 5 pm")
         let midnight = try #require(Instant(rfc3339: "2027-06-13T00:00:00+02:00"))
-        #expect(TimeText.span(start, midnight, in: "Europe/Berlin", now: now) == "Saturday 12 June, 7 pm to midnight")
+        expectEqual(TimeText.span(start, midnight, in: "Europe/Berlin", now: now), "Saturday 12 June, 7 pm to midnight")
         let later = try #require(Instant(rfc3339: "2027-06-14T00:00:00+02:00"))
-        #expect(
-            TimeText.span(start, later, in: "Europe/Berlin", now: Instant(milliseconds: 0))
-                == "Saturday 12 June 2027, 7 pm to Monday 14 June 2027, midnight"
+        expectEqual(
+            TimeText.span(start, later, in: "Europe/Berlin", now: Instant(milliseconds: 0)),
+            "Saturday 12 June 2027, 7 pm to Monday 14 June 2027, midnight"
         )
     }
 }

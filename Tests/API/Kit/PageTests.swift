@@ -1,5 +1,6 @@
 import FoundationEssentials
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -21,8 +22,8 @@ import Testing
                 cursor = page["nextCursor"].string
                 pages += 1
             }
-            #expect(pages == 3)
-            #expect(keys == (0..<25).map { "k/\($0)" }.sorted())
+            expectEqual(pages, 3)
+            expectEqual(keys, (0..<25).map { "k/\($0)" }.sorted())
         }
     }
 
@@ -32,17 +33,17 @@ import Testing
         server.store.set([0xFF, 0x00], [])
         try await server.test { client async throws in
             let answer = try await client.send(.get, "/v1/kv")
-            #expect(answer.status == 200)
-            #expect(answer.headers[.contentType] == "application/json")
+            expectEqual(answer.status, 200)
+            expectEqual(answer.headers[.contentType], "application/json")
             let items = try #require(answer.json["items"].array)
-            #expect(items.count == 2)
-            #expect(items[0]["key"] == .string("ä\"\\\n"))
-            #expect(items[0]["value"] == .string(Data([0, 255, 16]).base64EncodedString()))
-            #expect(items[0]["version"] == .string("1"))
-            #expect(items[1]["key"] == .null)
-            #expect(items[1]["keyBase64"] == .string("/wA="))
-            #expect(items[1]["value"] == .string(""))
-            #expect(answer.json.object?["nextCursor"] == .null)
+            expectEqual(items.count, 2)
+            expectEqual(items[0]["key"], .string("ä\"\\\n"))
+            expectEqual(items[0]["value"], .string(Data([0, 255, 16]).base64EncodedString()))
+            expectEqual(items[0]["version"], .string("1"))
+            expectEqual(items[1]["key"], .null)
+            expectEqual(items[1]["keyBase64"], .string("/wA="))
+            expectEqual(items[1]["value"], .string(""))
+            expectEqual(answer.json.object?["nextCursor"], .null)
         }
     }
 
@@ -52,7 +53,7 @@ import Testing
         server.store.set([0xFE], [1])
         try await server.test { client async throws in
             let page = try await client.send(.get, "/v1/kv?prefix=%FF+").json
-            #expect(page["items"].array?.count == 1)
+            expectEqual(page["items"].array?.count, 1)
         }
     }
 
@@ -70,7 +71,7 @@ import Testing
         try await TestServer().test { client async throws in
             let answer = try await client.send(.get, "/v1/kv?\(query)")
             #expect(answer.status == (parameter == nil ? 200 : 422))
-            #expect(answer.json["errors"].array?.first?["parameter"].string == parameter)
+            expectEqual(answer.json["errors"].array?.first?["parameter"].string, parameter)
         }
     }
 }

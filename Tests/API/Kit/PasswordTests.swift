@@ -1,4 +1,5 @@
 import Glibc
+import TestAssertions
 import Testing
 
 @testable import API
@@ -16,8 +17,8 @@ import Testing
                 bytes: 64
             )
         )
-        #expect(first.prefix(8) == [0xFD, 0xBA, 0xBE, 0x1C, 0x9D, 0x34, 0x72, 0x00])
-        #expect(first.suffix(4) == [0xA2, 0xCC, 0x06, 0x40])
+        expectEqual(first.prefix(8), [0xFD, 0xBA, 0xBE, 0x1C, 0x9D, 0x34, 0x72, 0x00])
+        expectEqual(first.suffix(4), [0xA2, 0xCC, 0x06, 0x40])
         let second = try #require(
             Scrypt.derive(
                 Array("pleaseletmein".utf8),
@@ -26,22 +27,22 @@ import Testing
                 bytes: 64
             )
         )
-        #expect(second.prefix(8) == [0x70, 0x23, 0xBD, 0xCB, 0x3A, 0xFD, 0x73, 0x48])
+        expectEqual(second.prefix(8), [0x70, 0x23, 0xBD, 0xCB, 0x3A, 0xFD, 0x73, 0x48])
     }
 
     @Test func hashesMatchTheirPasswordOnly() throws {
         let hash = try #require(PasswordHash.of("secret", cost: TestServer.cost))
         let read = try #require(PasswordHash(hash.text))
-        #expect(read == hash)
-        #expect(read.matches("secret") == true)
-        #expect(read.matches("") == false)
+        expectEqual(read, hash)
+        expectEqual(read.matches("secret"), true)
+        expectEqual(read.matches(""), false)
         #expect(PasswordHash.of("secret", cost: TestServer.cost) != hash)
     }
 
     @Test func theStandardCostIsAffordable() throws {
         let hash = try #require(PasswordHash.of("secret"))
         #expect(hash.text.hasPrefix("$scrypt$ln=17,r=8,p=1$"))
-        #expect(hash.matches("secret") == true)
+        expectEqual(hash.matches("secret"), true)
     }
 
     @Test(arguments: [
@@ -52,7 +53,7 @@ import Testing
         "$scrypt$ln=17,r=8,p=-1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
         "$scrypt$ln=17,r=8,p=1$AAAAAAAAAAAAAAAAAAAAAB$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
     ])
-    func malformedHashesAreRejected(text: String) { #expect(PasswordHash(text) == nil) }
+    func malformedHashesAreRejected(text: String) { expectNil(PasswordHash(text)) }
 
     @Test func loginBackoffGrowsAndExpires() {
         var backoff = LoginBackoff()
@@ -65,11 +66,11 @@ import Testing
             waits.append(wait)
             now += wait
         }
-        #expect(waits == [0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512] + [Int64](repeating: 900, count: 6))
-        #expect(backoff.wait(.init(username: "a", address: "c"), now: now) == 0)
+        expectEqual(waits, [0, 0, 0, 0, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512] + [Int64](repeating: 900, count: 6))
+        expectEqual(backoff.wait(.init(username: "a", address: "c"), now: now), 0)
         now += 3_601
         backoff.attemptBegins(source, now: now)
-        #expect(backoff.wait(source, now: now) == 0)
+        expectEqual(backoff.wait(source, now: now), 0)
     }
 
     @Test func manyDistinctSourcesUseBoundedMemory() {
@@ -84,7 +85,7 @@ import Testing
         let niceness: @Sendable () -> Int32? = { getpriority(Int32(PRIO_PROCESS.rawValue), 0) }
         let (usual, checks) = (niceness(), PasswordChecks(concurrent: 1, cost: TestServer.cost))
         let found: Int32 = try await checks.work(niceness)
-        #expect(found == usual)
+        expectEqual(found, usual)
         try await checks.shutDown()
     }
 }

@@ -20,14 +20,14 @@ import Testing
     @Test func parsesMethodTargetAuthorizationAndLength() throws {
         let head = try head(Self.put + "abcGET ")
         let bytes = Array(Self.put.utf8)
-        #expect(head.method == .put)
+        expectEqual(head.method, .put)
         #expect(head.isSimple)
         #expect(!head.isCallerKnown)
-        #expect(String(decoding: bytes[head.target], as: UTF8.self) == "/v1/kv/a%2Fb")
-        #expect(String(decoding: bytes[head.authorization], as: UTF8.self) == "Bearer x")
-        #expect(head.end == bytes.count)
-        #expect(head.bodyBytes == 3)
-        #expect(head.length == bytes.count + 3)
+        expectEqual(String(decoding: bytes[head.target], as: UTF8.self), "/v1/kv/a%2Fb")
+        expectEqual(String(decoding: bytes[head.authorization], as: UTF8.self), "Bearer x")
+        expectEqual(head.end, bytes.count)
+        expectEqual(head.bodyBytes, 3)
+        expectEqual(head.length, bytes.count + 3)
     }
 
     @Test func knownCallersAreRecognized() throws {
@@ -124,17 +124,17 @@ import Testing
             func value(_ range: Range<Int>) -> [String] {
                 range.isEmpty ? [] : [String(decoding: bytes[range], as: UTF8.self)]
             }
-            #expect([read.uri] == value(head.target), "\(text)")
-            #expect(next.uri == "/next", "\(text)")
+            expectEqual([read.uri], value(head.target), "\(text)")
+            expectEqual(next.uri, "/next", "\(text)")
             #expect(read.isKeepAlive, "\(text)")
             #expect(text.hasPrefix("\(read.method) "))
             if hasBody, case .body(let body) = parts[1] {
-                #expect(Array(body.readableBytesView) == Array(bytes[head.end...]))
+                expectEqual(Array(body.readableBytesView), Array(bytes[head.end...]))
             }
             guard head.isOrdinary else { continue }
-            #expect(read.headers["authorization"] == value(head.authorization), "\(text)")
-            #expect(read.headers["content-type"] == value(head.contentType), "\(text)")
-            #expect(read.headers["idempotency-key"] == value(head.idempotencyKey), "\(text)")
+            expectEqual(read.headers["authorization"], value(head.authorization), "\(text)")
+            expectEqual(read.headers["content-type"], value(head.contentType), "\(text)")
+            expectEqual(read.headers["idempotency-key"], value(head.idempotencyKey), "\(text)")
         }
         #expect(taken > 500)
     }

@@ -44,16 +44,16 @@ import Testing
             for path in [PageAssets.root + "style.css", "/docs", PageAssets.root + "style.css", "/docs"] {
                 let plain = try await Self.get(path, [:], client)
                 let small = try await Self.get(path, [.acceptEncoding: "br, gzip"], client)
-                #expect(plain.headers[.contentEncoding] == nil)
-                #expect(small.headers[.contentEncoding] == "gzip")
-                #expect(plain.headers[.vary] == "Accept-Encoding")
-                #expect(small.headers[.vary] == "Accept-Encoding")
-                #expect(small.headers[.contentLength] == "\(small.bytes.count)")
+                expectNil(plain.headers[.contentEncoding])
+                expectEqual(small.headers[.contentEncoding], "gzip")
+                expectEqual(plain.headers[.vary], "Accept-Encoding")
+                expectEqual(small.headers[.vary], "Accept-Encoding")
+                expectEqual(small.headers[.contentLength], "\(small.bytes.count)")
                 #expect(small.bytes.count < plain.bytes.count / 2)
                 let isSame = Self.gunzip(small.bytes) == plain.bytes
                 #expect(isSame, "\(path)")
                 guard let tag = small.headers[.eTag] else { continue }
-                #expect(tag == plain.headers[.eTag].map { "W/" + $0 })
+                expectEqual(tag, plain.headers[.eTag].map { "W/" + $0 })
                 try await expectEqual(Self.get(path, [.ifNoneMatch: tag], client).status, 304)
             }
         }
@@ -68,10 +68,10 @@ import Testing
                 let html = Self.gunzip(page.bytes) ?? page.bytes
                 #expect(String(decoding: html, as: UTF8.self).hasSuffix("</html>"))
                 // The flag for a file name, which is the padding.
-                if isCompressed { #expect(page.bytes[3] == 8) }
+                if isCompressed { expectEqual(page.bytes[3], 8) }
             }
             let stranger = try await Self.get("/sign-in", [.acceptEncoding: "gzip", .fetchSite: "cross-site"], client)
-            #expect(stranger.headers[.contentEncoding] == "gzip")
+            expectEqual(stranger.headers[.contentEncoding], "gzip")
         }
     }
 

@@ -2,6 +2,7 @@ import HTTPTypes
 import Hummingbird
 import NIOConcurrencyHelpers
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -39,8 +40,8 @@ import Testing
         try await TestServer().test { client async throws in
             let ada = try await client.user("ada")
             let export = try await client.send(.get, "/v1/users/me/export", as: ada)
-            #expect(export.status == 200)
-            #expect(export.headers[.contentLength] == "\(export.bytes.count)")
+            expectEqual(export.status, 200)
+            expectEqual(export.headers[.contentLength], "\(export.bytes.count)")
             // The first export may appear in the second one's history.
             let head = try await client.send(.head, "/v1/users/me/export", as: ada)
             #expect(head.bytes.isEmpty)
@@ -53,7 +54,7 @@ import Testing
         let types = ["text/csv", "application/json", "application/zip", "text/event-stream", "application/jsonl"]
         for (type, isLive) in zip(types, [false, false, false, true, true]) {
             var response = Response(status: .ok, headers: [.contentType: type], body: Self.body(pages: []))
-            #expect(framing.needsSpool(response) == !isLive, "\(type)")
+            expectEqual(framing.needsSpool(response), !isLive, "\(type)")
             response.headers[.contentDisposition] = "attachment"
             #expect(framing.needsSpool(response), "\(type)")
         }
@@ -63,7 +64,7 @@ import Testing
     func aBodyIsKeptIfItFitsAndOtherwiseProducedAgain(limitBytes: Int, pages: [Int]) async throws {
         let budget = MemoryBudget(limitBytes: limitBytes)
         let body = try await BodySpool.measure(Self.body(pages: pages), within: budget) { false }
-        #expect(body.contentLength == 20 * Self.pageBytes)
+        expectEqual(body.contentLength, 20 * Self.pageBytes)
         #expect(pages.count == 1 ? budget.held >= 20 * Self.pageBytes : budget.held == 0)
         let isSame = try await Self.content(of: body) == Self.content(of: Self.body(pages: [20]))
         #expect(isSame)
@@ -84,6 +85,6 @@ import Testing
         await #expect(throws: CancellationError.self) {
             try await BodySpool.measure(Self.body(pages: [200]), within: budget) { true }
         }
-        #expect(budget.held == 0)
+        expectEqual(budget.held, 0)
     }
 }

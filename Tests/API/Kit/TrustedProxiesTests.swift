@@ -24,7 +24,7 @@ import Testing
         (#"", 203.0.113.7"#, "203.0.113.7"), ("203.0.113.7, unknown, 10.0.0.2", "10.0.0.2"),
     ])
     func theClientIsTheFirstUntrustedAddressFromTheRight(header: String, expected: String) {
-        #expect(client(forwardedFor: [header]) == expected)
+        expectEqual(client(forwardedFor: [header]), expected)
     }
 
     @Test(arguments: [
@@ -37,7 +37,7 @@ import Testing
         ("for=203.0.113.7;for=198.51.100.9", "10.0.0.1"), ("203.0.113.7", "10.0.0.1"),
     ])
     func forwardedNamesTheClientInItsForParameter(header: String, expected: String) {
-        #expect(client(forwarded: [header]) == expected)
+        expectEqual(client(forwarded: [header]), expected)
     }
 
     @Test(arguments: [
@@ -46,17 +46,20 @@ import Testing
         "\"\"", "203.0.113.7\"", "203.0.113.7 203.0.113.8", "203.0.113.0/24", "fe80::1%eth0", "２03.0.113.7",
     ])
     func anEntryWithoutAnAddressFallsBackToTheNearestTrustedHop(entry: String) {
-        #expect(client(forwardedFor: ["198.51.100.9, \(entry)"]) == Self.peer)
-        #expect(client(forwardedFor: ["198.51.100.9, \(entry)", "10.0.0.2"]) == "10.0.0.2")
-        #expect(client(forwarded: ["for=198.51.100.9, for=\(entry)", "for=10.0.0.2"]) == "10.0.0.2")
+        expectEqual(client(forwardedFor: ["198.51.100.9, \(entry)"]), Self.peer)
+        expectEqual(client(forwardedFor: ["198.51.100.9, \(entry)", "10.0.0.2"]), "10.0.0.2")
+        expectEqual(client(forwarded: ["for=198.51.100.9, for=\(entry)", "for=10.0.0.2"]), "10.0.0.2")
     }
 
     @Test func twoHeadersCountOnlyIfTheyAgree() {
-        #expect(client(forwarded: [#"for="203.0.113.7:1""#], forwardedFor: ["203.0.113.7, 10.0.0.2"]) == "203.0.113.7")
-        #expect(client(forwarded: ["for=198.51.100.9"], forwardedFor: ["203.0.113.7"]) == Self.peer)
-        #expect(client(forwarded: ["for=unknown"], forwardedFor: ["203.0.113.7"]) == Self.peer)
-        #expect(client(forwarded: ["for=203.0.113.7"], forwardedFor: ["unknown"]) == Self.peer)
-        #expect(client() == Self.peer)
+        expectEqual(
+            client(forwarded: [#"for="203.0.113.7:1""#], forwardedFor: ["203.0.113.7, 10.0.0.2"]),
+            "203.0.113.7"
+        )
+        expectEqual(client(forwarded: ["for=198.51.100.9"], forwardedFor: ["203.0.113.7"]), Self.peer)
+        expectEqual(client(forwarded: ["for=unknown"], forwardedFor: ["203.0.113.7"]), Self.peer)
+        expectEqual(client(forwarded: ["for=203.0.113.7"], forwardedFor: ["unknown"]), Self.peer)
+        expectEqual(client(), Self.peer)
     }
 
     @Test(arguments: [
@@ -80,8 +83,8 @@ import Testing
     ])
     func invalidNetworksAreRefused(entry: String, rule: String) {
         let error = #expect(throws: TrustedProxies.InvalidNetwork.self) { try TrustedProxies([entry]) }
-        #expect(error?.entry == entry)
-        #expect(error?.rule.contains(rule) == true)
+        expectEqual(error?.entry, entry)
+        expectEqual(error?.rule.contains(rule), true)
     }
 
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
@@ -92,9 +95,9 @@ import Testing
             let forwarded = chains.lines(from: address, .forwarded)
             let forwardedFor = chains.lines(from: address, .forwardedFor)
             let noise = [chains.noise()]
-            #expect(client(forwarded: forwarded) == address, "\(forwarded)")
-            #expect(client(forwardedFor: forwardedFor) == address, "\(forwardedFor)")
-            #expect(client(forwarded: forwarded, forwardedFor: forwardedFor) == address)
+            expectEqual(client(forwarded: forwarded), address, "\(forwarded)")
+            expectEqual(client(forwardedFor: forwardedFor), address, "\(forwardedFor)")
+            expectEqual(client(forwarded: forwarded, forwardedFor: forwardedFor), address)
             #expect([address, Self.peer].contains(client(forwarded: forwarded, forwardedFor: noise)), "\(noise)")
             #expect([address, Self.peer].contains(client(forwarded: noise, forwardedFor: forwardedFor)), "\(noise)")
         }

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import API
@@ -32,8 +33,8 @@ import Testing
 
     @Test func expiredTokensMissTheCache() {
         tokens.remember("header.claims.signature", caller, until: 10, now: 0)
-        #expect(tokens.known("header.claims.signature", now: 9)?.caller == caller)
-        #expect(tokens.known("header.claims.signature", now: 10) == nil)
+        expectEqual(tokens.known("header.claims.signature", now: 9)?.caller, caller)
+        expectNil(tokens.known("header.claims.signature", now: 10))
     }
 
     @Test func aCollidingTokenReplacesTheEarlierOne() {

@@ -41,7 +41,7 @@ import Testing
     ) async throws -> APIResponse {
         let before = server.model.directCommits
         let direct = try await client.send(.post, "/v1/donations", key: "direct \(key)", body: body)
-        #expect(server.model.directCommits == before + 1)
+        expectEqual(server.model.directCommits, before + 1)
         // An explicit request id bypasses the fast path.
         let routed = try await client.send(
             .post,
@@ -50,13 +50,13 @@ import Testing
             [.requestID: "named"],
             body: body
         )
-        #expect(server.model.directCommits == before + 1)
-        #expect(direct.status == routed.status)
-        #expect(direct.code == routed.code)
-        #expect(Self.common(direct) == Self.common(routed))
-        #expect(direct.headers[.idempotentReplayed] == routed.headers[.idempotentReplayed])
+        expectEqual(server.model.directCommits, before + 1)
+        expectEqual(direct.status, routed.status)
+        expectEqual(direct.code, routed.code)
+        expectEqual(Self.common(direct), Self.common(routed))
+        expectEqual(direct.headers[.idempotentReplayed], routed.headers[.idempotentReplayed])
         #expect((direct.headers[.location] == nil) == (routed.headers[.location] == nil))
-        if direct.status < 400 { #expect(Self.withoutIDs(direct.text) == Self.withoutIDs(routed.text)) }
+        if direct.status < 400 { expectEqual(Self.withoutIDs(direct.text), Self.withoutIDs(routed.text)) }
         return direct
     }
 
@@ -73,20 +73,20 @@ import Testing
     @Test func responsesMatchOnBothPaths() async throws {
         try await withServer { server, client, event async throws in
             let given = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
-            #expect(given.status == 201)
-            #expect(given.json["amount"].int == 300)
+            expectEqual(given.status, 201)
+            expectEqual(given.json["amount"].int, 300)
             let id = try #require(given.json["id"].string)
-            #expect(given.headers[.location] == "/v1/donations/\(id)")
-            #expect(given.headers[.server] == "gala")
-            #expect(given.headers[.date]?.hasSuffix(" GMT") == true)
+            expectEqual(given.headers[.location], "/v1/donations/\(id)")
+            expectEqual(given.headers[.server], "gala")
+            expectEqual(given.headers[.date]?.hasSuffix(" GMT"), true)
             try await expectEqual(client.send(.get, "/v1/donations/\(id)").json["amount"].int, 300)
             let again = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
-            #expect(again.bytes == given.bytes)
-            #expect(again.headers[.idempotentReplayed] == "true")
+            expectEqual(again.bytes, given.bytes)
+            expectEqual(again.headers[.idempotentReplayed], "true")
             try await expectEqual(sendOnBothPaths(server, client, key: "1", body: Self.body(event, 1)).status, 422)
             let totals = try await client.send(.get, "/v1/events/\(event)/totals").json
-            #expect(totals["raised"]["amount"].int == 600)
-            #expect(totals["count"].int == 2)
+            expectEqual(totals["raised"]["amount"].int, 600)
+            expectEqual(totals["count"].int, 2)
             try await expectEqual(client.send(.post, "/v1/verify", as: .admin).json["holds"], .bool(true))
         }
     }
@@ -95,12 +95,12 @@ import Testing
         try await withServer { server, client, event async throws in
             try await expectEqual(sendOnBothPaths(server, client, key: "1", body: Self.body("123456", 1)).status, 422)
             let poor = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
-            #expect(poor.status == 409)
-            #expect(poor.code == "insufficient-funds")
+            expectEqual(poor.status, 409)
+            expectEqual(poor.code, "insufficient-funds")
             _ = try await client.topUp(10_000, key: "more")
             let again = try await sendOnBothPaths(server, client, key: "2", body: Self.body(event, 1_001))
-            #expect(again.code == "insufficient-funds")
-            #expect(again.headers[.idempotentReplayed] == "true")
+            expectEqual(again.code, "insufficient-funds")
+            expectEqual(again.headers[.idempotentReplayed], "true")
             try await expectEqual(client.send(.post, "/v1/events/\(event)/close", as: .organizer).status, 200)
             try await expectEqual(
                 sendOnBothPaths(server, client, key: "3", body: Self.body(event, 1)).code,
@@ -117,14 +117,14 @@ import Testing
         try await withServer { server, client, event async throws in
             server.model.failures = odds
             let failed = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 4))
-            #expect(failed.status == status)
-            #expect(failed.code == code)
+            expectEqual(failed.status, status)
+            expectEqual(failed.code, code)
             server.model.failures = .none
             if let place = failed.headers[.location] {
                 try await expectEqual(client.send(.get, place).json["status"].string, "absent")
             }
             let again = try await client.send(.post, "/v1/donations", key: "direct 1", body: Self.body(event, 4))
-            #expect(again.status == 201)
+            expectEqual(again.status, 201)
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["count"].int, 1)
         }
     }
@@ -145,7 +145,7 @@ import Testing
                     if answer.status != 201 {
                         answer = try await client.send(.post, "/v1/donations", key: key, body: Self.body(event, 1))
                     }
-                    #expect(answer.status == 201)
+                    expectEqual(answer.status, 201)
                 }
             }
             server.model.settle()
@@ -167,9 +167,9 @@ import Testing
             try await expectEqual(status(Self.body(event, 0)), 422)
             try await expectEqual(status(String(repeating: " ", count: 65 << 10) + body), 413)
             try await expectEqual(client.send(.get, "/v1/donations", key: "k").status, 405)
-            #expect(server.model.directCommits == 0)
+            expectEqual(server.model.directCommits, 0)
             try await expectEqual(status(body, [.contentType: "application/json; charset=utf-8"]), 201)
-            #expect(server.model.directCommits == 1)
+            expectEqual(server.model.directCommits, 1)
         }
     }
 
@@ -187,17 +187,17 @@ import Testing
             let money = #"{"amount": 100, "currency": "USD", "source": "tok_ok"}"#
             try await expectEqual(send("/v1/wallet/top-ups", "a", money).status, 201)
             try await expectEqual(send("/v1/donations", "1", body).status, 201)
-            #expect(server.backend.directCommits == 1)
+            expectEqual(server.backend.directCommits, 1)
             // The node's revocation view is stale, so it checks the store.
             server.advance(seconds: 2)
             try await expectEqual(send("/v1/donations", "2", body).status, 201)
-            #expect(server.backend.directCommits == 1)
+            expectEqual(server.backend.directCommits, 1)
             try await server.readRevocations()
             try await expectEqual(send("/v1/donations", "3", body).status, 201)
-            #expect(server.backend.directCommits == 2)
+            expectEqual(server.backend.directCommits, 2)
             try await expectEqual(client.send(.delete, "/v1/sessions/current", as: donor).status, 204)
             try await expectEqual(send("/v1/donations", "4", body).status, 401)
-            #expect(server.backend.directCommits == 2)
+            expectEqual(server.backend.directCommits, 2)
         }
     }
 
@@ -212,8 +212,8 @@ import Testing
                 let headers: HTTPFields = [.idempotencyKey: "\(number)"]
                 statuses.append(try await client.send(.post, "/v1/donations", headers, body: body).status)
             }
-            #expect(statuses == [422, 422, 422, 422, 422, 429, 429])
-            #expect(server.backend.directCommits == 4)
+            expectEqual(statuses, [422, 422, 422, 422, 422, 429, 429])
+            expectEqual(server.backend.directCommits, 4)
         }
     }
 }

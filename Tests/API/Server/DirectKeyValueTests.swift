@@ -37,13 +37,17 @@ import Testing
     ) async throws -> APIResponse {
         let before = server.store.directRequests
         let direct = try await client.send(method, path, body: body)
-        #expect(server.store.directRequests == before + (isDirect ? 1 : 0))
+        expectEqual(server.store.directRequests, before + (isDirect ? 1 : 0))
         // An explicit request id bypasses the fast path.
         let routed = try await client.send(method, path, [.requestID: "named"], body: body)
-        #expect(server.store.directRequests == before + (isDirect ? 1 : 0))
-        #expect(direct.status == routed.status)
-        #expect(Self.common(direct) == Self.common(routed))
-        if direct.status < 400 { #expect(direct.bytes == routed.bytes) } else { #expect(direct.code == routed.code) }
+        expectEqual(server.store.directRequests, before + (isDirect ? 1 : 0))
+        expectEqual(direct.status, routed.status)
+        expectEqual(Self.common(direct), Self.common(routed))
+        if direct.status < 400 {
+            expectEqual(direct.bytes, routed.bytes)
+        } else {
+            expectEqual(direct.code, routed.code)
+        }
         return direct
     }
 
@@ -61,15 +65,15 @@ import Testing
         try await withServer { server, client async throws in
             server.store.set(Array("a/b".utf8), Array("value".utf8))
             let found = try await sendOnBothPaths(server, client, .get, "/v1/kv/a%2Fb")
-            #expect(found.status == 200)
-            #expect(found.text == "value")
-            #expect(found.headers[.server] == "gala")
-            #expect(found.headers[.date]?.hasSuffix(" GMT") == true)
+            expectEqual(found.status, 200)
+            expectEqual(found.text, "value")
+            expectEqual(found.headers[.server], "gala")
+            expectEqual(found.headers[.date]?.hasSuffix(" GMT"), true)
             try await expectEqual(sendOnBothPaths(server, client, .get, "/v1/kv/none").code, "not-found")
             try await expectEqual(sendOnBothPaths(server, client, .put, "/v1/kv/a", body: [1, 2]).status, 204)
-            #expect(server.store.bytes("a") == [1, 2])
+            expectEqual(server.store.bytes("a"), [1, 2])
             try await expectEqual(sendOnBothPaths(server, client, .put, "/v1/kv/empty", body: []).status, 204)
-            #expect(server.store.bytes("empty") == [])
+            expectEqual(server.store.bytes("empty"), [])
             try await expectEqual(sendOnBothPaths(server, client, .get, "/v1/kv/empty").bytes, [])
             let large = [UInt8](repeating: 7, count: 200_000)
             server.store.set(Array("large".utf8), large)
@@ -110,7 +114,7 @@ import Testing
             try await expectEqual(client.send(.get, "/v1/kv").status, 200)
             try await expectEqual(client.send(.get, "/v1/kv/a", [.authorization: "Bearer no"]).status, 401)
             try await expectEqual(client.send(.get, "/v1/kv/a%2").status, 400)
-            #expect(server.store.directRequests == 0)
+            expectEqual(server.store.directRequests, 0)
         }
     }
 
@@ -139,7 +143,7 @@ import Testing
                 return try await connection.receive()
             }
             let statuses = received.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
-            #expect(statuses == ["204", "200", "200", "404"])
+            expectEqual(statuses, ["204", "200", "200", "404"])
             #expect(received.contains("ok\n"))
         }
     }
@@ -182,7 +186,7 @@ import Testing
                 server.store.releaseHeld()
                 return try await connection.receive()
             }
-            #expect(received.matches(of: /HTTP\/1.1 404/).count == 2)
+            expectEqual(received.matches(of: /HTTP\/1.1 404/).count, 2)
             try await tasks.waitForAll()
         }
     }
@@ -221,7 +225,7 @@ import Testing
                     }
                     return try await connection.receive()
                 }
-                #expect(received.utf8.count { $0 == UInt8(ascii: "#") } == Self.large.count)
+                expectEqual(received.utf8.count { $0 == UInt8(ascii: "#") }, Self.large.count)
             }
             try await tasks.waitForAll()
         }
@@ -231,6 +235,6 @@ import Testing
 
 @Suite struct HTTPDateTests {
     @Test func datesUseTheStandardFormat() {
-        #expect(HTTPDate.text(784_111_777) == "Sun, 06 Nov 1994 08:49:37 GMT")
+        expectEqual(HTTPDate.text(784_111_777), "Sun, 06 Nov 1994 08:49:37 GMT")
     }
 }

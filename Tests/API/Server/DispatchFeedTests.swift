@@ -67,8 +67,8 @@ extension RawConnection.Conversation {
             try await api.post(order + "/start", as: api.alan, api.code(of: order))
             try await OrderFeed.with(order, as: api.alan, after: "1", api) { feed async throws in
                 let arrived = try await feed.next("order")
-                #expect(arrived["status"].string == "arrived")
-                #expect(arrived["startedAt"] == .null)
+                expectEqual(arrived["status"].string, "arrived")
+                expectEqual(arrived["startedAt"], .null)
                 try await expectEqual(feed.next("order"), api.get(order, as: api.alan).json)
                 try api.move(api.rita, to: 0)
                 try await expectEqual(feed.next("position")["userId"].string, api.rita.id)
@@ -77,8 +77,8 @@ extension RawConnection.Conversation {
                 try await expectNil(feed.next())
             }
             let over = try await api.get(order + "/feed", as: api.rita)
-            #expect(over.status == 410)
-            #expect(over.code == "order-over")
+            expectEqual(over.status, 410)
+            expectEqual(over.code, "order-over")
         }
     }
 
@@ -97,7 +97,7 @@ extension RawConnection.Conversation {
             try await OrderFeed.with("/v1/orders/" + order, as: api.mia, api) { feed in
                 _ = try await feed.next("order")
                 let position = try await feed.next("position")
-                #expect(ConsentScene.marks.count(where: "\(position)".contains) == 2, "\(position)")
+                expectEqual(ConsentScene.marks.count(where: "\(position)".contains), 2, "\(position)")
             }
         }
     }

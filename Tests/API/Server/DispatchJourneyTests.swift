@@ -43,7 +43,7 @@ import Testing
         try await report("47.002", of: api.alan, api)
         try await report("47.02", of: bea, api)
         let nearby = try await api.get("/v1/services?latitude=47&longitude=8", as: api.rita).json["items"].array
-        #expect(nearby?.map { $0["free"].int } == [2], "step 1")
+        expectEqual(nearby?.map { $0["free"].int }, [2], "step 1")
 
         // Step 2: the request is offered to one associate at a time, each with 45 seconds to accept.
         let request = try await api.request(service)
@@ -55,12 +55,12 @@ import Testing
         // Step 3: an acceptance completes the allotment.
         let accepted = try await api.post(api.offer(to: bea) + "/accept", as: bea).json
         let matched = try await api.get(request, as: api.rita).json
-        #expect(matched["status"].string == "matched", "step 3")
+        expectEqual(matched["status"].string, "matched", "step 3")
 
         // Step 4: the order has an id, and the data of both parties.
-        #expect(accepted["id"] == matched["orderId"], "step 4")
-        #expect(accepted["requester"]["name"].string == "Name of rita", "step 4")
-        #expect(accepted["associate"]["userId"].string == bea.id, "step 4")
+        expectEqual(accepted["id"], matched["orderId"], "step 4")
+        expectEqual(accepted["requester"]["name"].string, "Name of rita", "step 4")
+        expectEqual(accepted["associate"]["userId"].string, bea.id, "step 4")
 
         // Step 5: it is stored among the organization's orders.
         let id = try #require(accepted["id"].string)
@@ -97,8 +97,8 @@ import Testing
 
             // Step 11: the order has its end and duration, and tracking is over.
             let ended = try await feed.next("order")
-            #expect(ended["outcome"].string == "completed", "step 11")
-            #expect(ended["minutes"].int == 20, "step 11")
+            expectEqual(ended["outcome"].string, "completed", "step 11")
+            expectEqual(ended["minutes"].int, 20, "step 11")
             try await expectNil(feed.next(), "step 11")
         }
     }
@@ -106,7 +106,7 @@ import Testing
     private func pay(_ order: String, _ api: DispatchAPI, to bea: TestUser) async throws {
         // Step 12: the bill follows from the time and the service's prices.
         let bill = try await api.get(order, as: bea).json["bill"]
-        #expect(["time", "tax", "total", "commission"].map { bill[$0].int } == [1_000, 162, 2_162, 300], "step 12")
+        expectEqual(["time", "tax", "total", "commission"].map { bill[$0].int }, [1_000, 162, 2_162, 300], "step 12")
 
         // Step 13: both parties get it.
         for user in [api.rita, bea] { try await expectEqual(api.notices(of: user).last, "order-bill", "step 13") }
@@ -118,14 +118,14 @@ import Testing
 
         // Step 15: the invoice names the amount and the way it was paid.
         let invoice = try await api.get("/v1/invoices/\(paid.json["invoiceId"].string ?? "")", as: api.rita).json
-        #expect(invoice["paidBy"].string == "card", "step 15")
-        #expect(invoice["bill"]["total"].int == 2_362, "step 15")
+        expectEqual(invoice["paidBy"].string, "card", "step 15")
+        expectEqual(invoice["bill"]["total"].int, 2_362, "step 15")
     }
 
     private func close(_ order: String, _ api: DispatchAPI, of bea: TestUser) async throws {
         // Step 16: the order is closed.
         let closed = try await api.get(order, as: api.rita).json
-        #expect(closed["status"].string == "closed", "step 16")
+        expectEqual(closed["status"].string, "closed", "step 16")
 
         // Step 17: the associate is available for the next request.
         try await report("47", of: bea, api)
@@ -141,7 +141,7 @@ import Testing
         try await api.post(order + "/feedback", as: bea, #"{"rating": 4}"#)
         _ = try await api.socialPost("1", "Thank you! #gala \(closed["id"].string ?? "")")
         let sources = try await api.list("source", order + "/feedback", as: api.mia)
-        #expect(sources == ["requester", "associate", "social"], "step 19")
+        expectEqual(sources, ["requester", "associate", "social"], "step 19")
         try await expectEqual(api.me(bea)["rating"].int, 5, "step 19")
         try await expectEqual(api.get(order, as: bea).json["requester"]["rating"].int, 4, "step 19")
     }

@@ -23,7 +23,7 @@ import Testing
             let swap = client.start("KV/Put", .key("large", "2").with(4, "prev_kv", flag: true))
             while view.load.queuedRequests < 2 { try await client.ping() }
             #expect(view.load.heldBytes < 1_000)
-            #expect(view.load.bytesInFlight == 0)
+            expectEqual(view.load.bytesInFlight, 0)
             try await expectEqual(client.call("KV/Range", .key("small")).list(2)[0].text(5), "1")
             held.shrink(to: 0)
             try await expectEqual(client.next(on: list).list(2).count, 2)

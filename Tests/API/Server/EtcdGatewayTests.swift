@@ -26,7 +26,7 @@ import Testing
             )
             let writer = try await scene.key("write", of: "etcd")
             let login = await gateway.send(.authenticate, #"{"name": "a", "password": "\#(key.secret)"}"#)
-            #expect(login.json["token"].string == key.secret)
+            expectEqual(login.json["token"].string, key.secret)
             await expectEqual(gateway.send(.authenticate, #"{"name": "a", "password": "b"}"#).error, .wrongPassword)
             await expectEqual(gateway.send(.range, Self.inside).error, .noUser)
             await expectEqual(

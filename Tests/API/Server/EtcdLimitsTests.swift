@@ -41,7 +41,7 @@ import Testing
             let deletion = try await client.call("KV/DeleteRange", .key("k", "l"))
             let before = Answer.key("k", "l").with(4, "revision", integer: deletion.revision - 1)
             try await expectEqual(client.call("KV/Range", before.with(9, "count_only", flag: true))[4], 1_000)
-            #expect(deletion[2] == 1_000)
+            expectEqual(deletion[2], 1_000)
         }
     }
 
@@ -52,11 +52,11 @@ import Testing
             let atomic = Answer.transaction([Answer().with(3, "request_delete_range", message: .key("k", "l"))])
             try await expectEqual(client.end(of: client.start("KV/Txn", atomic))?.code, .invalidArgument)
             let deletion = try await client.call("KV/DeleteRange", .key("k", "l").with(3, "prev_kv", flag: true))
-            #expect(deletion[2] == 1_001)
-            #expect(deletion.list(3).count { $0.text(5) == "v" } == 1_001)
+            expectEqual(deletion[2], 1_001)
+            expectEqual(deletion.list(3).count { $0.text(5) == "v" }, 1_001)
             let left = try await client.call("KV/Range", .key("a", "z"))
-            #expect(left[4] == 1)
-            #expect(left.revision == deletion.revision)
+            expectEqual(left[4], 1)
+            expectEqual(left.revision, deletion.revision)
         }
     }
 

@@ -9,10 +9,10 @@ import Testing
 @Suite struct EtcdProtobufTests {
     @Test func encodesTheExamplesOfTheSpecification() {
         let number = Answer().with(1, "a", integer: 150)
-        #expect(number.encoded == [0x08, 0x96, 0x01])
-        #expect(Answer().with(2, "b", text: "testing").encoded == [0x12, 0x07] + Array("testing".utf8))
-        #expect(Answer().with(3, "c", message: number).encoded == [0x1A, 0x03, 0x08, 0x96, 0x01])
-        #expect(Answer().with(1, "a", integer: -2).encoded == [8, 254, 255, 255, 255, 255, 255, 255, 255, 255, 1])
+        expectEqual(number.encoded, [0x08, 0x96, 0x01])
+        expectEqual(Answer().with(2, "b", text: "testing").encoded, [0x12, 0x07] + Array("testing".utf8))
+        expectEqual(Answer().with(3, "c", message: number).encoded, [0x1A, 0x03, 0x08, 0x96, 0x01])
+        expectEqual(Answer().with(1, "a", integer: -2).encoded, [8, 254, 255, 255, 255, 255, 255, 255, 255, 255, 1])
         #expect(Answer().with(1, "a", integer: 0).with(2, "b", flag: false).encoded.isEmpty)
     }
 
@@ -28,8 +28,8 @@ import Testing
     @Test func readsPackedAndRepeatedFields() throws {
         for filters: [UInt8] in [[0x2A, 2, 0, 1], [0x28, 0, 0x28, 1]] {
             let request = try Self.body(filters + [0x38, 4, 0x38, 5]).read { try WatchRequest(&$0) }
-            #expect(request.filters == [.noPuts, .noDeletions])
-            #expect(request.id == 5)
+            expectEqual(request.filters, [.noPuts, .noDeletions])
+            expectEqual(request.id, 5)
         }
     }
 
@@ -47,7 +47,7 @@ import Testing
         ]
         for (bytes, text) in cases {
             let error = #expect(throws: EtcdError.self) { try Self.body(bytes).read { try Conditional(&$0) } }
-            #expect(error?.message.contains(text) == true, "\(text)")
+            expectEqual(error?.message.contains(text), true, "\(text)")
         }
     }
 
@@ -76,20 +76,20 @@ import Testing
                 outcomes.insert(error.code)
             }
         }
-        #expect(outcomes == [nil, .invalidArgument, .unimplemented, .internal])
+        expectEqual(outcomes, [nil, .invalidArgument, .unimplemented, .internal])
     }
 
     @Test func readsTimeoutsAndEscapesErrors() throws {
         try expectEqual(GRPC.timeout("4999871u"), .microseconds(4_999_871))
         try expectEqual(GRPC.timeout("99999999H"), .hours(24 * 365))
         for text in ["", "S", "5", "-5S", "123456789S"] { #expect(throws: EtcdError.self) { try GRPC.timeout(text) } }
-        #expect(GRPC.trailers(EtcdError(.internal, "5 % é\n"))["grpc-message"] == ["5 %25 %C3%A9%0A"])
+        expectEqual(GRPC.trailers(EtcdError(.internal, "5 % é\n"))["grpc-message"], ["5 %25 %C3%A9%0A"])
     }
 
     @Test func aStreamEndsForGoodOnlyIfTheClientRequiresALeader() {
-        #expect(EtcdError.noLeader.endingStream(requiresLeader: true) == .noLeader)
-        #expect(EtcdError.noLeader.endingStream(requiresLeader: false) == .timedOut)
-        #expect(EtcdError.tooManyRequests.endingStream(requiresLeader: true).code == .unavailable)
+        expectEqual(EtcdError.noLeader.endingStream(requiresLeader: true), .noLeader)
+        expectEqual(EtcdError.noLeader.endingStream(requiresLeader: false), .timedOut)
+        expectEqual(EtcdError.tooManyRequests.endingStream(requiresLeader: true).code, .unavailable)
     }
 
     private static func body(_ bytes: [UInt8]) -> Body { .protobuf(ByteBuffer(bytes: bytes)) }

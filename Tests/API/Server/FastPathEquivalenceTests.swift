@@ -2,6 +2,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -56,7 +57,7 @@ import Testing
                 try await script(ServerPair(direct: direct, routed: routed, clients: [first, second]))
             }
         }
-        #expect(routed.store.directRequests == 0)
+        expectEqual(routed.store.directRequests, 0)
     }
 
     private static func request(_ line: String, _ fields: String = "", body: String = "") -> [UInt8] {
@@ -76,10 +77,10 @@ import Testing
             for (number, request) in requests.enumerated() {
                 let received = try await both.receive([request])
                 #expect(received[0].hasPrefix("HTTP/1.1 "))
-                #expect(received[0] == received[1])
-                #expect(both.direct.store.directRequests == min(number + 1, 6))
+                expectEqual(received[0], received[1])
+                expectEqual(both.direct.store.directRequests, min(number + 1, 6))
             }
-            #expect(both.direct.backend.directCommits == 1)
+            expectEqual(both.direct.backend.directCommits, 1)
             let errors: [KeyValueError] = [
                 .noLeader, .overloaded, .diskFull, .stopping, .outcomeUnknown, .wrongType, .unreadable("it"),
                 .conditionFailed(nil), .snapshotTooOld,
@@ -88,7 +89,7 @@ import Testing
                 for server in [both.direct, both.routed] { server.store.fail(with: error) }
                 let received = try await both.receive([Self.request("PUT /v1/kv/a%20b", body: "1")])
                 #expect(received[0].hasPrefix("HTTP/1.1 "))
-                #expect(received[0] == received[1])
+                expectEqual(received[0], received[1])
             }
         }
     }
@@ -106,7 +107,7 @@ import Testing
                 let mayClose = isDamaged || bytes.contains(Array(RandomRequests.unknownMethod.utf8))
                 let pieces = mayClose ? [bytes] : requests.cut(bytes)
                 let received = try await both.receive(pieces)
-                #expect(received[0] == received[1], "\(String(decoding: bytes, as: UTF8.self))")
+                expectEqual(received[0], received[1], "\(String(decoding: bytes, as: UTF8.self))")
             }
             #expect(both.direct.store.directRequests > 50)
         }

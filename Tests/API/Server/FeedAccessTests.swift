@@ -145,12 +145,12 @@ import Testing
                 try await scene.merge(source, into: target)
                 try await scene.say("two", in: target, as: scene.gil)
             }
-            #expect(live.map(\.text) == ["one", "two"])
+            expectEqual(live.map(\.text), ["one", "two"])
             let id = try #require(live.first?.id)
             let resumed = try await events(scene.jo, after: id)
-            #expect(resumed.map(\.id) == [live.last?.id])
+            expectEqual(resumed.map(\.id), [live.last?.id])
             let internalToo = try await events(scene.gil, after: id)
-            #expect(internalToo.map(\.text) == ["secret", "two"])
+            expectEqual(internalToo.map(\.text), ["secret", "two"])
         }
     }
 }

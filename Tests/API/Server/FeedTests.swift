@@ -5,6 +5,7 @@ import Logging
 import NIOConcurrencyHelpers
 import NIOCore
 import ServiceLifecycle
+import TestAssertions
 import Testing
 
 @testable import API
@@ -38,9 +39,9 @@ import Testing
     @Test func aClientResumesFromItsLastEventID() async throws {
         try await Application(responder: Self.responder(isEndless: false)).test(.live) { client in
             let first = try await client.executeRequest(uri: "/feed", method: .get, headers: [:], body: nil)
-            #expect(first.headers[.contentType] == "text/event-stream")
+            expectEqual(first.headers[.contentType], "text/event-stream")
             let events = (1...3).map { "id: \($0)\nevent: number\ndata: \($0)\n\n" }.joined()
-            #expect(String(buffer: first.body) == events)
+            expectEqual(String(buffer: first.body), events)
             let headers: HTTPFields = [.lastEventID: "3"]
             let next = try await client.executeRequest(uri: "/feed", method: .get, headers: headers, body: nil)
             #expect(String(buffer: next.body).hasPrefix("id: 4\n"))
@@ -99,7 +100,7 @@ import Testing
                 sent += 1
             }
         }
-        #expect(sent == (256 << 10) / (1_000 + "id: 1\ndata: \"\"\n\n".utf8.count))
+        expectEqual(sent, (256 << 10) / (1_000 + "id: 1\ndata: \"\"\n\n".utf8.count))
         #expect(isClosed.withLockedValue { $0 } && client.isOverrun)
     }
 }

@@ -43,8 +43,8 @@ import Testing
                 let login = #"{"username": "\#(name)", "password": "secret"}"#
                 try await expectEqual(client.send(.post, "/v1/sessions", body: login).status, status)
             }
-            #expect(server.store.directRequests == 0)
-            #expect(server.backend.contents == before)
+            expectEqual(server.store.directRequests, 0)
+            expectEqual(server.backend.contents, before)
         }
     }
 }

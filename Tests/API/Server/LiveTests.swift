@@ -87,7 +87,7 @@ import Testing
             return try await connection.receive()
         }
         _ = await serving.result
-        #expect(received == "HTTP/1.1 100 Continue\r\n\r\n")
+        expectEqual(received, "HTTP/1.1 100 Continue\r\n\r\n")
     }
 
     @Test func incompleteHeadsTimeOut() async throws {
@@ -95,7 +95,7 @@ import Testing
             let received = try await RawConnection.with(port: port, sending: "GET /livez HTTP/1.1\r\nHost:") {
                 try await $0.receive()
             }
-            #expect(received == "")
+            expectEqual(received, "")
         }
     }
 
@@ -105,7 +105,7 @@ import Testing
             let received = try await RawConnection.with(port: port, sending: request + request) {
                 try await $0.receive()
             }
-            #expect(received.matches(of: /HTTP\/1.1 404/).count == 2)
+            expectEqual(received.matches(of: /HTTP\/1.1 404/).count, 2)
         }
     }
 
@@ -203,7 +203,7 @@ import Testing
                 return try await connection.receive()
             }
             let statuses = received.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
-            #expect(statuses == ["204", "200", "200"])
+            expectEqual(statuses, ["204", "200", "200"])
         }
     }
 }

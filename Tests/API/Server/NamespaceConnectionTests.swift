@@ -24,13 +24,13 @@ import Testing
             try await scene.server.readRevocations()
             let direct = backend.directCommits
             let written = try await scene.send("PUT /kv/a%2F/%FF 1", as: key)
-            #expect(written.status == 204)
-            #expect(backend.directCommits == direct + 1)
+            expectEqual(written.status, 204)
+            expectEqual(backend.directCommits, direct + 1)
             // An explicit request id bypasses the fast path.
             for headers in [[:], [.requestID: "named"]] as [HTTPFields] {
                 let read = try await scene.send("GET /kv/a//%FF", as: reader, headers)
-                #expect(read.text == "1")
-                #expect(read.headers[.eTag] == written.headers[.eTag])
+                expectEqual(read.text, "1")
+                expectEqual(read.headers[.eTag], written.headers[.eTag])
             }
             try await expectEqual(scene.send("PUT /kv/a//%FF 2", as: key, [.ifNoneMatch: "*"]).status, 412)
             try await expectEqual(scene.send("PUT /kv/a/1?lease=1 2", as: key).code, "lease-not-found")
@@ -50,7 +50,7 @@ import Testing
             for line in ["PUT /kv/a/1 2", "GET /kv/a//%FF"] {
                 try await expectEqual(scene.send(line, as: key).status, 401)
             }
-            #expect(backend.directCommits == direct + 1)
+            expectEqual(backend.directCommits, direct + 1)
         }
     }
 
@@ -74,7 +74,7 @@ import Testing
                 return try await connection.receive(until: "\r\n0\r\n\r\n")
             }
             #expect(stream.contains("id: \(cursor)\n") && stream.contains("event: error\ndata: "))
-            #expect(stream.matches(of: /"key":"([^"]*)"/).map(\.1) == ["a/seen"])
+            expectEqual(stream.matches(of: /"key":"([^"]*)"/).map(\.1), ["a/seen"])
             #expect(stream.contains("unauthenticated"))
         }
     }
@@ -82,7 +82,7 @@ import Testing
     @Test func aStalledWatcherHoldsUpNoOther() async throws {
         try await Self.withStalledWatcher(transferSeconds: 600) { scene, view, cursor, written, _ in
             let seen = try await Self.commits(after: cursor, count: written.count, scene)
-            #expect(seen == written)
+            expectEqual(seen, written)
             #expect(view.load.waiters > 0)
         }
     }
@@ -98,7 +98,7 @@ import Testing
                 guard connection.received.utf8.count > written.count * Self.valueBytes / 3 * 4 else { continue }
                 events = Self.completeEvents(in: connection.received)
             }
-            #expect(Self.timestamps(of: events) == written)
+            expectEqual(Self.timestamps(of: events), written)
         }
     }
 
@@ -110,7 +110,7 @@ import Testing
             let last = events.last?.firstMatch(of: /id: (\S+)/).map { String($0.1) } ?? cursor
             let rest = try await Self.commits(after: last, count: written.count - seen.count, scene)
             #expect(!rest.isEmpty)
-            #expect(seen + rest == written)
+            expectEqual(seen + rest, written)
         }
     }
 

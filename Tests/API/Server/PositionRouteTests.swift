@@ -36,19 +36,19 @@ import Testing
             for latitude in ["90.1", "1e999", "\"47\"", "null"] {
                 try await expectEqual(report(latitude).json["errors"].array?.first?["pointer"].string, "/latitude")
             }
-            #expect(server.platform.positions.position(of: id) == nil)
+            expectNil(server.platform.positions.position(of: id))
 
             try await expectEqual(report().status, 204)
             let limited = try await report("1")
-            #expect(limited.status == 429)
-            #expect(limited.code == "rate-limited")
-            #expect(limited.headers[.retryAfter] == "1")
+            expectEqual(limited.status, 429)
+            expectEqual(limited.code, "rate-limited")
+            expectEqual(limited.headers[.retryAfter], "1")
             server.advance(seconds: 1)
             try await expectEqual(report("2", ago: 30).status, 204)
             let position = try #require(server.platform.positions.position(of: id))
-            #expect(position.point.description == "47.376887, -180")
-            #expect(position.accuracyMeters == 13)
-            #expect(server.backend.contents == before)
+            expectEqual(position.point.description, "47.376887, -180")
+            expectEqual(position.accuracyMeters, 13)
+            expectEqual(server.backend.contents, before)
         }
     }
 

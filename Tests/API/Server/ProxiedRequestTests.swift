@@ -41,7 +41,7 @@ import Testing
                     "\(path)?client=\(Self.ada)",
                     [.forwardedAddresses: Self.ada]
                 )
-                #expect(response.status == status)
+                expectEqual(response.status, status)
             }
         }
     }
@@ -54,7 +54,7 @@ import Testing
             for (address, status) in [(Self.ada, 429), (Self.bob, 200)] {
                 let form = try await browser.open("/sign-up").form()
                 let window = try await browser.send(form, fields, headers: [.forwardedElements: "for=\(address)"])
-                #expect(window.status == status)
+                expectEqual(window.status, status)
             }
         }
     }
@@ -73,7 +73,7 @@ import Testing
         try await TestServer(Self.options()).test(.live) { client async throws in
             for address in [Self.ada, Self.bob] {
                 let answer = try await client.post("/v1/password-resets", #"{"username": "a"}"#, from: address)
-                #expect(answer.headers[.rateLimit]?.contains(";r=29;") == true)
+                expectEqual(answer.headers[.rateLimit]?.contains(";r=29;"), true)
             }
         }
     }
@@ -102,7 +102,7 @@ import Testing
         try await server.test(.live) { client async throws in
             for headers in requests { _ = try await client.send(.get, "/v1/kv/a", headers) }
         }
-        #expect(logged.withLockedValue { $0 } == ["proxy", Self.ada, "2001:db8::1", "proxy", "proxy", Self.bob])
+        expectEqual(logged.withLockedValue { $0 }, ["proxy", Self.ada, "2001:db8::1", "proxy", "proxy", Self.bob])
         #expect(server.store.directRequests == (usesFastPath ? 4 : 0))
     }
 }

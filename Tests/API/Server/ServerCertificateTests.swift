@@ -35,11 +35,11 @@ import Testing
             let good = certificate.current()
 
             try files.put(second.certificate, first.key)
-            #expect(certificate.current() == good)
+            expectEqual(certificate.current(), good)
             try files.put(Data("nothing".utf8), first.key)
-            #expect(certificate.current() == good)
+            expectEqual(certificate.current(), good)
             try files.remove()
-            #expect(certificate.current() == good)
+            expectEqual(certificate.current(), good)
 
             try files.put(second)
             #expect(certificate.current().chain != good.chain)

@@ -46,9 +46,9 @@ import Testing
         let reader = numbers.reader { numbers.last.withLockedValue { $0 = 4 } }
         let first = try await reader.news(in: "gifts", after: .zero)
         let second = try await reader.news(in: "gifts", after: first.next)
-        #expect(first.entries.map(\.item) == [1])
-        #expect(second.entries.map(\.item) == [2, 3, 4])
-        #expect(numbers.steps == ["read", "pause", "read"])
+        expectEqual(first.entries.map(\.item), [1])
+        expectEqual(second.entries.map(\.item), [2, 3, 4])
+        expectEqual(numbers.steps, ["read", "pause", "read"])
     }
 
     @Test func aThousandViewersShareOneRead() async throws {
@@ -60,7 +60,7 @@ import Testing
         for _ in 0..<1_000 { reads.append(await reader.sharedRead(of: "gifts", after: first.next)) }
         end.finish()
         for read in reads { _ = try await read.value }
-        #expect(numbers.steps == ["read", "pause", "read"])
+        expectEqual(numbers.steps, ["read", "pause", "read"])
     }
 
     @Test func neitherAnEmptyReadNorAnotherListDelaysAnUpdate() async throws {
@@ -68,7 +68,7 @@ import Testing
         let reader = numbers.reader()
         _ = try await reader.news(in: "other", after: .zero)
         for _ in 0..<2 { _ = try await reader.news(in: "gifts", after: Timestamp(1)) }
-        #expect(numbers.steps == ["read", "read", "read"])
+        expectEqual(numbers.steps, ["read", "read", "read"])
     }
 
     @Test func aBacklogIsReadWithoutPauses() async throws {
@@ -76,7 +76,7 @@ import Testing
         let reader = numbers.reader()
         var cursor = Timestamp.zero
         for _ in 0..<4 { cursor = try await reader.news(in: "gifts", after: cursor).next }
-        #expect(numbers.steps == ["read", "read", "read", "pause", "read"])
+        expectEqual(numbers.steps, ["read", "read", "read", "pause", "read"])
     }
 
     @Test func aViewerWhoLeavesStopsWaitingWhileTheReadGoesOn() async throws {

@@ -44,7 +44,7 @@ import Testing
         let edited = Account(id: "1", username: "admin", password: server.user.password, role: .admin)
         for file in [reordered.endingTokens(of: "admin"), try AccountFile([edited, server.user])] {
             let text = try await warning(third: node(accounts: file))
-            #expect(text?.hasPrefix("the operators' accounts differ between nodes 1, 2 and node 3: copy") == true)
+            expectEqual(text?.hasPrefix("the operators' accounts differ between nodes 1, 2 and node 3: copy"), true)
         }
         try await expectNil(warning(third: node(accounts: reordered)))
     }
@@ -74,7 +74,7 @@ import Testing
         let service = Task { await comparison.run() }
         service.cancel()
         await service.value
-        #expect(server.backend.contents == before)
+        expectEqual(server.backend.contents, before)
         await expectEqual(comparison.checks(), [])
     }
 }

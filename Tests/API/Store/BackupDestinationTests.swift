@@ -128,7 +128,7 @@ import Testing
             try await scene.report("b")
             try await expectEqual(scene.states(), ["unverified", "verified"])
             let details = try await scene.destinations().map { $0["detail"].string?.contains("can be restored") }
-            #expect(details == [false, true])
+            expectEqual(details, [false, true])
             for _ in 0..<2 {
                 try await scene.pass(300)
                 try await scene.report("b")
@@ -210,8 +210,8 @@ import Testing
             try await expectEqual(scene.status()["holdsEffects"], .bool(false))
             try await scene.report("a", #", "behind": true"#)
             let destinations = try await scene.destinations()
-            #expect(destinations.map { $0["continues"] } == [.bool(true), .bool(false)])
-            #expect(destinations.map { $0["held"] } == [.bool(true), .bool(false)])
+            expectEqual(destinations.map { $0["continues"] }, [.bool(true), .bool(false)])
+            expectEqual(destinations.map { $0["held"] }, [.bool(true), .bool(false)])
             try await expectEqual(scene.report("b").status, 204)
             try await expectEqual(scene.server.platform.services.database.snapshot().dataGaps().count, 1)
         }

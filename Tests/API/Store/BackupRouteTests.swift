@@ -28,7 +28,7 @@ import Testing
             let timestamp = try #require(try await client.send(.get, "/v1/backup").json["timestamp"].string)
             _ = try await client.user("berta")
             var page = try BackupPage(try await client.send(.get, "/v1/backup/rows?at=\(timestamp)&from=01").bytes)
-            #expect(page.next == nil)
+            expectNil(page.next)
             var rows: [BackupRow] = []
             while let row = try page.rows.next() { rows.append(row) }
             return Backup(timestamp: timestamp, rows: rows, user: user)
@@ -84,7 +84,7 @@ import Testing
             let refresh = #"{"refreshToken": "\#(backup.user.refreshToken)"}"#
             try await expectEqual(client.send(.post, "/v1/sessions/refresh", body: refresh).status, 401)
             let effects = try await server.platform.effects.setting().record
-            #expect(effects.mode == .hold)
+            expectEqual(effects.mode, .hold)
             #expect(server.platform.effects.isCopy(effects))
         }
     }
@@ -97,14 +97,14 @@ import Testing
             let newer = Int(FeatureLevel.newest.rawValue) + 1
             expect(try await Self.begin(backup, client, level: newer).text.contains("newer release"))
             expect(try await Self.begin(backup, client, timestamp: "\(1 << 61)").text.contains("clocks"))
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             try await expectEqual(Self.begin(backup, client, level: 2).status, 200)
             expect(try await Self.begin(backup, client, timestamp: "5").text.contains("already holds"))
         }
         let same = ClusterRestore(try await TestServer.restoring().platform.services, cluster: "old")
         let source = RestoreState.Source(cluster: "old", timestamp: Timestamp(5), keys: 0)
         let refusal = await #expect(throws: DomainError.self) { try await same.begin(source, level: 3) }
-        #expect(refusal?.detail.contains("another cluster.id") == true)
+        expectEqual(refusal?.detail.contains("another cluster.id"), true)
     }
 
     @Test func aRestoreCanBeginBeforeTheNodeHasReadTheState() async throws {
@@ -208,8 +208,8 @@ import Testing
             try await expectEqual(check()?["status"].string, "ok")
             server.backend.advance(by: .seconds(2 * 3_600))
             let old = try await check()
-            #expect(old?["status"].string == "warning")
-            #expect(old?["detail"].string?.contains("48 hours ago") == true)
+            expectEqual(old?["status"].string, "warning")
+            expectEqual(old?["detail"].string?.contains("48 hours ago"), true)
         }
     }
 

@@ -49,8 +49,8 @@ import Testing
             var page = try BackupChangesPage(try await client.send(.get, path).bytes)
             var contents: [BackupRow.Content] = []
             while let row = try page.rows.next() { contents.append(row.content) }
-            #expect(contents == [.bytes([1]), .deleted])
-            #expect(page.next == nil)
+            expectEqual(contents, [.bytes([1]), .deleted])
+            expectNil(page.next)
             for query in ["after=\(checkpoint)&at=\(cursor)", "at=\(cursor)", "after=1&at=\(cursor)&from=02&upTo=01"] {
                 try await expectEqual(client.send(.get, "/v1/backup/changes?\(query)").status, 422)
             }
@@ -70,7 +70,7 @@ import Testing
 
             let database = server.platform.services.database
             let restored = try await BackupFollowers(database, cluster: "new").destinations(in: database.snapshot())
-            #expect(restored.map(\.continues) == [false])
+            expectEqual(restored.map(\.continues), [false])
         }
     }
 

@@ -13,22 +13,23 @@ import Testing
         try await server.test { client async throws in
             try await expectEqual(client.send(.get, "/livez").text, "ok\n")
             let ready = try await client.send(.get, "/readyz")
-            #expect(ready.status == 200)
-            #expect(ready.text == "ready\n")
+            expectEqual(ready.status, 200)
+            expectEqual(ready.text, "ready\n")
             let verbose = try await client.send(.get, "/readyz?verbose")
-            #expect(
-                verbose.text == """
-                    [+] started
-                    [+] partitions: 2 known
-                    [+] partition-1-leader: node 1, term 7
-                    [+] partition-2-leader: node 2, term 7
-                    ready
+            expectEqual(
+                verbose.text,
+                """
+                [+] started
+                [+] partitions: 2 known
+                [+] partition-1-leader: node 1, term 7
+                [+] partition-2-leader: node 2, term 7
+                ready
 
-                    """
+                """
             )
             server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
             let unready = try await client.send(.get, "/readyz?verbose")
-            #expect(unready.status == 503)
+            expectEqual(unready.status, 503)
             #expect(unready.text.contains("[-] partition-2-leader: none known\nnot ready\n"))
             server.cluster.state.withLockedValue { $0.leaders = [] }
             try await expectEqual(client.send(.get, "/readyz").status, 503)
@@ -48,8 +49,9 @@ import Testing
         server.cluster.state.withLockedValue { $0.leaders = [nil, 2] }
         try await server.test { client async throws in
             let answer = try await client.send(.get, "/v1/cluster")
-            #expect(
-                answer.text == #"{"cluster":"test","answeredBy":"1","nodes":["#
+            expectEqual(
+                answer.text,
+                #"{"cluster":"test","answeredBy":"1","nodes":["#
                     + #"{"id":"1","address":"127.0.0.1:7101","state":"up","level":2,"configVersion":0},"#
                     + #"{"id":"2","address":"127.0.0.1:7102","state":"draining","level":null,"configVersion":0}],"#
                     + #""partitions":[{"id":"1","keys":null,"replicas":["1","2"],"leader":null,"term":"7","#
@@ -76,7 +78,7 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/two/drain").status, 404)
             try await expectEqual(client.send(.post, "/v1/cluster/upgrade/finalize").status, 204)
             let orders = server.cluster.state.withLockedValue { $0.orders }
-            #expect(orders == ["transfer 3 to any", "transfer 3 to 2", "drain 2", "undrain 2", "finalize"])
+            expectEqual(orders, ["transfer 3 to any", "transfer 3 to 2", "drain 2", "undrain 2", "finalize"])
         }
     }
 
@@ -97,7 +99,7 @@ import Testing
             }
             let tickets = server.cluster.state.withLockedValue { $0.tickets }
             try #require(tickets.count == 3)
-            #expect(tickets[0] == tickets[1])
+            expectEqual(tickets[0], tickets[1])
             #expect(tickets[1] != tickets[2])
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/replace").status, 200)
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/decommission").status, 204)
@@ -105,7 +107,7 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,3").status, 204)
             try await expectComparison(client.send(.post, "/v1/cluster/upgrade/finalize?lost=2,").status, >=, 400)
             let orders = server.cluster.state.withLockedValue { $0.orders.dropFirst(3) }
-            #expect(orders == ["add replacing(2)", "decommission 2", "recommission 2", "finalize without [2, 3]"])
+            expectEqual(orders, ["add replacing(2)", "decommission 2", "recommission 2", "finalize without [2, 3]"])
         }
     }
 
@@ -118,7 +120,7 @@ import Testing
             }
             try await expectEqual(client.send(.post, path, body: #"{"at": "10Af"}"#).status, 200)
             try await expectEqual(client.send(.post, path, body: "{}").status, 200)
-            #expect(server.cluster.state.withLockedValue { $0.orders } == ["split 3 at [16, 175]", "split 3 at []"])
+            expectEqual(server.cluster.state.withLockedValue { $0.orders }, ["split 3 at [16, 175]", "split 3 at []"])
         }
     }
 
@@ -130,7 +132,7 @@ import Testing
                 try await expectEqual(client.send(.post, path, body: bad).status, 422)
             }
             try await expectEqual(client.send(.post, path, body: #"{"from": "1", "to": "4"}"#).status, 204)
-            #expect(server.cluster.state.withLockedValue { $0.orders } == ["move 3 from 1 to 4"])
+            expectEqual(server.cluster.state.withLockedValue { $0.orders }, ["move 3 from 1 to 4"])
         }
     }
 
@@ -144,8 +146,8 @@ import Testing
         server.cluster.state.withLockedValue { $0.failure = error }
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/cluster/nodes/9/drain")
-            #expect(answer.status == status)
-            #expect(answer.code == code)
+            expectEqual(answer.status, status)
+            expectEqual(answer.code, code)
         }
     }
 }

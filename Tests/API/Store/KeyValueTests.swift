@@ -14,21 +14,21 @@ import Testing
         let bytes = [UInt8](0...255)
         try await server.test { client async throws in
             let put = try await client.send(.put, "/v1/kv/a", body: bytes)
-            #expect(put.status == 204)
-            #expect(put.headers[.eTag] == "\"1\"")
+            expectEqual(put.status, 204)
+            expectEqual(put.headers[.eTag], "\"1\"")
             let get = try await client.send(.get, "/v1/kv/a")
-            #expect(get.status == 200)
-            #expect(get.bytes == bytes)
-            #expect(get.headers[.eTag] == "\"1\"")
-            #expect(get.headers[.contentType] == "application/octet-stream")
+            expectEqual(get.status, 200)
+            expectEqual(get.bytes, bytes)
+            expectEqual(get.headers[.eTag], "\"1\"")
+            expectEqual(get.headers[.contentType], "application/octet-stream")
             let head = try await client.send(.head, "/v1/kv/a")
-            #expect(head.status == 200)
+            expectEqual(head.status, 200)
             #expect(head.bytes.isEmpty)
-            #expect(head.headers[.contentLength] == "256")
+            expectEqual(head.headers[.contentLength], "256")
             try await expectEqual(client.send(.delete, "/v1/kv/a").status, 204)
             let gone = try await client.send(.get, "/v1/kv/a")
-            #expect(gone.status == 404)
-            #expect(gone.code == "not-found")
+            expectEqual(gone.status, 404)
+            expectEqual(gone.code, "not-found")
         }
     }
 
@@ -43,10 +43,10 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             try await expectEqual(client.send(.put, path, body: "value").status, 204)
-            #expect(server.store.bytes(key) == Array("value".utf8))
+            expectEqual(server.store.bytes(key), Array("value".utf8))
             try await expectEqual(client.send(.get, path).text, "value")
             try await expectEqual(client.send(.delete, path).status, 204)
-            #expect(server.store.bytes(key) == nil)
+            expectNil(server.store.bytes(key))
         }
     }
 
@@ -55,17 +55,17 @@ import Testing
         let uri = "/v1/kv/transactions"
         try await server.test { client async throws in
             let put = try await client.send(.put, uri, [.ifNoneMatch: "*"], body: "value")
-            #expect(put.status == 201)
+            expectEqual(put.status, 201)
             let head = try await client.send(.head, uri)
-            #expect(head.status == 200)
+            expectEqual(head.status, 200)
             #expect(head.bytes.isEmpty)
-            #expect(head.headers[.eTag] == put.headers[.eTag])
-            #expect(head.headers[.contentLength] == "5")
+            expectEqual(head.headers[.eTag], put.headers[.eTag])
+            expectEqual(head.headers[.contentLength], "5")
             // A POST to the same path still runs a transaction.
             let committed = try await client.send(.post, uri, body: #"{"reads": ["a"]}"#)
-            #expect(committed.status == 200)
-            #expect(committed.json["outcome"].string == "committed")
-            #expect(server.store.bytes("transactions") == Array("value".utf8))
+            expectEqual(committed.status, 200)
+            expectEqual(committed.json["outcome"].string, "committed")
+            expectEqual(server.store.bytes("transactions"), Array("value".utf8))
             try await expectEqual(client.send(.delete, uri).status, 204)
             try await expectEqual(client.send(.get, uri).code, "not-found")
         }
@@ -76,7 +76,7 @@ import Testing
         let path = "/v1/kv/" + (0...255).map { "%" + ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
         try await server.test { client async throws in
             try await expectEqual(client.send(.put, path, body: "x").status, 204)
-            #expect(server.store.state.withLockedValue { $0.values.keys.first } == [UInt8](0...255))
+            expectEqual(server.store.state.withLockedValue { $0.values.keys }.first, [UInt8](0...255))
         }
     }
 
@@ -85,7 +85,7 @@ import Testing
         try await server.test { client async throws in
             try await expectEqual(client.send(.put, "/v1/kv/a", body: "").status, 204)
             let get = try await client.send(.get, "/v1/kv/a")
-            #expect(get.status == 200)
+            expectEqual(get.status, 200)
             #expect(get.bytes.isEmpty)
         }
     }
@@ -94,20 +94,20 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let created = try await client.send(.put, "/v1/kv/a", [.ifNoneMatch: "*"], body: "1")
-            #expect(created.status == 201)
+            expectEqual(created.status, 201)
             let again = try await client.send(.put, "/v1/kv/a", [.ifNoneMatch: "*"], body: "2")
-            #expect(again.status == 412)
-            #expect(again.code == "precondition-failed")
-            #expect(again.headers[.eTag] == "\"1\"")
+            expectEqual(again.status, 412)
+            expectEqual(again.code, "precondition-failed")
+            expectEqual(again.headers[.eTag], "\"1\"")
             try await expectEqual(client.send(.put, "/v1/kv/a", [.ifMatch: "\"1\""], body: "2").headers[.eTag], "\"2\"")
             let stale = try await client.send(.put, "/v1/kv/a", [.ifMatch: "\"1\""], body: "3")
-            #expect(stale.status == 412)
-            #expect(stale.headers[.eTag] == "\"2\"")
+            expectEqual(stale.status, 412)
+            expectEqual(stale.headers[.eTag], "\"2\"")
             try await expectEqual(client.send(.delete, "/v1/kv/a", [.ifMatch: "\"1\""]).status, 412)
             try await expectEqual(client.send(.delete, "/v1/kv/a", [.ifMatch: "\"2\""]).status, 204)
             let absent = try await client.send(.put, "/v1/kv/a", [.ifMatch: "\"2\""], body: "3")
-            #expect(absent.status == 412)
-            #expect(absent.headers[.eTag] == nil)
+            expectEqual(absent.status, 412)
+            expectNil(absent.headers[.eTag])
         }
     }
 
@@ -119,7 +119,7 @@ import Testing
         server.store.set([97], [1])
         try await server.test { client async throws in
             try await expectEqual(client.send(.put, "/v1/kv/a", [.ifMatch: tag], body: "2").code, "precondition-failed")
-            #expect(server.store.bytes("a") == [1])
+            expectEqual(server.store.bytes("a"), [1])
         }
     }
 
@@ -134,9 +134,9 @@ import Testing
         server.store.set([97], [1])
         try await server.test { client async throws in
             let answer = try await client.send(.put, "/v1/kv/a", HTTPFields(fields), body: "2")
-            #expect(answer.status == 422)
-            #expect(answer.json["errors"].array?.first?["parameter"].string?.hasPrefix("If-") == true)
-            #expect(server.store.bytes("a") == [1])
+            expectEqual(answer.status, 422)
+            expectEqual(answer.json["errors"].array?.first?["parameter"].string?.hasPrefix("If-"), true)
+            expectEqual(server.store.bytes("a"), [1])
         }
     }
 
@@ -146,9 +146,9 @@ import Testing
         try await server.test { client async throws in
             for tag in ["\"1\"", "W/\"1\"", "*", "\"7\", \"1\""] {
                 let answer = try await client.send(.get, "/v1/kv/a", [.ifNoneMatch: tag])
-                #expect(answer.status == 304)
+                expectEqual(answer.status, 304)
                 #expect(answer.bytes.isEmpty)
-                #expect(answer.headers[.eTag] == "\"1\"")
+                expectEqual(answer.headers[.eTag], "\"1\"")
             }
             try await expectEqual(client.send(.get, "/v1/kv/a", [.ifNoneMatch: "\"2\""]).status, 200)
         }
@@ -162,13 +162,13 @@ import Testing
                 try await expectEqual(client.send(.get, uri).status, 200)
             }
             let asked = server.store.state.withLockedValue { $0.consistencies }
-            #expect(asked == [.linearizable, .stale, .stale, .linearizable])
+            expectEqual(asked, [.linearizable, .stale, .stale, .linearizable])
             for uri in [
                 "/v1/kv/a?consistency=eventual", "/v1/kv?consistency=", "/v1/kv/a?consistency=stale&consistency=stale",
             ] {
                 let answer = try await client.send(.get, uri)
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"].array?.first?["parameter"] == .string("consistency"))
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"].array?.first?["parameter"], .string("consistency"))
             }
         }
     }
@@ -179,15 +179,15 @@ import Testing
             let longest = String(repeating: "k", count: KeyValueLimits.keyBytes)
             try await expectEqual(client.send(.put, "/v1/kv/\(longest)", body: "1").status, 204)
             let longer = try await client.send(.put, "/v1/kv/\(longest)k", body: "1")
-            #expect(longer.status == 422)
-            #expect(longer.json["errors"].array?.first?["parameter"] == .string("key"))
+            expectEqual(longer.status, 422)
+            expectEqual(longer.json["errors"].array?.first?["parameter"], .string("key"))
             try await expectEqual(client.send(.get, "/v1/kv?prefix=\(longest)k").status, 422)
             for tooMuch in [KeyValueLimits.valueBytes + 1, (2 << 20) + 1] {
                 let answer = try await client.send(.put, "/v1/kv/a", body: [UInt8](repeating: 0, count: tooMuch))
-                #expect(answer.status == 413)
-                #expect(answer.code == "body-too-large")
+                expectEqual(answer.status, 413)
+                expectEqual(answer.code, "body-too-large")
             }
-            #expect(server.store.bytes("a") == nil)
+            expectNil(server.store.bytes("a"))
             try await expectEqual(client.send(.put, "/v1/kv/", body: "1").status, 422)
             try await expectEqual(client.send(.put, "/v1/kv", body: "1").status, 422)
         }
@@ -201,9 +201,9 @@ import Testing
         try await server.test { client async throws in
             try await expectEqual(client.send(.put, "/v1/kv/a", body: [UInt8](repeating: 0, count: 1_000)).status, 204)
             let refused = try await client.send(.put, "/v1/kv/b", body: [UInt8](repeating: 0, count: 1_001))
-            #expect(refused.status == 503)
-            #expect(refused.code == "overloaded")
-            #expect(refused.headers[.retryAfter] == "1")
+            expectEqual(refused.status, 503)
+            expectEqual(refused.code, "overloaded")
+            expectEqual(refused.headers[.retryAfter], "1")
             try await expectEqual(client.send(.get, "/v1/kv/large").code, "overloaded")
             // All reserved memory has been released.
             try await expectEqual(client.send(.put, "/v1/kv/a", body: [UInt8](repeating: 0, count: 1_000)).status, 204)
@@ -214,8 +214,8 @@ import Testing
     func brokenEscapesAreMalformed(uri: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(.get, uri)
-            #expect(answer.status == 400)
-            #expect(answer.code == "malformed")
+            expectEqual(answer.status, 400)
+            expectEqual(answer.code, "malformed")
         }
     }
 
@@ -237,9 +237,9 @@ import Testing
                 try await client.send(.get, "/v1/kv/a%20b"), try await client.send(.put, "/v1/kv/a%20b", body: "1"),
                 try await client.send(.delete, "/v1/kv/a%20b"), try await client.send(.get, "/v1/kv"),
             ] {
-                #expect(answer.status == status)
-                #expect(answer.code == code)
-                #expect(answer.headers[.retryAfter] == retryAfter)
+                expectEqual(answer.status, status)
+                expectEqual(answer.code, code)
+                expectEqual(answer.headers[.retryAfter], retryAfter)
             }
             let put = try await client.send(.put, "/v1/kv/a%20b", body: "1")
             #expect(put.headers[.location] == (status == 504 ? "/v1/kv/a%20b" : nil))

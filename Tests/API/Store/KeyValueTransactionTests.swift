@@ -26,12 +26,12 @@ import Testing
                      {"key": "b", "value": "", "insert": true}], "adds": [{"key": "n", "delta": 5, "floor": 0}]}
                     """
             )
-            #expect(first.status == 200)
-            #expect(first.json["outcome"].string == "committed")
-            #expect(first.json["id"] == .null)
+            expectEqual(first.status, 200)
+            expectEqual(first.json["outcome"].string, "committed")
+            expectEqual(first.json["id"], .null)
             #expect(first.json["timestamp"].string.flatMap { UInt64($0) } != nil)
             // Reads do not see the transaction's own writes.
-            #expect(first.json["reads"].array?.map { $0["value"] } == [.null, .null])
+            expectEqual(first.json["reads"].array?.map { $0["value"] }, [.null, .null])
             let second = try await client.send(
                 .post,
                 Self.uri,
@@ -41,17 +41,17 @@ import Testing
                      "adds": [{"key": "n", "delta": "-3", "floor": "0", "ceiling": 100}]}
                     """
             )
-            #expect(second.status == 200)
+            expectEqual(second.status, 200)
             let reads = try #require(second.json["reads"].array)
-            #expect(reads.map { $0["value"].string } == [Self.base64("one"), "", Self.base64("5")])
-            #expect(reads.map { $0["key"].string } == ["a", "b", "n"])
+            expectEqual(reads.map { $0["value"].string }, [Self.base64("one"), "", Self.base64("5")])
+            expectEqual(reads.map { $0["key"].string }, ["a", "b", "n"])
             let version = try #require(reads[0]["version"].string)
             let third = try await client.send(
                 .post,
                 Self.uri,
                 body: #"{"reads": ["b", "n"], "checks": [{"key": "a", "version": "\#(version)"}]}"#
             )
-            #expect(third.json["reads"].array?.map { $0["value"].string } == [nil, Self.base64("2")])
+            expectEqual(third.json["reads"].array?.map { $0["value"].string }, [nil, Self.base64("2")])
         }
     }
 
@@ -84,11 +84,11 @@ import Testing
             try await expectEqual(client.send(.post, Self.uri, body: seed).status, 200)
             let before = server.backend.contents
             let answer = try await client.send(.post, Self.uri, body: body)
-            #expect(answer.status == 409)
-            #expect(answer.code == code)
-            #expect(answer.json["outcome"].string == "refused")
-            #expect(answer.json["key"].string == key)
-            #expect(server.backend.contents == before)
+            expectEqual(answer.status, 409)
+            expectEqual(answer.code, code)
+            expectEqual(answer.json["outcome"].string, "refused")
+            expectEqual(answer.json["key"].string, key)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -147,9 +147,9 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, Self.uri, body: body)
-            #expect(answer.status == 422)
-            #expect(answer.code == "invalid")
-            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            expectEqual(answer.status, 422)
+            expectEqual(answer.code, "invalid")
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             #expect(server.backend.contents.isEmpty)
         }
     }
@@ -165,7 +165,7 @@ import Testing
                      "adds": [{"key": "n", "delta": 5, "floor": null, "ceiling": null}]}
                     """#
             )
-            #expect(put.status == 200)
+            expectEqual(put.status, 200)
             let look = try await client.send(
                 .post,
                 Self.uri,
@@ -180,9 +180,9 @@ import Testing
                      "writes": [{"key": "a", "delete": true, "value": null, "insert": null}]}
                     """#
             )
-            #expect(deletion.status == 200)
+            expectEqual(deletion.status, 200)
             let after = try await client.send(.post, Self.uri, body: #"{"reads": ["a", "n"]}"#)
-            #expect(after.json["reads"].array?.map { $0["value"].string } == [nil, Self.base64("5")])
+            expectEqual(after.json["reads"].array?.map { $0["value"].string }, [nil, Self.base64("5")])
         }
     }
 
@@ -196,24 +196,24 @@ import Testing
                 Self.uri,
                 body: #"{"writes": [{"key": "a", "value": "\#(value)"}]}"#
             )
-            #expect(large.status == 422)
-            #expect(large.json["errors"].array?.first?["pointer"].string == "/writes/0/value")
+            expectEqual(large.status, 422)
+            expectEqual(large.json["errors"].array?.first?["pointer"].string, "/writes/0/value")
             let adds = (0..<600).map { #"{"key": "n\#($0)", "delta": 1}"# }.joined(separator: ",")
             let checks = (0..<401).map { #"{"key": "c\#($0)", "exists": false}"# }.joined(separator: ",")
             let many = try await client.send(.post, Self.uri, body: #"{"checks": [\#(checks)], "adds": [\#(adds)]}"#)
-            #expect(many.status == 422)
-            #expect(many.json["errors"].array?.first?["pointer"].string == "/adds")
+            expectEqual(many.status, 422)
+            expectEqual(many.json["errors"].array?.first?["pointer"].string, "/adds")
             let body = [UInt8](repeating: UInt8(ascii: " "), count: (2 << 20) + 1)
             let whole = try await client.send(.post, Self.uri, body: body)
-            #expect(whole.status == 413)
-            #expect(whole.code == "body-too-large")
+            expectEqual(whole.status, 413)
+            expectEqual(whole.code, "body-too-large")
             #expect(server.backend.contents.isEmpty)
             let most = (0..<1_000).map { #"{"key": "n\#($0)", "delta": 1}"# }.joined(separator: ",")
             try await expectEqual(client.send(.post, Self.uri, body: #"{"adds": [\#(most)]}"#).status, 200)
             // The id's record does not count towards the limit.
             for _ in 0..<2 {
                 let withID = try await client.send(.post, Self.uri, body: #"{"id": "t", "adds": [\#(most)]}"#)
-                #expect(withID.status == 200)
+                expectEqual(withID.status, 200)
             }
             #expect(server.backend.contents.allSatisfy { $0.entry.content != .counter(3) })
         }
@@ -226,7 +226,7 @@ import Testing
             let latin = Array(#"{"reads": [""#.utf8) + [0xE4] + Array(#""]}"#.utf8)
             try await expectEqual(client.send(.post, Self.uri, body: latin).code, "malformed-json")
             let text = try await client.send(.post, Self.uri, [.contentType: "text/plain"], body: #"{"reads": ["a"]}"#)
-            #expect(text.status == 415)
+            expectEqual(text.status, 415)
         }
     }
 
@@ -236,18 +236,18 @@ import Testing
         try await TestServer().test { client async throws in
             let body = #"{"id": "t-1", "reads": ["n"], "adds": [{"key": "n", "delta": 5}]}"#
             let first = try await client.send(.post, Self.uri, body: body)
-            #expect(first.status == 200)
-            #expect(first.json["id"].string == "t-1")
-            #expect(first.json["reads"].array?.count == 1)
+            expectEqual(first.status, 200)
+            expectEqual(first.json["id"].string, "t-1")
+            expectEqual(first.json["reads"].array?.count, 1)
             let again = try await client.send(.post, Self.uri, body: body)
-            #expect(again.status == 200)
-            #expect(again.json["outcome"].string == "committed")
-            #expect(again.json["timestamp"] == first.json["timestamp"])
-            #expect(again.json["reads"] == .null)
+            expectEqual(again.status, 200)
+            expectEqual(again.json["outcome"].string, "committed")
+            expectEqual(again.json["timestamp"], first.json["timestamp"])
+            expectEqual(again.json["reads"], .null)
             let seen = try await client.send(.get, "/v1/kv-transactions/t-1")
-            #expect(seen.json["timestamp"] == first.json["timestamp"])
+            expectEqual(seen.json["timestamp"], first.json["timestamp"])
             let look = try await client.send(.post, Self.uri, body: #"{"reads": ["n"]}"#)
-            #expect(look.json["reads"].array?.first?["value"].string == Self.base64("5"))
+            expectEqual(look.json["reads"].array?.first?["value"].string, Self.base64("5"))
             try await expectEqual(client.send(.get, "/v1/kv-transactions/t-2").status, 404)
         }
     }
@@ -259,14 +259,14 @@ import Testing
             try await expectEqual(client.send(.post, Self.uri, body: body).status, 200)
             let before = server.backend.contents
             let other = try await client.send(.post, Self.uri, body: body.replacing("5", with: "6"))
-            #expect(other.status == 422)
-            #expect(other.code == "id-reused")
-            #expect(other.json["errors"].array?.first?["pointer"].string == "/id")
-            #expect(server.backend.contents == before)
+            expectEqual(other.status, 422)
+            expectEqual(other.code, "id-reused")
+            expectEqual(other.json["errors"].array?.first?["pointer"].string, "/id")
+            expectEqual(server.backend.contents, before)
             // An equivalent encoding counts as the same body.
             let same = #"{ "adds": [{"delta": 5, "key": "\u006e"}], "id": "t" }"#
             try await expectEqual(client.send(.post, Self.uri, body: same).status, 200)
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -277,9 +277,9 @@ import Testing
             let put = #"{"writes": [{"key": "a", "value": ""}]}"#
             try await expectEqual(client.send(.post, Self.uri, body: put).status, 200)
             let again = try await client.send(.post, Self.uri, body: body)
-            #expect(again.status == 409)
-            #expect(again.code == "check-failed")
-            #expect(again.json["key"].string == "a")
+            expectEqual(again.status, 409)
+            expectEqual(again.code, "check-failed")
+            expectEqual(again.json["key"].string, "a")
             try await expectEqual(client.send(.get, "/v1/kv-transactions/t").code, "check-failed")
         }
     }
@@ -290,15 +290,15 @@ import Testing
             let body = #"{"id": "t", "adds": [{"key": "n", "delta": 5}]}"#
             server.backend.failures = FailureOdds(unknownWithEffect: 1_000)
             let lost = try await client.send(.post, Self.uri, body: body)
-            #expect(lost.status == 504)
-            #expect(lost.code == "outcome-unknown")
-            #expect(lost.json["outcome"].string == "unknown")
+            expectEqual(lost.status, 504)
+            expectEqual(lost.code, "outcome-unknown")
+            expectEqual(lost.json["outcome"].string, "unknown")
             let location = try #require(lost.headers[.location])
             server.backend.failures = .none
             try await expectEqual(client.send(.get, location).json["outcome"].string, "committed")
             try await expectEqual(client.send(.post, Self.uri, body: body).json["outcome"].string, "committed")
             let look = try await client.send(.post, Self.uri, body: #"{"reads": ["n"]}"#)
-            #expect(look.json["reads"].array?.first?["value"].string == Self.base64("5"))
+            expectEqual(look.json["reads"].array?.first?["value"].string, Self.base64("5"))
         }
     }
 
@@ -313,7 +313,7 @@ import Testing
                 let lost = try await client.send(.post, Self.uri, body: body)
                 server.backend.failures = .none
                 let location = try #require(lost.headers[.location])
-                #expect(lost.status == 504)
+                expectEqual(lost.status, 504)
                 #expect(location.hasPrefix("/v1/kv-transactions/"))
                 try await expectEqual(client.send(.get, location).status, status)
             }
@@ -338,15 +338,15 @@ import Testing
         try await server.test { client async throws in
             let before = server.backend.contents
             let answer = try await client.send(.post, Self.uri, body: Self.reading(count, of: "big"))
-            #expect(answer.status == 422)
-            #expect(answer.code == "invalid")
-            #expect(answer.json["errors"].array?.first?["pointer"].string == "/reads")
-            #expect(answer.json["outcome"].string == "refused")
-            #expect(server.backend.contents == before)
+            expectEqual(answer.status, 422)
+            expectEqual(answer.code, "invalid")
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, "/reads")
+            expectEqual(answer.json["outcome"].string, "refused")
+            expectEqual(server.backend.contents, before)
             let most = try await client.send(.post, Self.uri, body: Self.reading(3, of: "big"))
             let value = String(decoding: Base64.encode(Self.bigValue), as: UTF8.self)
-            #expect(most.status == 200)
-            #expect(most.json["reads"].array?.map { $0["value"].string } == [value, value, value])
+            expectEqual(most.status, 200)
+            expectEqual(most.json["reads"].array?.map { $0["value"].string }, [value, value, value])
         }
     }
 
@@ -360,17 +360,17 @@ import Testing
             try await expectEqual(client.send(.post, Self.uri, body: body).status, 422)
             // A committed transaction is replayed, even if its reads would now exceed the limit.
             let again = try await client.send(.post, Self.uri, body: earlier)
-            #expect(again.status == 200)
-            #expect(again.json["outcome"].string == "committed")
+            expectEqual(again.status, 200)
+            expectEqual(again.json["outcome"].string, "committed")
             server.backend.damage(Self.big, nil)
             let before = server.backend.contents
             for _ in 0..<2 {
                 let refused = try await client.send(.post, Self.uri, body: body)
-                #expect(refused.status == 422)
-                #expect(refused.json["outcome"].string == "refused")
+                expectEqual(refused.status, 422)
+                expectEqual(refused.json["outcome"].string, "refused")
             }
             try await expectEqual(client.send(.get, "/v1/kv-transactions/t").status, 422)
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -384,9 +384,9 @@ import Testing
             let before = server.backend.contents
             let body = Self.reading(1, of: "big", id)
             let refused = try await client.send(.post, Self.uri, body: body)
-            #expect(refused.status == 503)
-            #expect(refused.code == "overloaded")
-            #expect(server.backend.contents == before)
+            expectEqual(refused.status, 503)
+            expectEqual(refused.code, "overloaded")
+            expectEqual(server.backend.contents, before)
             server.backend.damage(Self.big, .bytes([UInt8](repeating: 7, count: 60_000)))
             try await expectEqual(client.send(.post, Self.uri, body: body).status, 200)
             // All reserved memory has been released.

@@ -19,22 +19,22 @@ import Testing
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let first = try await client.topUp(5, "tok_late", key: "a")
-            #expect(first.status == 202)
+            expectEqual(first.status, 202)
             await server.platform.maintenance.round()
             try await expectEqual(client.send(.get, "/v1/wallet").json["balances"].array?.first?["incoming"].int, 5)
             let waiting = try await Exposition(client.send(.get, "/metrics", as: nil).text)
-            #expect(waiting.value("gala_top_ups_processing") == 1)
+            expectEqual(waiting.value("gala_top_ups_processing"), 1)
             server.model.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             let balance = try await client.send(.get, "/v1/wallet").json["balances"].array?.first
-            #expect(balance?["amount"].int == 5)
-            #expect(balance?["incoming"].int == 0)
+            expectEqual(balance?["amount"].int, 5)
+            expectEqual(balance?["incoming"].int, 0)
             try await expectEqual(client.topUp(5, "tok_late", key: "a").bytes, first.bytes)
             let settled = try await Exposition(client.send(.get, "/metrics", as: nil).text)
-            #expect(settled.value("gala_top_ups_processing") == 0)
-            #expect(settled.value("gala_top_ups_reconciled_total") == 1)
-            #expect(settled.value("gala_chore_rounds_total") == 2)
-            #expect(settled.value("gala_chore_failures_total") == 0)
+            expectEqual(settled.value("gala_top_ups_processing"), 0)
+            expectEqual(settled.value("gala_top_ups_reconciled_total"), 1)
+            expectEqual(settled.value("gala_chore_rounds_total"), 2)
+            expectEqual(settled.value("gala_chore_failures_total"), 0)
         }
     }
 
@@ -45,10 +45,10 @@ import Testing
             for _ in 0..<2 * ReconciledSince.looks { await server.platform.maintenance.round() }
             try await expectEqual(client.topUp(7, "tok_late", key: "b").status, 202)
             await server.platform.maintenance.round()
-            #expect(server.platform.maintenance.counts.topUpsProcessing == 1)
+            expectEqual(server.platform.maintenance.counts.topUpsProcessing, 1)
             server.model.advance(by: .seconds(5))
             await server.platform.maintenance.round()
-            #expect(server.platform.maintenance.counts.topUpsSettled == 1)
+            expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
         }
     }
 
@@ -59,11 +59,11 @@ import Testing
             _ = try await client.topUp(5, "tok_late", key: "a")
             server.model.advance(by: .seconds(5))
             await server.platform.maintenance.round()
-            #expect(server.platform.maintenance.counts == MaintenanceCounts())
+            expectEqual(server.platform.maintenance.counts, MaintenanceCounts())
             // The lease holder has crashed.
             server.model.advance(by: MaintenanceLease.length)
             await server.platform.maintenance.round()
-            #expect(server.platform.maintenance.counts.topUpsSettled == 1)
+            expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
         }
     }
 
@@ -74,10 +74,10 @@ import Testing
             server.model.advance(by: .seconds(5))
             server.model.failures = FailureOdds(noLeader: 1_000)
             await server.platform.maintenance.round()
-            #expect(server.platform.maintenance.counts.failures == 1)
+            expectEqual(server.platform.maintenance.counts.failures, 1)
             server.model.failures = .none
             await server.platform.maintenance.round()
-            #expect(server.platform.maintenance.counts.topUpsSettled == 1)
+            expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
         }
     }
 
@@ -95,16 +95,16 @@ import Testing
             let topUps = TopUps(services, gateway: SandboxGateway())
             let maintenance = MaintenanceService(services, tasks: Maintenance.tasks(services, topUps: topUps))
             await maintenance.round()
-            #expect(maintenance.counts.failures == 1)
-            #expect(maintenance.counts.topUpsSettled == 0)
+            expectEqual(maintenance.counts.failures, 1)
+            expectEqual(maintenance.counts.topUpsSettled, 0)
             await maintenance.round()
-            #expect(maintenance.counts.topUpsSettled == 1)
+            expectEqual(maintenance.counts.topUpsSettled, 1)
         }
         // All homes are available again.
         await server.platform.maintenance.round()
         server.model.advance(by: MaintenanceLease.length)
         await server.platform.maintenance.round()
-        #expect(server.platform.maintenance.counts.topUpsSettled == 1)
+        expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
     }
 
     @Test func expiredRequestRecordsAreRemoved() async throws {
@@ -117,18 +117,18 @@ import Testing
             func key(_ id: String) -> [UInt8] { [KeySpace.operatorTransactions] + id.utf8 }
             server.model.damage(key("t"), .bytes(record))
             for _ in 0..<10 { await server.platform.maintenance.round() }
-            #expect(server.platform.maintenance.counts.recordsRemoved == 0)
+            expectEqual(server.platform.maintenance.counts.recordsRemoved, 0)
             try await expectEqual(client.give([(event, 4)], key: "g").headers[.idempotentReplayed], "true")
             server.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
             server.model.damage(key("young"), .bytes(record))
             // There is a pause between two passes.
             for _ in 0..<200 { await server.platform.maintenance.round() }
-            #expect(server.platform.maintenance.counts.recordsRemoved == 3)
+            expectEqual(server.platform.maintenance.counts.recordsRemoved, 3)
             let left = server.model.contents.filter { $0.key.first == 0x02 }.map(\.key)
-            #expect(left == [key("young")])
+            expectEqual(left, [key("young")])
             try await expectNil(client.give([(event, 4)], key: "g").headers[.idempotentReplayed])
             let report = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(report["holds"] == .bool(true))
+            expectEqual(report["holds"], .bool(true))
         }
     }
 
@@ -151,7 +151,7 @@ import Testing
             server.model.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             let outcome = try await client.send(.get, OutcomeURL.path(key)).json
-            #expect(outcome["status"].string == "completed")
+            expectEqual(outcome["status"].string, "completed")
             #expect(outcome["response"]["status"].int == (source == "tok_ok" ? 201 : 402))
             let said = outcome["response"]["body"]
             #expect(

@@ -16,17 +16,17 @@ import Testing
             _ = try await client.send(.get, "/nowhere")
             _ = try await client.send(try #require(HTTPRequest.Method("BREW")), "/nowhere")
             let answer = try await client.send(.get, "/metrics")
-            #expect(answer.headers[.contentType] == "text/plain; version=0.0.4; charset=utf-8")
+            expectEqual(answer.headers[.contentType], "text/plain; version=0.0.4; charset=utf-8")
             let families = try Exposition(answer.text)
             let requests = "gala_http_requests_total"
-            #expect(families.value(requests, ["route": "/v1/kv/{key}", "method": "GET", "status": "404"]) == 3)
-            #expect(families.value(requests, ["route": "/v1/kv/{key}", "method": "PUT", "status": "204"]) == 1)
-            #expect(families.value(requests, ["route": "unknown", "method": "GET", "status": "404"]) == 1)
-            #expect(families.value(requests, ["route": "unknown", "method": "other", "status": "501"]) == 1)
+            expectEqual(families.value(requests, ["route": "/v1/kv/{key}", "method": "GET", "status": "404"]), 3)
+            expectEqual(families.value(requests, ["route": "/v1/kv/{key}", "method": "PUT", "status": "204"]), 1)
+            expectEqual(families.value(requests, ["route": "unknown", "method": "GET", "status": "404"]), 1)
+            expectEqual(families.value(requests, ["route": "unknown", "method": "other", "status": "501"]), 1)
             let seconds = "gala_http_request_duration_seconds"
             let labels = ["route": "/v1/kv/{key}", "method": "GET"]
-            #expect(families.value(seconds + "_count", labels) == 3)
-            #expect(families.value(seconds + "_bucket", labels.merging(["le": "+Inf"]) { $1 }) == 3)
+            expectEqual(families.value(seconds + "_count", labels), 3)
+            expectEqual(families.value(seconds + "_bucket", labels.merging(["le": "+Inf"]) { $1 }), 3)
             try expectComparison(#require(families.value(seconds + "_sum", labels)), >, 0)
         }
     }
@@ -45,7 +45,7 @@ import Testing
                 ["route": "/a", "method": "GET", "le": bound]
             )
         }
-        #expect(counts == [1, 2, 2, 4, 4, 5, 5, 6])
+        expectEqual(counts, [1, 2, 2, 4, 4, 5, 5, 6])
     }
 
     @Test func textsAreEscaped() throws {
@@ -55,13 +55,14 @@ import Testing
             help: "back\\slash\nline \"quoted\"",
             samples: [.init(labels: [.init("l", "back\\slash\nline \"quoted\"")], value: 1.5)]
         )
-        #expect(
-            PrometheusText.text([family]) == #"""
-                # HELP a_total back\\slash\nline "quoted"
-                # TYPE a_total counter
-                a_total{l="back\\slash\nline \"quoted\""} 1.5
+        expectEqual(
+            PrometheusText.text([family]),
+            #"""
+            # HELP a_total back\\slash\nline "quoted"
+            # TYPE a_total counter
+            a_total{l="back\\slash\nline \"quoted\""} 1.5
 
-                """#
+            """#
         )
     }
 
@@ -70,20 +71,20 @@ import Testing
             (0, "0"), (-1, "-1"), (0.25, "0.25"), (1e20, "1e+20"), (.infinity, "+Inf"), (-.infinity, "-Inf"),
             (.nan, "NaN"), (9_007_199_254_740_991, "9007199254740991.0"),
         ]
-        for (number, text) in numbers { #expect(PrometheusText.number(number) == text) }
+        for (number, text) in numbers { expectEqual(PrometheusText.number(number), text) }
     }
 
     @Test func partitionsWithoutALeaderAreCounted() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
             var families = try Exposition(try await client.send(.get, "/metrics").text)
-            #expect(families.value("gala_ready", [:]) == 1)
-            #expect(families.value("gala_partitions_leaderless", [:]) == 0)
+            expectEqual(families.value("gala_ready", [:]), 1)
+            expectEqual(families.value("gala_partitions_leaderless", [:]), 0)
             server.cluster.state.withLockedValue { $0.leaders = [1, nil, nil] }
             families = try Exposition(try await client.send(.get, "/metrics").text)
-            #expect(families.value("gala_ready", [:]) == 0)
-            #expect(families.value("gala_partitions", [:]) == 3)
-            #expect(families.value("gala_partitions_leaderless", [:]) == 2)
+            expectEqual(families.value("gala_ready", [:]), 0)
+            expectEqual(families.value("gala_partitions", [:]), 3)
+            expectEqual(families.value("gala_partitions_leaderless", [:]), 2)
         }
     }
 
@@ -94,7 +95,7 @@ import Testing
         }
         try await server.test { client async throws in
             let families = try Exposition(try await client.send(.get, "/metrics").text)
-            #expect(families.value("gala_raft_term", [:]) == 7)
+            expectEqual(families.value("gala_raft_term", [:]), 7)
         }
     }
 }

@@ -71,7 +71,7 @@ import Testing
             let all = scene.server.service.chapters.flatMap(\.operations).filter {
                 $0.path.hasPrefix("/v1/namespaces/")
             }
-            #expect(covered == Set(all.map(\.id)))
+            expectEqual(covered, Set(all.map(\.id)))
         }
     }
 
@@ -85,7 +85,7 @@ import Testing
                 let isAllowed = request.needs?.isSubset(of: scopes) == true
                 #expect(isAllowed ? response.status < 300 : response.status == 403, "\(request.line): \(response.text)")
                 if !isAllowed || scopes == ["read"] {
-                    #expect(scene.server.backend.contents == before, "\(request.line)")
+                    expectEqual(scene.server.backend.contents, before, "\(request.line)")
                 }
             }
         }
@@ -99,7 +99,7 @@ import Testing
             let before = scene.server.backend.contents.filter { $0.entry.content != .counter(1) }
             for request in cases {
                 let response = try await scene.send(request.line, as: key)
-                #expect(response.status == request.outside, "\(request.line): \(response.text)")
+                expectEqual(response.status, request.outside, "\(request.line): \(response.text)")
                 #expect(!response.text.contains("secret") && !response.text.contains(lease), "\(request.line)")
             }
             #expect(before.allSatisfy(scene.server.backend.contents.contains))
@@ -140,7 +140,7 @@ import Testing
             for path in ["/v1/namespaces", "/v1/namespaces/none", "/v1/kv", "/v1/kv/a", "/v1/cluster", "/v1/api-keys"] {
                 try await expectEqual(client.send(.get, path, [.authorization: "Bearer \(other.secret)"]).status, 403)
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 }

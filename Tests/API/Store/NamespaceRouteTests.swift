@@ -16,16 +16,16 @@ import Testing
         try await NamespaceScene.run { scene in
             let created = try await scene.send("PUT /kv/a//b%FF/ old", [.ifNoneMatch: "*"])
             let tag = try #require(created.headers[.eTag])
-            #expect(created.status == 201)
+            expectEqual(created.status, 201)
             let exists = try await scene.send("PUT /kv/a//b%FF/ x", [.ifNoneMatch: "*"])
-            #expect(exists.status == 412)
-            #expect(exists.headers[.eTag] == tag)
+            expectEqual(exists.status, 412)
+            expectEqual(exists.headers[.eTag], tag)
             try await expectEqual(scene.send("PUT /kv/a//b%FF/ new", [.ifMatch: tag]).status, 204)
             try await expectEqual(scene.send("DELETE /kv/a//b%FF/", [.ifMatch: tag]).status, 412)
             try await expectEqual(scene.send("GET /kv/a//b%FF/?at=\(tag.filter(\.isNumber))").text, "old")
             try await expectEqual(Self.keys(scene.send("GET /kv")), ["YS8vYv8v"])
             let read = try await scene.send(#"POST /transactions {"reads": [{"keyBase64": "YS8vYv8v"}]}"#)
-            #expect(read.json["reads"][0]["value"].string == "bmV3")
+            expectEqual(read.json["reads"][0]["value"].string, "bmV3")
             try await expectEqual(scene.send("DELETE /kv?start=a").json["deleted"].int, 1)
             try await expectEqual(scene.send("GET /kv/a//b%FF/").code, "not-found")
         }
@@ -43,23 +43,23 @@ import Testing
             let writes = ["a", "b", "c", "d"].map { #"{"key": "\#($0)", "value": "MQ=="}"# }.joined(separator: ",")
             let at = try #require(try await send(#""writes": [\#(writes)]"#)["timestamp"].string)
             let first = try await get("?start=b&reverse&keysOnly=true&limit=2")
-            #expect(Self.keys(first) == ["d", "c"])
+            expectEqual(Self.keys(first), ["d", "c"])
             #expect((first.json["items"][0]["value"] == .null) == (list != "/v1/kv"))
             #expect(first.json["items"][0]["valueBytes"].int == (list == "/v1/kv" ? nil : 1))
             let deleted = try await send(
                 #""ranges": [{"prefix": "", "limit": 1}], "writes": [{"end": "c", "delete": true}]"#
             )
-            #expect(deleted["deleted"][0].int == 2)
-            #expect(deleted["ranges"][0]["more"] == .bool(true))
+            expectEqual(deleted["deleted"][0].int, 2)
+            expectEqual(deleted["ranges"][0]["more"], .bool(true))
             let second = try await get("?start=b&reverse&cursor=\(first.json["nextCursor"].string ?? "")")
-            #expect(Self.keys(second) == ["b"])
-            #expect(second.json["nextCursor"] == .null)
+            expectEqual(Self.keys(second), ["b"])
+            expectEqual(second.json["nextCursor"], .null)
             try await expectEqual(Self.keys(get("?end=d")), ["c"])
             try await expectEqual(Self.keys(get("?end=d&at=\(at)")), ["a", "b", "c"])
             try await expectEqual(get("/a?at=\(at)").text, "1")
             let changed = try await send(#""checks": [{"prefix": "", "unchangedSince": "\#(at)"}]"#)
-            #expect(changed["code"].string == "check-failed")
-            #expect(changed["key"].string == "a")
+            expectEqual(changed["code"].string, "check-failed")
+            expectEqual(changed["key"].string, "a")
             scene.server.backend.forget(before: try await scene.server.backend.timestamp(patience: .zero))
             for query in ["?at=\(at)", "/a?at=\(at)"] { try await expectEqual(get(query).code, "snapshot-too-old") }
             scene.server.backend.level = 4
@@ -74,8 +74,8 @@ import Testing
             for (path, mark) in [("/v1/namespaces/shop", ReadJSON.bool(true)), ("/v1/kv", .null)] {
                 try await expectEqual(scene.client.send(.post, path + "/transactions", body: write).status, 200)
                 let reads = try await scene.client.send(.post, path + "/transactions", body: read).json["reads"].array
-                #expect(reads?.map { $0["value"].string } == ["Nw==", "Nw==", nil])
-                #expect(reads?.map { $0["counter"] } == [mark, .null, .null])
+                expectEqual(reads?.map { $0["value"].string }, ["Nw==", "Nw==", nil])
+                expectEqual(reads?.map { $0["counter"] }, [mark, .null, .null])
             }
         }
     }
@@ -110,12 +110,12 @@ import Testing
             try await expectEqual(scene.send("GET /leases/\(lease)").json["keys"][0].string, "a")
             try await expectEqual(scene.send("DELETE /leases/\(lease)").status, 204)
             let page = try await scene.send("GET /watch?key=a&cursor=\(cursor)").json
-            #expect(page["items"].array?.map { $0["events"][0]["type"].string } == ["put", "delete"])
+            expectEqual(page["items"].array?.map { $0["events"][0]["type"].string }, ["put", "delete"])
             let next = try await scene.send("GET /watch?waitSeconds=0&cursor=\(page["nextCursor"].string ?? "")")
-            #expect(next.json["items"].array == [])
+            expectEqual(next.json["items"].array, [])
             let foreign = try await scene.client.send(.get, "/v1/namespaces/other/watch?cursor=\(cursor)")
-            #expect(foreign.status == 410)
-            #expect(foreign.code == "cursor-expired")
+            expectEqual(foreign.status, 410)
+            expectEqual(foreign.code, "cursor-expired")
             try await expectEqual(scene.send("POST /leases/\(lease)/renewals").code, "lease-not-found")
         }
     }
@@ -129,9 +129,9 @@ import Testing
             for (stays, waiters) in [(false, 0), (true, 1)] {
                 let refused = try await scene.send(#"POST /locks/a/b {"lease": "\#(second)", "stayQueued": \#(stays)}"#)
                 let lock = try await scene.send("GET /locks/a%2Fb").json
-                #expect(refused.code == "lock-held")
-                #expect(lock["waiters"].int == waiters)
-                #expect(lock["value"].string == "MQ==")
+                expectEqual(refused.code, "lock-held")
+                expectEqual(lock["waiters"].int, waiters)
+                expectEqual(lock["value"].string, "MQ==")
             }
             for _ in 0..<2 { try await expectEqual(scene.send("DELETE /locks/a/b?token=\(token)").status, 204) }
             try await expectEqual(scene.send("GET /locks").json["items"][0]["lease"].string, second)
@@ -186,11 +186,11 @@ import Testing
             for (start, names) in mistakes {
                 for name in names {
                     let response = try await scene.send("\(start)\(name)=1")
-                    #expect(response.json["errors"][0]["parameter"].string == name, "\(start)\(name)")
+                    expectEqual(response.json["errors"][0]["parameter"].string, name, "\(start)\(name)")
                 }
             }
             try await expectEqual(scene.client.send(.put, "/v1/kv/a?ttlSeconds=1", body: "1").status, 422)
-            #expect(scene.server.backend.contents == before)
+            expectEqual(scene.server.backend.contents, before)
             for start in ["GET /kv?", "GET /kv/c?", "PUT /kv/c?", "GET /watch?waitSeconds=0&"] {
                 try await expectComparison(
                     scene.send(start + "_=1&t=1&ts=1&rnd=1&nocache&cacheBuster=1&1799").status,
@@ -229,10 +229,10 @@ import Testing
                 let response = try await scene.send(line)
                 let error = response.json["errors"][0]
                 let named = error["pointer"].string ?? error["parameter"].string
-                #expect(response.status == 422, "\(line.prefix(90)): \(response.text)")
-                #expect(named == field, "\(line.prefix(90)): \(response.text)")
+                expectEqual(response.status, 422, "\(line.prefix(90)): \(response.text)")
+                expectEqual(named, field, "\(line.prefix(90)): \(response.text)")
             }
-            #expect(scene.server.backend.contents == before)
+            expectEqual(scene.server.backend.contents, before)
         }
     }
 }

@@ -54,7 +54,7 @@ import Testing
             #expect(verdict.text.contains("Sold after the backup"), "\(verdict.text)")
             let body = #"{"code": "\#(code)", "gate": "North", "nonce": "1"}"#
             let scan = try await scene.client.send(.post, "/v1/check-ins", as: scene.organizer, body: body)
-            #expect(scan.json["result"].string == "unknown")
+            expectEqual(scan.json["result"].string, "unknown")
             #expect(scan.text.contains(#""soldAfterBackup":true"#))
         }
     }
@@ -63,11 +63,11 @@ import Testing
         try await Self.open { scene, staff, code in
             let form = try await staff.open("/events/\(scene.event)/door").form()
             let list = ReadJSON(Array(try await staff.open("/events/\(scene.event)/door/list").html.utf8))
-            #expect(list["publicKey"].string?.utf8.count == 43)
-            #expect(list["next"] == .null)
+            expectEqual(list["publicKey"].string?.utf8.count, 43)
+            expectEqual(list["next"], .null)
             let ticket = try #require(list["items"].array?.first?.array)
-            #expect(ticket[1] == .int(1))
-            #expect(ticket[2] == .string("valid"))
+            expectEqual(ticket[1], .int(1))
+            expectEqual(ticket[2], .string("valid"))
             var scans = form
             scans.fields = [
                 "token": form.fields["token"] ?? "", "code": code, "gate": "North", "nonce": "1",
@@ -75,13 +75,13 @@ import Testing
             ]
             let address = "/events/\(scene.event)/door/scans"
             let first = ReadJSON(Array(try await staff.send(scans.sent(to: address)).html.utf8))
-            #expect(first["result"] == .string("valid"))
-            #expect(first["type"] == .string("Runner"))
+            expectEqual(first["result"], .string("valid"))
+            expectEqual(first["type"], .string("Runner"))
             expectEqual(ReadJSON(Array(try await staff.send(scans.sent(to: address)).html.utf8)), first)
             scans.fields["nonce"] = "2"
             let second = ReadJSON(Array(try await staff.send(scans.sent(to: address)).html.utf8))
-            #expect(second["result"] == .string("already-redeemed"))
-            #expect(second["gate"] == .string("North"))
+            expectEqual(second["result"], .string("already-redeemed"))
+            expectEqual(second["gate"], .string("North"))
             let flagged = try await staff.open("/events/\(scene.event)/door/flagged")
             #expect(flagged.text.contains("Did the guest step out for a moment?"), "\(flagged.text)")
             scans.fields["token"] = "forged"
@@ -93,7 +93,7 @@ import Testing
         try await Self.open { scene, staff, _ in
             let worker = try await staff.open("/events/\(scene.event)/door/worker.js")
             let scope = try #require(HTTPField.Name("Service-Worker-Allowed"))
-            #expect(worker.headers[scope] == "/events/\(scene.event)/door")
+            expectEqual(worker.headers[scope], "/events/\(scene.event)/door")
             #expect(worker.html.contains("respondWith"))
         }
     }

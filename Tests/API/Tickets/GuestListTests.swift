@@ -94,7 +94,7 @@ import Testing
     private static func output(of pipeline: String, for part: MailPart) async throws -> String {
         let process = ChildProcess(memoryBytes: 2 << 30, seconds: 120, outputBytes: 1 << 20)
         let (status, output) = try await process.run(["sh", "-c", "base64 -di | " + pipeline], input: part.body)
-        #expect(status == 0, "\(pipeline)")
+        expectEqual(status, 0, "\(pipeline)")
         return String(decoding: output, as: UTF8.self)
     }
 
@@ -134,10 +134,10 @@ import Testing
                 """
             for _ in 0..<2 {
                 let saved = try await evening.send(.put, uri + "/ticket-questions", questions).json
-                #expect(saved["questions"].array?.map { $0["id"] } == [.int(1), .int(2)])
+                expectEqual(saved["questions"].array?.map { $0["id"] }, [.int(1), .int(2)])
             }
             let held = try await evening.reserve(2)
-            #expect(held["status"] == .string("held"))
+            expectEqual(held["status"], .string("held"))
             let reservation = "/v1/reservations/\(try #require(held["id"].string))"
             func pay(_ key: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: evening.ada.authorization, .idempotencyKey: key]
@@ -152,7 +152,7 @@ import Testing
             }
             try await expectEqual(pay("early").code, "attendees-missing")
             let wrong = try await answer("Beef")
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("/attendees/0/answers/0/answer"))
             try await expectEqual(answer("vegan").status, 204)
             try await expectEqual(pay("late").json["tickets"].array?.first?["attendee"]["name"], .string("Zoë O’Neil"))
@@ -175,8 +175,8 @@ import Testing
             for (questions, title) in [("", "Meal (removed)"), (#"{"label": "meal"}"#, "meal")] {
                 _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [\#(questions)]}"#)
                 let rows = try await evening.world.get(uri + "/guests/export").text.split(separator: "\r\n")
-                #expect(rows.first?.contains("Reservation,\(title),") == true)
-                #expect(rows.last?.contains(",Fish,") == true)
+                expectEqual(rows.first?.contains("Reservation,\(title),"), true)
+                expectEqual(rows.last?.contains(",Fish,"), true)
             }
         }
     }
@@ -188,7 +188,7 @@ import Testing
             try await expectEqual(evening.scan(wrong, nonce: "1")["result"], .string("unknown"))
             try await expectEqual(evening.scan(code, nonce: "2", as: evening.ada)["result"], .string("unknown"))
             let first = try await evening.scan(" " + code.lowercased().replacing("-", with: " "), nonce: "3")
-            #expect(first["result"] == .string("valid"))
+            expectEqual(first["result"], .string("valid"))
             try await expectEqual(evening.scan(code, nonce: "4")["result"], .string("already-redeemed"))
 
             let checkIn = "/v1/tickets/\(id)/check-in"
@@ -196,7 +196,7 @@ import Testing
             try await expectEqual(evening.world.client.send(.delete, undo, as: evening.world.owner).status, 204)
             try await evening.world.runJobs(after: .seconds(5))
             let byName = try await evening.send(.put, checkIn, #"{"gate": "South", "nonce": "5"}"#)
-            #expect(byName.json["result"] == .string("valid"))
+            expectEqual(byName.json["result"], .string("valid"))
             // A late retry leaves the newer admission alone.
             try await expectEqual(evening.world.client.send(.delete, undo, as: evening.world.owner).status, 204)
             try await expectEqual(evening.scan(code, nonce: "6")["gate"], .string("South"))
@@ -213,7 +213,7 @@ import Testing
             )
             let body = #"{"email": " Cleo@Example.org ", "name": "Cleo"}"#
             let passed = try await evening.world.post(transfer, body, as: evening.ada)
-            #expect(passed.status == 200, "\(passed.text)")
+            expectEqual(passed.status, 200, "\(passed.text)")
             #expect(!passed.text.contains("Code"), "\(passed.text)")
             let mail = try #require(try await evening.world.mails("ticket-received", to: "cleo").first)
             #expect(mail.attachedFiles.contains { $0.isPDF })
@@ -240,7 +240,7 @@ import Testing
             _ = try await evening.reserve(2)
             try await evening.move(to: "Town Hall")
             let mails = try await evening.world.mails("event-moved", to: "ada")
-            #expect(mails.count == 1)
+            expectEqual(mails.count, 1)
             #expect(mails.allSatisfy { $0.firstText.contains("Town Hall") && $0.attachedFiles.count == 2 })
             for place in ["Barn", "Big Barn"] { try await evening.move(to: place) }
             try await expectEqual(evening.world.notifications("event-moved", of: evening.ada).count, 1)
@@ -278,7 +278,7 @@ import Testing
             let guest = try await evening.world.browser(evening.ada)
             let held = try await guest.send(guest.open("/events/\(evening.event)").form())
             let refused = try await guest.send(held.form(), ["guest1-name": "Zoë"])
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("Please choose one of the answers."))
             let done = try await guest.send(refused.form(), ["guest1-answer1": "Vegan"])
             #expect(done.text.contains("You have one ticket") && done.text.contains("Zoë"), "\(done.text)")

@@ -56,8 +56,8 @@ import Testing
                 sale.uri + "/replace",
                 #"{"code": "vip", "amountOff": 100, "maxTickets": 2}"#
             )
-            #expect(changed.json["code"].string == "VIP")
-            #expect(changed.json["tickets"].int == 1)
+            expectEqual(changed.json["code"].string, "VIP")
+            expectEqual(changed.json["tickets"].int, 1)
             try await expectEqual(sale.price("VIP"), "900")
             try await expectEqual(sale.price("VIP"), "promo-exhausted")
 
@@ -70,7 +70,7 @@ import Testing
             try await expectEqual(world.post(end, code).json["endsAt"].string, ended)
             try await expectEqual(world.get("/v1/reservations/\(held)").json["total"]["amount"].int, 500)
             let log = try await world.get(world.uri + "/activity").json["items"].array ?? []
-            #expect(log.prefix(2).map { $0["action"].string } == ["promo-code-ended", "promo-code-changed"])
+            expectEqual(log.prefix(2).map { $0["action"].string }, ["promo-code-ended", "promo-code-changed"])
         }
     }
 
@@ -80,7 +80,7 @@ import Testing
             let (browser, path) = (try await world.browser(world.owner), "/organize/\(world.event)/codes")
             let typed = ["code": "HALF", "percent": "50", "budget": "plenty"]
             let wrong = try await browser.send(browser.open(path).form(), typed)
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             expect(try await browser.send(wrong.form(), ["budget": "7.50"]).text.contains("$7.50 off in total"))
             try await expectEqual(sale.price("HALF"), "500")
             try await expectEqual(sale.price("HALF"), "promo-exhausted")

@@ -51,12 +51,12 @@ import Testing
             let sale = try await Sale(scene)
             let (eva, ada) = (try await scene.client.user("eva"), try await scene.client.user("ada"))
             let statuses = try await sale.statuses(of: (0..<150).map { "WRONG\($0)" }, as: eva)
-            #expect(statuses == [422: 10, 429: 140])
+            expectEqual(statuses, [422: 10, 429: 140])
             for code in ["WRONG", "SPRING"] {
                 let limited = try await sale.reserve(code: code, key: code, as: eva)
-                #expect(limited.status == 429)
-                #expect(limited.code == "rate-limited")
-                #expect(limited.headers[.retryAfter] == "60")
+                expectEqual(limited.status, 429)
+                expectEqual(limited.code, "rate-limited")
+                expectEqual(limited.headers[.retryAfter], "60")
             }
             try await expectEqual(sale.reserve(code: nil, key: "none", as: eva).status, 201)
             try await expectEqual(sale.reserve(code: "WRONG", key: "a", as: ada).status, 422)
@@ -72,7 +72,7 @@ import Testing
             let ada = try await scene.client.user("ada")
             try await expectEqual(sale.statuses(of: (0..<9).map { "WRONG\($0)" }, as: ada), [422: 9])
             let statuses = try await sale.statuses(of: Array(repeating: "spring", count: 30), as: ada)
-            #expect(statuses == [201: 10, 409: 20])
+            expectEqual(statuses, [201: 10, 409: 20])
             try await expectEqual(sale.statuses(of: ["WINTER", "SUMMER"], as: ada), [422: 1, 429: 1])
         }
     }
@@ -86,7 +86,7 @@ import Testing
             let form = try await browser.open("/events/\(scene.event)?places1=1").form()
             for number in 0..<10 { try await expectEqual(browser.send(form, ["code": "WRONG\(number)"]).status, 422) }
             let limited = try await browser.send(form, ["code": "WRONG"])
-            #expect(limited.status == 429)
+            expectEqual(limited.status, 429)
             #expect(limited.headers[.retryAfter] != nil)
             #expect(limited.text.contains("Too many attempts"))
             try await expectEqual(sale.reserve(code: "WRONG", key: "a", as: eva).status, 429)

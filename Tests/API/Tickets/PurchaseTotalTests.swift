@@ -22,9 +22,9 @@ import Testing
             #expect(review.text.contains("Your gift $50.00 To pay $86.00"), "\(review.text)")
             #expect(review.text.contains("Pay $86") && scene.world.sessions(at: scene.now).isEmpty)
             expect(try await browser.send(review.form()).text.contains("$86 for A well"))
-            #expect(
-                scene.world.sessions(at: scene.now).map(\.parameters.item)
-                    == ["3 tickets for A well, and a gift of 50.00 USD"]
+            expectEqual(
+                scene.world.sessions(at: scene.now).map(\.parameters.item),
+                ["3 tickets for A well, and a gift of 50.00 USD"]
             )
         }
     }
@@ -39,17 +39,17 @@ import Testing
                 mails.contains { $0.contains("Your gift: $50") && $0.contains("Total: $86") },
                 "\(mails)"
             )
-            #expect(scene.world.charges(at: scene.now).map(\.amount) == [8_600])
+            expectEqual(scene.world.charges(at: scene.now).map(\.amount), [8_600])
         }
     }
 
     @Test func aTotalThatTheScriptHasShownNeedsNoReview() async throws {
         try await Self.run { scene, browser, held in
             let sums = ReadJSON(Array(try await browser.open(held.address + "/total?gift=12,50").html.utf8))
-            #expect(sums["sum"].string == "$48.50")
-            #expect(sums["button"].string == "Pay $48.50")
+            expectEqual(sums["sum"].string, "$48.50")
+            expectEqual(sums["button"].string, "Pay $48.50")
             _ = try await browser.send(held.form(), ["gift": "12,50", "total": sums["minorUnits"].string ?? ""])
-            #expect(scene.world.sessions(at: scene.now).count == 1)
+            expectEqual(scene.world.sessions(at: scene.now).count, 1)
         }
     }
 
@@ -59,7 +59,7 @@ import Testing
             let review = try await browser.send(held.form())
             #expect(review.text.contains("The total is $36"), "\(review.text)")
             _ = try await browser.send(review.form())
-            #expect(scene.world.sessions(at: scene.now).map(\.status) == [.expired, .open])
+            expectEqual(scene.world.sessions(at: scene.now).map(\.status), [.expired, .open])
             let paid = try await scene.payByCard(browser)
             #expect(paid.text.contains("You have three tickets") && !paid.text.contains("including your gift"))
         }

@@ -14,7 +14,7 @@ import Testing
             #expect(gate.address.hasPrefix("/sign-in"))
             try await scene.guest(browser)
             let form = try await browser.open("/events/\(scene.event)?places1=2").form()
-            #expect(form.fields["places1"] == "2")
+            expectEqual(form.fields["places1"], "2")
             let held = try await browser.send(form)
             #expect(held.text.contains("Two tickets are held for you"), "\(held.text)")
             #expect(held.text.contains("$24.00"))
@@ -29,11 +29,11 @@ import Testing
             let pay = try held.form()
             for _ in 0..<3 {
                 let paid = try await browser.send(pay)
-                #expect(paid.address == held.address, "\(paid.text)")
+                expectEqual(paid.address, held.address, "\(paid.text)")
                 #expect(paid.text.contains("You have two tickets"), "\(paid.text)")
             }
             let tickets = try await browser.open("/me/tickets")
-            #expect(tickets.html.matches(of: #/aria-label="Ticket code"/#).count == 2)
+            expectEqual(tickets.html.matches(of: #/aria-label="Ticket code"/#).count, 2)
             try await expectEqual(scene.places().sold, 2)
         }
     }
@@ -52,14 +52,14 @@ import Testing
             try await scene.guest(browser, cents: 100)
             let address = "/events/\(scene.event)"
             let none = try await browser.send(browser.open(address).form(), ["places1": "0"])
-            #expect(none.status == 422)
+            expectEqual(none.status, 422)
             #expect(none.text.contains("Please choose at least one ticket."))
             let code = try await browser.send(none.form(), ["places1": "2", "code": "WINTER"])
-            #expect(code.status == 422)
+            expectEqual(code.status, 422)
             #expect(code.text.contains("This code is not valid for these tickets."))
             let form = try code.form()
-            #expect(form.fields["places1"] == "2")
-            #expect(form.fields["code"] == "WINTER")
+            expectEqual(form.fields["places1"], "2")
+            expectEqual(form.fields["code"], "WINTER")
             let held = try await browser.send(form, ["code": ""])
             #expect(held.text.contains("You have $1.00. Add at least $23"), "\(held.text)")
             expect(try await browser.send(held.form()).text.contains("Your wallet balance is too low"))
@@ -136,7 +136,7 @@ import Testing
             + #""description": "\#(String(repeating: "Grüße ", count: 30))!"}"#
         try await TicketScene.browse(event) { scene, browser in
             let file = try await browser.open("/events/\(scene.event)/calendar.ics")
-            #expect(file.headers[.contentType] == "text/calendar; charset=utf-8")
+            expectEqual(file.headers[.contentType], "text/calendar; charset=utf-8")
             #expect(file.html.contains("DTSTART:20310920T160000Z\r\n"))
             #expect(file.html.contains(#"SUMMARY:Soup\, bread\; and \\ more"#))
             #expect(file.html.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 75 })

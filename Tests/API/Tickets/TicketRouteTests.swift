@@ -22,9 +22,9 @@ import Testing
             try await client.send(.post, "/v1/events", as: .organizer, body: body).json["id"].string
         )
         let made = try await client.send(.post, "/v1/events/\(event)/ticket-types", as: .organizer, body: type)
-        #expect(made.status == 201, "\(made.text)")
+        expectEqual(made.status, 201, "\(made.text)")
         let id = try #require(made.json["id"].string)
-        #expect(made.headers[.location] == "/v1/events/\(event)/ticket-types/\(id)")
+        expectEqual(made.headers[.location], "/v1/events/\(event)/ticket-types/\(id)")
         return (event, id)
     }
 
@@ -39,44 +39,44 @@ import Testing
             let (event, type) = try await Self.sale(client)
             _ = try await client.topUp(5_000, key: "a")
             let reserved = try await client.send(.post, "/v1/reservations", key: "r", body: Self.draft(event, type, 2))
-            #expect(reserved.status == 201)
-            #expect(reserved.json["status"].string == "held")
-            #expect(reserved.json["total"]["amount"].int == 2_400)
+            expectEqual(reserved.status, 201)
+            expectEqual(reserved.json["status"].string, "held")
+            expectEqual(reserved.json["total"]["amount"].int, 2_400)
             let id = try #require(reserved.json["id"].string)
-            #expect(reserved.headers[.location] == "/v1/reservations/\(id)")
+            expectEqual(reserved.headers[.location], "/v1/reservations/\(id)")
             let places = try await client.send(.get, "/v1/events/\(event)/availability", as: nil).json
-            #expect(places["capacity"]["held"].int == 2)
-            #expect(places["capacity"]["available"].int == 8)
+            expectEqual(places["capacity"]["held"].int, 2)
+            expectEqual(places["capacity"]["available"].int, 8)
 
             let unpaid = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "n", body: "{}")
-            #expect(unpaid.status == 422)
-            #expect(unpaid.json["errors"].array?.first?["pointer"].string == "/source")
+            expectEqual(unpaid.status, 422)
+            expectEqual(unpaid.json["errors"].array?.first?["pointer"].string, "/source")
             let card = #"{"source": {"type": "card", "token": "tok_ok"}}"#
             let refused = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "c", body: card)
-            #expect(refused.status == 422)
-            #expect(refused.json["errors"].array?.first?["pointer"].string == "/source/type")
+            expectEqual(refused.status, 422)
+            expectEqual(refused.json["errors"].array?.first?["pointer"].string, "/source/type")
             let paid = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: Self.wallet)
-            #expect(paid.status == 200)
-            #expect(paid.json["status"].string == "paid")
+            expectEqual(paid.status, 200)
+            expectEqual(paid.json["status"].string, "paid")
             let tickets = try #require(paid.json["tickets"].array)
             try #require(tickets.count == 2)
-            #expect(tickets[0]["price"]["amount"].int == 1_200)
+            expectEqual(tickets[0]["price"]["amount"].int, 1_200)
             let again = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: Self.wallet)
-            #expect(again.bytes == paid.bytes)
-            #expect(again.headers[.idempotentReplayed] == "true")
+            expectEqual(again.bytes, paid.bytes)
+            expectEqual(again.headers[.idempotentReplayed], "true")
             try await expectEqual(client.send(.get, "/v1/wallet").json["balances"].array?.first?["amount"].int, 2_600)
             let entry = try await client.send(.get, "/v1/wallet/entries").json["items"].array?.first
-            #expect(entry?["kind"].string == "ticket-sale")
-            #expect(entry?["reservationId"].string == id)
+            expectEqual(entry?["kind"].string, "ticket-sale")
+            expectEqual(entry?["reservationId"].string, id)
 
             let ticket = try #require(tickets[0]["id"].string)
             let code = try #require(tickets[0]["code"].string)
             let picture = try await client.send(.get, "/v1/tickets/\(ticket)/qr")
-            #expect(picture.headers[.contentType] == "image/svg+xml")
+            expectEqual(picture.headers[.contentType], "image/svg+xml")
             #expect(picture.text.hasPrefix("<svg "))
             let foreign = try await client.send(.get, "/v1/tickets/\(ticket)", as: .organizer).json
-            #expect(foreign["id"].string == ticket)
-            #expect(foreign["code"] == .null)
+            expectEqual(foreign["id"].string, ticket)
+            expectEqual(foreign["code"], .null)
 
             func scan(
                 _ gate: String,
@@ -88,32 +88,33 @@ import Testing
             }
             try await expectEqual(scan("North", "1", as: .donor)["result"].string, "wrong-event")
             let first = try await scan("North", "1")
-            #expect(first["result"].string == "valid")
-            #expect(first["ticketId"].string == ticket)
+            expectEqual(first["result"].string, "valid")
+            expectEqual(first["ticketId"].string, ticket)
             let second = try await scan("South", "2")
-            #expect(second["result"].string == "already-redeemed")
-            #expect(second["gate"].string == "North")
-            #expect(second["at"] == first["at"])
+            expectEqual(second["result"].string, "already-redeemed")
+            expectEqual(second["gate"].string, "North")
+            expectEqual(second["at"], first["at"])
             try await expectEqual(scan("North", "1"), first)
 
             let door = try await client.send(.get, "/v1/events/\(event)/door", as: .organizer).json
-            #expect(
-                door["items"].array?.map { $0["status"].string }.sorted { ($0 ?? "") < ($1 ?? "") } == [
+            expectEqual(
+                door["items"].array?.map { $0["status"].string }.sorted { ($0 ?? "") < ($1 ?? "") },
+                [
                     "used", "valid",
                 ]
             )
-            #expect(door["publicKey"].string?.utf8.count == 43)
+            expectEqual(door["publicKey"].string?.utf8.count, 43)
             let list = try await client.send(.get, "/v1/events/\(event)/check-ins", as: .organizer).json
-            #expect(list["items"].array?.map { $0["gate"].string } == ["South", "North"])
+            expectEqual(list["items"].array?.map { $0["gate"].string }, ["South", "North"])
             let flagged = try await client.send(.get, "/v1/events/\(event)/check-ins?flagged=true", as: .organizer).json
-            #expect(flagged["items"].array?.isEmpty == true)
+            expectEqual(flagged["items"].array?.isEmpty, true)
             try await expectEqual(client.send(.get, "/v1/users/me/tickets").json["items"].array?.count, 2)
             try await expectEqual(client.send(.get, "/v1/users/me/reservations").json["items"].array?.count, 1)
             let ofEvent = try await client.send(.get, "/v1/events/\(event)/reservations", as: .organizer).json
-            #expect(ofEvent["items"].array?.first?["userId"].string == "7")
+            expectEqual(ofEvent["items"].array?.first?["userId"].string, "7")
             let report = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(report["holds"] == .bool(true))
-            #expect(report["counts"]["tickets"].int == 2)
+            expectEqual(report["holds"], .bool(true))
+            expectEqual(report["counts"]["tickets"].int, 2)
         }
     }
 
@@ -129,8 +130,8 @@ import Testing
                 return try await client.send(.post, "/v1/reservations", key: key, body: body)
             }
             let many = try await reserve(4, "a")
-            #expect(many.status == 409)
-            #expect(many.code == "sold-out")
+            expectEqual(many.status, 409)
+            expectEqual(many.code, "sold-out")
             let held = try await reserve(3, "b", more: #", "holdSeconds": 30"#)
             let id = try #require(held.json["id"].string)
             try await expectEqual(
@@ -145,12 +146,12 @@ import Testing
                 [.ifMatch: tag],
                 body: #"{"capacity": 2}"#
             )
-            #expect(less.status == 409)
-            #expect(less.code == "capacity-below-sold")
+            expectEqual(less.status, 409)
+            expectEqual(less.code, "capacity-below-sold")
             server.model.advance(by: .seconds(31))
             let late = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "q", body: Self.wallet)
-            #expect(late.status == 410)
-            #expect(late.code == "hold-expired")
+            expectEqual(late.status, 410)
+            expectEqual(late.code, "hold-expired")
             try await expectEqual(client.send(.delete, "/v1/reservations/\(id)").status, 204)
             try await expectEqual(reserve(1, "c").status, 201)
             try await expectEqual(
@@ -180,31 +181,31 @@ import Testing
             }
             let first = try await reserve("a")
             let declined = try await client.send(.post, first + "/payment", key: "d", body: Self.card("tok_declined"))
-            #expect(declined.status == 402)
-            #expect(declined.code == "payment-declined")
+            expectEqual(declined.status, 402)
+            expectEqual(declined.code, "payment-declined")
             try await expectEqual(client.send(.get, first).json["status"].string, "held")
             let paid = try await client.send(.post, first + "/payment", key: "p", body: Self.card("tok_ok"))
-            #expect(paid.status == 200, "\(paid.text)")
-            #expect(paid.json["status"].string == "paid", "\(paid.text)")
+            expectEqual(paid.status, 200, "\(paid.text)")
+            expectEqual(paid.json["status"].string, "paid", "\(paid.text)")
             #expect(paid.json["tickets"].array?.first?["code"].string != nil)
-            #expect(paid.json["payment"]["status"].string == "succeeded")
+            expectEqual(paid.json["payment"]["status"].string, "succeeded")
             let payment = try await client.send(.get, "/v1/payments/\(paid.json["payment"]["id"].string ?? "")").json
-            #expect(payment["purpose"]["type"].string == "reservation")
-            #expect(payment["purpose"]["id"] == paid.json["id"])
+            expectEqual(payment["purpose"]["type"].string, "reservation")
+            expectEqual(payment["purpose"]["id"], paid.json["id"])
 
             let second = try await reserve("b")
             let late = try await client.send(.post, second + "/payment", key: "p", body: Self.card("tok_late"))
-            #expect(late.status == 202)
-            #expect(late.json["status"].string == "processing")
-            #expect(late.headers[.location] == second)
+            expectEqual(late.status, 202)
+            expectEqual(late.json["status"].string, "processing")
+            expectEqual(late.headers[.location], second)
             let again = try await client.send(.post, second + "/payment", key: "q", body: Self.card("tok_ok"))
-            #expect(again.status == 409)
-            #expect(again.code == "payment-in-progress")
+            expectEqual(again.status, 409)
+            expectEqual(again.code, "payment-in-progress")
             try await expectEqual(client.send(.delete, second).code, "payment-in-progress")
             server.model.advance(by: .seconds(3))
             let seen = try await client.send(.get, second).json
-            #expect(seen["status"].string == "paid")
-            #expect(seen["tickets"].array?.count == 1)
+            expectEqual(seen["status"].string, "paid")
+            expectEqual(seen["tickets"].array?.count, 1)
 
             let third = try await reserve("c")
             let back = #", "returnUrl": "https://example.org/thanks""#
@@ -214,20 +215,20 @@ import Testing
                 key: "p",
                 body: Self.card("tok_action", more: back)
             )
-            #expect(asked.status == 202)
+            expectEqual(asked.status, 202)
             #expect(asked.json["payment"]["nextAction"]["url"].string != nil)
             let foreign = try await client.send(.get, third, as: .organizer).json["payment"]
-            #expect(foreign["status"].string == "processing")
-            #expect(foreign["nextAction"] == .null)
+            expectEqual(foreign["status"].string, "processing")
+            expectEqual(foreign["nextAction"], .null)
 
             let refund = try await client.send(.post, first + "/refunds", as: .organizer, key: "r", body: "{}")
-            #expect(refund.status == 201, "\(refund.text)")
-            #expect(refund.json["to"].string == "card", "\(refund.text)")
+            expectEqual(refund.status, 201, "\(refund.text)")
+            expectEqual(refund.json["to"].string, "card", "\(refund.text)")
             let kept = try await client.send(.get, refund.headers[.location] ?? "", as: .organizer).json
-            #expect(kept["status"].string == "succeeded")
-            #expect(kept["amount"].int == 1_200)
+            expectEqual(kept["status"].string, "succeeded")
+            expectEqual(kept["amount"].int, 1_200)
             let verified = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(verified["holds"] == .bool(true), "\(verified)")
+            expectEqual(verified["holds"], .bool(true), "\(verified)")
         }
     }
 
@@ -239,11 +240,11 @@ import Testing
                 return try await client.send(.post, "/v1/reservations", as: person, key: more, body: body)
             }
             let given = try await give(#", "complimentary": true"#)
-            #expect(given.status == 201, "\(given.text)")
-            #expect(given.json["status"].string == "paid", "\(given.text)")
-            #expect(given.json["total"]["amount"].int == 0)
-            #expect(given.json["complimentary"] == .bool(true))
-            #expect(given.json["tickets"].array?.count == 2)
+            expectEqual(given.status, 201, "\(given.text)")
+            expectEqual(given.json["status"].string, "paid", "\(given.text)")
+            expectEqual(given.json["total"]["amount"].int, 0)
+            expectEqual(given.json["complimentary"], .bool(true))
+            expectEqual(given.json["tickets"].array?.count, 2)
             try await expectEqual(give(#", "complimentary": true"#, as: .donor).code, "forbidden")
             for more in [#", "userId": "7""#, #", "complimentary": true, "promoCode": "summer""#] {
                 try await expectEqual(give(more).status, 422)
@@ -257,26 +258,26 @@ import Testing
             let uri = "/v1/events/\(event)/ticket-types/\(type)"
             let read = try await client.send(.get, uri, as: nil)
             let tag = try #require(read.headers[.eTag])
-            #expect(read.json["quantity"] == .null)
-            #expect(read.json["maxPerUser"].int == 10)
+            expectEqual(read.json["quantity"], .null)
+            expectEqual(read.json["maxPerUser"].int, 10)
             let body = #"{"price": 900, "quantity": 5, "saleEndsAt": "2090-01-01T00:00:00Z"}"#
             let changed = try await client.send(.patch, uri, as: .organizer, [.ifMatch: tag], body: body)
-            #expect(changed.status == 200)
-            #expect(changed.json["price"]["amount"].int == 900)
-            #expect(changed.json["name"].string == "Runner")
+            expectEqual(changed.status, 200)
+            expectEqual(changed.json["price"]["amount"].int, 900)
+            expectEqual(changed.json["name"].string, "Runner")
             #expect(changed.json["saleEndsAt"].string != nil)
             try await expectEqual(client.send(.patch, uri, as: .organizer, [.ifMatch: tag], body: body).status, 412)
             let foreign = #"{"price": {"amount": 9, "currency": "EUR"}}"#
             let new = changed.headers[.eTag] ?? ""
             let wrong = try await client.send(.patch, uri, as: .organizer, [.ifMatch: new], body: foreign)
-            #expect(wrong.status == 422)
-            #expect(wrong.json["errors"].array?.first?["pointer"].string == "/price/currency")
+            expectEqual(wrong.status, 422)
+            expectEqual(wrong.json["errors"].array?.first?["pointer"].string, "/price/currency")
             try await expectEqual(
                 client.send(.patch, uri, as: .stranger, [.ifMatch: new], body: body).code,
                 "forbidden"
             )
             let listed = try await client.send(.get, "/v1/events/\(event)/ticket-types", as: nil).json
-            #expect(listed["items"].array?.count == 1)
+            expectEqual(listed["items"].array?.count, 1)
         }
     }
 }
@@ -303,15 +304,15 @@ import Testing
                 as: .organizer,
                 body: #"{"code": "Sommer-Grün", "percentOff": 25}"#
             )
-            #expect(code.status == 201, "\(code.text)")
+            expectEqual(code.status, 201, "\(code.text)")
             let again = try await client.send(
                 .post,
                 codes,
                 as: .organizer,
                 body: #"{"code": "SOMMER-GRÜN", "amountOff": 5}"#
             )
-            #expect(again.status == 409)
-            #expect(again.code == "promo-code-taken")
+            expectEqual(again.status, 409)
+            expectEqual(again.code, "promo-code-taken")
             let both = #"{"code": "x", "amountOff": 5, "percentOff": 5}"#
             try await expectEqual(client.send(.post, codes, as: .organizer, body: both).status, 422)
             try await expectEqual(client.send(.get, codes).code, "not-found")
@@ -320,7 +321,7 @@ import Testing
             let draft =
                 #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}], "promoCode": "sommer-gru\u0308n"}"#
             let reserved = try await client.send(.post, "/v1/reservations", key: "r", body: draft)
-            #expect(reserved.json["total"]["amount"].int == 750, "\(reserved.text)")
+            expectEqual(reserved.json["total"]["amount"].int, 750, "\(reserved.text)")
             let id = try #require(reserved.json["id"].string)
             let source = #"{"source": {"type": "wallet"}}"#
             try await expectEqual(
@@ -330,26 +331,26 @@ import Testing
 
             let wish = #"{"ticketTypeId": "\#(type)", "quantity": 1}"#
             let waiting = try await client.send(.post, "/v1/events/\(event)/waitlist", as: .stranger, body: wish)
-            #expect(waiting.status == 201)
-            #expect(waiting.json["status"].string == "waiting")
+            expectEqual(waiting.status, 201)
+            expectEqual(waiting.json["status"].string, "waiting")
             let queue = try await client.send(.get, "/v1/events/\(event)/waitlist", as: .organizer).json
-            #expect(queue["items"].array?.first?["userId"].string == "8")
+            expectEqual(queue["items"].array?.first?["userId"].string, "8")
 
             let refund = try await client.send(.post, "/v1/reservations/\(id)/refunds", key: "b", body: "{}")
-            #expect(refund.status == 201, "\(refund.text)")
-            #expect(refund.json["amount"].int == 750, "\(refund.text)")
-            #expect(refund.json["ticketIds"].array?.count == 1)
+            expectEqual(refund.status, 201, "\(refund.text)")
+            expectEqual(refund.json["amount"].int, 750, "\(refund.text)")
+            expectEqual(refund.json["ticketIds"].array?.count, 1)
             let seen = try await client.send(.get, "/v1/reservations/\(id)").json
-            #expect(seen["status"].string == "refunded")
-            #expect(seen["refunded"]["amount"].int == 750)
+            expectEqual(seen["status"].string, "refunded")
+            expectEqual(seen["refunded"]["amount"].int, 750)
             let places = try await client.send(.get, "/v1/events/\(event)/availability", as: nil).json["capacity"]
-            #expect(places["returned"].int == 1)
-            #expect(places["available"].int == 0)
+            expectEqual(places["returned"].int, 1)
+            expectEqual(places["available"].int, 0)
             let entry = try #require(waiting.json["id"].string)
             try await expectEqual(client.send(.delete, "/v1/waitlist/\(entry)").status, 404)
             try await expectEqual(client.send(.delete, "/v1/waitlist/\(entry)", as: .stranger).status, 204)
             let own = try await client.send(.get, "/v1/users/me/waitlist", as: .stranger).json
-            #expect(own["items"].array?.first?["status"].string == "ended")
+            expectEqual(own["items"].array?.first?["status"].string, "ended")
             try await expectEqual(client.send(.post, "/v1/verify", as: .admin).json["holds"], .bool(true))
         }
     }
@@ -360,8 +361,8 @@ import Testing
     @Test func aCodeHasFinderPatterns() {
         let code = QRCode(String(repeating: "x", count: 111))
         #expect(code.width >= 21)
-        #expect((code.width - 17) % 4 == 0)
-        #expect(code.modules.count == code.width * code.width)
+        expectEqual((code.width - 17) % 4, 0)
+        expectEqual(code.modules.count, code.width * code.width)
         for (row, column) in [(0, 0), (0, code.width - 7), (code.width - 7, 0)] {
             #expect((0..<7).allSatisfy { code.modules[row * code.width + column + $0] })
             #expect(!code.modules[(row + 1) * code.width + column + 1])
@@ -390,8 +391,8 @@ import Testing
         ]
         let signer = OpenSSLTicketSigner()
         for (secret, key, message, signature) in vectors {
-            #expect(signer.publicKey(of: bytes(secret)) == bytes(key))
-            #expect(signer.sign(bytes(message), with: bytes(secret)) == bytes(signature))
+            expectEqual(signer.publicKey(of: bytes(secret)), bytes(key))
+            expectEqual(signer.sign(bytes(message), with: bytes(secret)), bytes(signature))
             #expect(signer.isSigned(bytes(message), bytes(signature), by: bytes(key)))
             #expect(!signer.isSigned(bytes(message) + [0], bytes(signature), by: bytes(key)))
             #expect(!signer.isSigned(bytes(message), Array(bytes(signature).dropLast()), by: bytes(key)))

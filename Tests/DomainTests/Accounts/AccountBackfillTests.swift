@@ -70,7 +70,7 @@ import Testing
         _ = try await jobs.accounts.update(ada.record.id, ifVersion: ada.version) { $0.email = "gil@example.org" }
         try await expectEqual(agents(), [agent])
         let listed = try await AddressIndex.users(with: FoldedAddress("gil@example.org"), database.snapshot())
-        #expect(listed == [ada.record.id, agent])
+        expectEqual(listed, [ada.record.id, agent])
     }
 
     @Test func aUserWhoChangesAfterTheScanGetsNoStaleEntry() async throws {

@@ -82,11 +82,11 @@ func retryingClientsKeepTheirSessions(_ seed: UInt64) async throws {
     fixture.backend.settle()
     let admin = Actor(user: UserID(1), roles: .admin)
     let users = try await fixture.accounts.users(PageRequest(), admin).items
-    #expect(Set(users.map(\.record.username.description)) == Set((0..<6).map { "user\($0)" }))
-    #expect(users.count == 6)
+    expectEqual(Set(users.map(\.record.username.description)), Set((0..<6).map { "user\($0)" }))
+    expectEqual(users.count, 6)
     for user in users {
         let named = try await fixture.find(user.record.username.description)
-        #expect(named?.record == user.record)
+        expectEqual(named?.record, user.record)
         try await expectEqual(fixture.accounts.loginCandidate(user.record.id).user, user.record.id)
     }
 }

@@ -11,7 +11,7 @@ import Testing
         do {
             try await body()
             Issue.record("the request succeeded")
-        } catch { #expect((error as? DomainError)?.code == code) }
+        } catch { expectEqual((error as? DomainError)?.code, code) }
     }
 
     @Test func theCreatorOwnsAnOrganization() async throws {
@@ -21,7 +21,7 @@ import Testing
         let id = made.record.id
         try await expectEqual(organizations.organization(id, guest).record, made.record)
         let members = try await organizations.members(of: id, PageRequest(), owner)
-        #expect(members.items.map(\.record.role) == [.owner])
+        expectEqual(members.items.map(\.record.role), [.owner])
         await expect("forbidden") { _ = try await organizations.members(of: id, PageRequest(), guest) }
         try await expectEqual(organizations.memberships(of: owner.user, PageRequest()).items.count, 1)
     }
@@ -61,7 +61,7 @@ import Testing
         }
         let admin = Actor(user: UserID(1), roles: .admin)
         let members = try await organizations.members(of: id, PageRequest(), admin)
-        #expect(members.items.map(\.record.role) == [.owner])
+        expectEqual(members.items.map(\.record.role), [.owner])
     }
 
     @Test func personalOrganizationsAreHiddenFromOtherUsers() async throws {
@@ -80,7 +80,7 @@ import Testing
         let made = try await fixture.organization("Clean Water", owner)
         let id = made.record.id
         let renamed = try await organizations.rename(id, to: "Cleaner Water", ifVersion: made.version, owner)
-        #expect(renamed.record.name == "Cleaner Water")
+        expectEqual(renamed.record.name, "Cleaner Water")
         await expect("precondition-failed") {
             _ = try await organizations.rename(id, to: "Cleanest", ifVersion: made.version, owner)
         }

@@ -32,8 +32,9 @@ import Testing
 
         let log = try await database.transact { try await $0.bytes(Recorder.key) ?? [] }.value
         let lines = String(decoding: log, as: UTF8.self).split(separator: "\n")
-        #expect(
-            lines == [
+        expectEqual(
+            lines,
+            [
                 "ada is Ada at ada@example.org", "Ada is Ada at new@example.org", "Ada is Ada at ada@example.org",
             ]
         )

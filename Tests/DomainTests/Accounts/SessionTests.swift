@@ -27,7 +27,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         do {
             _ = try await accounts.refresh(token)
             Issue.record("the token is still valid")
-        } catch { #expect((error as? DomainError)?.kind == .unauthenticated) }
+        } catch { expectEqual((error as? DomainError)?.kind, .unauthenticated) }
     }
 
     @Test func refreshTokensAreSingleUse() async throws {
@@ -35,8 +35,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let first = try await fixture.session("amelie")
         let second = try await accounts.refresh(first.refreshToken)
         let third = try await accounts.refresh(second.refreshToken)
-        #expect(Set([first, second, third].map(\.refreshToken)).count == 3)
-        #expect(Set([first, second, third].map(\.session)).count == 1)
+        expectEqual(Set([first, second, third].map(\.refreshToken)).count, 3)
+        expectEqual(Set([first, second, third].map(\.session)).count, 1)
     }
 
     @Test func aRetriedRefreshReturnsTheSameToken() async throws {
@@ -84,11 +84,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
     @Test func malformedRefreshTokensAreRejected() async throws {
         _ = try await fixture.user("amelie")
         let bytes = try await fixture.session("amelie").refreshToken.bytes
-        #expect(RefreshToken(bytes)?.bytes == bytes)
-        #expect(RefreshToken([]) == nil)
-        #expect(RefreshToken(Array(bytes.dropLast())) == nil)
-        #expect(RefreshToken([2] + bytes.dropFirst()) == nil)
-        #expect(RefreshToken([1] + [UInt8](repeating: 0, count: 64)) == nil)
+        expectEqual(RefreshToken(bytes)?.bytes, bytes)
+        expectNil(RefreshToken([]))
+        expectNil(RefreshToken(Array(bytes.dropLast())))
+        expectNil(RefreshToken([2] + bytes.dropFirst()))
+        expectNil(RefreshToken([1] + [UInt8](repeating: 0, count: 64)))
     }
 
     @Test func concurrentRefreshesReturnTheSameToken() async throws {
@@ -98,7 +98,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             for _ in 0..<10 { group.addTask { try await accounts.refresh(first.refreshToken).refreshToken } }
             return try await group.reduce(into: Set()) { $0.insert($1) }
         }
-        #expect(tokens.count == 1)
+        expectEqual(tokens.count, 1)
     }
 
     @Test func aSessionExpiresWithoutRefreshes() async throws {
@@ -127,7 +127,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let grant = try await fixture.session("amelie")
         let before = fixture.backend.contents
         let revocation = try await accounts.endSession(grant.session, of: stranger)
-        #expect(fixture.backend.contents == before)
+        expectEqual(fixture.backend.contents, before)
         var local = RevocationView()
         local.note(revocation, at: fixture.backend.estimatedNow.instant)
         #expect(!local.isRevoked(user: grant.user, session: grant.session, epoch: grant.epoch))
@@ -157,10 +157,10 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let before = try await fixture.session("amelie")
         let roles: Roles = [.donor, .agent]
         let changed = try await accounts.setRoles(roles, of: user.record.id, ifVersion: user.version, admin)
-        #expect(changed.user.record.roles == roles)
+        expectEqual(changed.user.record.roles, roles)
         expect(try await !holds(before, view()))
         let after = try await accounts.refresh(before.refreshToken)
-        #expect(after.roles == roles)
+        expectEqual(after.roles, roles)
         expect(try await holds(after, view()))
         // A later password change does not bring the old roles back.
         let candidate = try await accounts.loginCandidate(user.record.id)
@@ -212,7 +212,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         await #expect(throws: DomainError.notFound) {
             try await accounts.endSessions(of: UserID(5), Actor(user: UserID(1), roles: .admin))
         }
-        #expect(fixture.backend.contents == before)
+        expectEqual(fixture.backend.contents, before)
         expect(try await holds(session, view()))
     }
 
@@ -313,7 +313,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             }
             fixture.backend.advance(by: .seconds(30))
             let (noted, upTo) = try await log.entries(since: nil)
-            #expect(noted.count == count)
+            expectEqual(noted.count, count)
             while try await log.sweep(before: upTo) {}
             expect(try await log.entries(since: nil).revocations.isEmpty)
         }

@@ -9,11 +9,11 @@ import Testing
 
     @Test func aNewUserIsFoundByNameAndByID() async throws {
         let new = try await fixture.user("Amelie")
-        #expect(new.record.roles == .donor)
+        expectEqual(new.record.roles, .donor)
         try await expectEqual(fixture.accounts.user(new.record.id).record, new.record)
         let found = try #require(try await fixture.find("aMELIE"))
-        #expect(found.record == new.record)
-        #expect(found.version == new.version)
+        expectEqual(found.record, new.record)
+        expectEqual(found.version, new.version)
         try await expectNil(fixture.find("amelia"))
         await #expect(throws: DomainError.notFound) { try await fixture.accounts.user(UserID(1)) }
     }
@@ -32,8 +32,8 @@ import Testing
             }
             return await group.reduce(into: []) { $0.append($1) }
         }
-        #expect(outcomes.filter { $0 == true }.count == 1)
-        #expect(outcomes.filter { $0 == false }.count == 39)
+        expectEqual(outcomes.filter { $0 == true }.count, 1)
+        expectEqual(outcomes.filter { $0 == false }.count, 39)
     }
 
     @Test func aSignUpRecognizesItsOwnUnknownCommit() async throws {
@@ -49,13 +49,13 @@ import Testing
         var told: [UserID] = []
         for _ in 0..<20 {
             do { told.append(try await fixture.user("amelie").record.id) } catch is TransactionError {
-            } catch let error as DomainError { #expect(error.code == "username-taken") }
+            } catch let error as DomainError { expectEqual(error.code, "username-taken") }
         }
         fixture.backend.failures = .none
         fixture.backend.settle()
         let holder = try #require(try await fixture.find("amelie"))
         #expect(told.count <= 1)
-        if let winner = told.first { #expect(holder.record.id == winner) }
+        if let winner = told.first { expectEqual(holder.record.id, winner) }
     }
 
     @Test(arguments: 1...300 as ClosedRange<UInt64>)
@@ -74,10 +74,10 @@ import Testing
     }
 
     @Test(arguments: ["", "a b", "a/b", "a\0", "é", String(repeating: "a", count: 65)])
-    func invalidUsernamesAreRejected(_ text: String) { #expect(Username(text) == nil) }
+    func invalidUsernamesAreRejected(_ text: String) { expectNil(Username(text)) }
 
     @Test func newUsernamesCannotBeNumeric() {
-        for text in ["7", "007", "1152921504606846976", "", "a b"] { #expect(Username(new: text) == nil) }
+        for text in ["7", "007", "1152921504606846976", "", "a b"] { expectNil(Username(new: text)) }
         for text in ["a7", "7a", "7.", "+7"] { #expect(Username(new: text) != nil) }
         // Existing numeric names stay valid.
         #expect(Username("007") != nil)
@@ -95,9 +95,9 @@ import Testing
             _ = try await fixture.accounts.signUp(.init(username: name, passwordHash: "", profile: profile))
             Issue.record("it was accepted")
         } catch let error as DomainError {
-            #expect(error.kind == .invalid)
-            #expect(error.faults.map(\.pointer) == ["/name", "/email", "/location", "/dateOfBirth"])
-            #expect(error.faults.map(\.code) == ["blank-at-end", "no-address", "control-character", "out-of-range"])
+            expectEqual(error.kind, .invalid)
+            expectEqual(error.faults.map(\.pointer), ["/name", "/email", "/location", "/dateOfBirth"])
+            expectEqual(error.faults.map(\.code), ["blank-at-end", "no-address", "control-character", "out-of-range"])
         }
         #expect(fixture.backend.contents.isEmpty)
     }
@@ -128,7 +128,7 @@ import Testing
             place = page.next
             _ = try await fixture.user("late\(seen.count)")
         } while place != nil
-        #expect(seen == (0..<25).reversed().map { "user\($0)" })
+        expectEqual(seen, (0..<25).reversed().map { "user\($0)" })
         await #expect(throws: DomainError.forbidden) {
             try await fixture.accounts.users(PageRequest(), Actor(user: UserID(1), roles: .agent))
         }
@@ -137,7 +137,7 @@ import Testing
     @Test func anEmptyStoreListsNoUsers() async throws {
         let page = try await Fixture().accounts.users(PageRequest(), Actor(user: UserID(1), roles: .admin))
         #expect(page.items.isEmpty)
-        #expect(page.next == nil)
+        expectNil(page.next)
     }
 }
 
@@ -156,8 +156,8 @@ import Testing
             try await fixture.accounts.update(first.record.id, ifVersion: first.version) { $0.location = nil }
         }
         let now = try await fixture.accounts.user(first.record.id)
-        #expect(now.record.profile.location == "Reno")
-        #expect(now.version == second.version)
+        expectEqual(now.record.profile.location, "Reno")
+        expectEqual(now.version, second.version)
     }
 
     @Test func oneConcurrentUpdateOfAVersionSucceeds() async throws {
@@ -172,6 +172,6 @@ import Testing
             }
             return await group.reduce(into: 0) { $0 += $1 ? 1 : 0 }
         }
-        #expect(changed == 1)
+        expectEqual(changed, 1)
     }
 }

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @Suite struct AgeGroupTests {
@@ -12,21 +13,22 @@ import Testing
             ("2009-03-01", .minors), ("2009-02-28", .from18), ("1997-03-01", .from18), ("1997-02-28", .from30),
             ("1982-03-01", .from30), ("1982-02-28", .from45), ("1967-03-01", .from45), ("1967-02-28", .from60),
         ]
-        for (born, group) in groups { #expect(AgeGroup(born: CalendarDate(born), on: today) == group, "\(born)") }
-        #expect(AgeGroup(born: nil, on: today) == .unknown)
+        for (born, group) in groups { expectEqual(AgeGroup(born: CalendarDate(born), on: today), group, "\(born)") }
+        expectEqual(AgeGroup(born: nil, on: today), .unknown)
     }
 
     @Test func smallGroupsAreCombinedAndAllNumbersRoundedDown() {
-        #expect(published([.from18: 24, .from30: 10]) == ["18-29: 20", "30-44: 10"])
-        #expect(published([.minors: 6, .from18: 24, .unknown: 5]) == ["18-29: 20", "other: 10"])
-        #expect(
-            published([.minors: 1, .from18: 24, .from30: 12, .from60: 31]) == ["18-29: 20", "60+: 30", "other: 10"]
+        expectEqual(published([.from18: 24, .from30: 10]), ["18-29: 20", "30-44: 10"])
+        expectEqual(published([.minors: 6, .from18: 24, .unknown: 5]), ["18-29: 20", "other: 10"])
+        expectEqual(
+            published([.minors: 1, .from18: 24, .from30: 12, .from60: 31]),
+            ["18-29: 20", "60+: 30", "other: 10"]
         )
-        #expect(published([.minors: 1, .from18: 24]) == ["other: 25"])
-        #expect(published([.from18: 9]) == ["other: 5"])
-        #expect(published([.from18: 4]) == [])
-        #expect(published([:]) == [])
-        #expect(published([.from18: 9], minimum: 5) == ["18-29: 5"])
+        expectEqual(published([.minors: 1, .from18: 24]), ["other: 25"])
+        expectEqual(published([.from18: 9]), ["other: 5"])
+        expectEqual(published([.from18: 4]), [])
+        expectEqual(published([:]), [])
+        expectEqual(published([.from18: 9], minimum: 5), ["18-29: 5"])
     }
 
     @Test func subtractingTheShownGroupsRevealsNoSmallOne() {

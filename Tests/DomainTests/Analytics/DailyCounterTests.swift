@@ -67,7 +67,7 @@ import Testing
         )
         for number in 0..<205 { try await platform.give([(event, 1)], key: "\(number)") }
         try await expectEqual(days(event, services), [[205, 205, 0, 0]])
-        #expect(storedKeys(.accountCounters, platform.model).count == 2, "the reader stores a checkpoint and a block")
+        expectEqual(storedKeys(.accountCounters, platform.model).count, 2, "the reader stores a checkpoint and a block")
         _ = try await platform.donations.conclude(late, after: .conflict(key: []))
         try await expectEqual(days(event, services), [[206, 212, 0, 0]])
     }
@@ -88,7 +88,7 @@ import Testing
         )
         for number in 0..<5 { try await platform.give([(event, 1)], key: "\(number)") }
         try await expectEqual(days(event, services), [[5, 5, 0, 0]])
-        #expect(storedKeys(.accountCounters, platform.model) == [], "a busy account is not stored for a few entries")
+        expectEqual(storedKeys(.accountCounters, platform.model), [], "a busy account is not stored for a few entries")
         platform.model.advance(by: .seconds(900))
         try await expectEqual(days(event, services), [[5, 5, 0, 0]])
         let entries = Set(storedKeys(.entries, platform.model))
@@ -96,7 +96,7 @@ import Testing
         for trip in try await platform.model.trips({ _ = try await days(event, services) }) {
             if case .scan(_, let keys) = trip { entriesRead += keys.count(where: entries.contains) }
         }
-        #expect(entriesRead == 1)
+        expectEqual(entriesRead, 1)
         _ = try await platform.donations.conclude(late, after: .conflict(key: []))
         try await expectEqual(days(event, services).map { $0[1] }.reduce(0, +), 12)
         try await expectEqual(platform.breaches(), [])
@@ -144,7 +144,7 @@ import Testing
         func check(_ expected: [[Int64]], sold: Int64, used: Int64) async throws {
             try await expectEqual(days(event, services), expected)
             let figures = try await analytics.figures(of: event, for: organizer)
-            #expect([figures.sold, figures.used, figures.available] == [sold, used, 10 - sold])
+            expectEqual([figures.sold, figures.used, figures.available], [sold, used, 10 - sold])
             try await expectEqual(platform.breaches(), [])
         }
         model.advance(by: day)

@@ -75,8 +75,8 @@ import Testing
         let first = try await platform.events.list(PageRequest(limit: 1), filter)
         try await backfills.complete()
         let rest = try await platform.events.list(PageRequest(after: first.next), filter)
-        #expect((first.items + rest.items).map(\.record.id) == events)
-        #expect(rest.next == nil)
+        expectEqual((first.items + rest.items).map(\.record.id), events)
+        expectNil(rest.next)
     }
 
     @Test func verificationFindsMissingAndStaleEntries() async throws {
@@ -86,6 +86,6 @@ import Testing
         let stale = OpenEvents.byStart.prefix(of: nil).appending(UInt64(7)).appending(event.id)
         platform.model.damage(stale.bytes, .bytes(EventListing(event.id).encoded))
         let found = try await platform.breaches().map { $0.split(separator: " entry")[0] }.sorted()
-        #expect(found == ["index: events-of-organizations: missing", "index: open-events: dangling"])
+        expectEqual(found, ["index: events-of-organizations: missing", "index: open-events: dangling"])
     }
 }

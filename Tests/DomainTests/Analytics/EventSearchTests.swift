@@ -60,11 +60,11 @@ import Testing
     }
 
     @Test func foldingNormalizesCaseAccentsAndWidth() {
-        #expect("CHILDREN’S Cafe\u{301} – Straße".searchable == "children's cafe - strasse")
-        #expect("Ｇａｌａ\u{A0}２５ ٢٥ ﬁn so\u{AD}ft 𝐁𝐨𝐥𝐝".searchable == "gala 25 25 fin soft bold")
-        #expect("ΟΔΟΣ".searchable == "οδός".searchable)
-        #expect("İSTANBUL".searchable == "ıstanbul".searchable)
-        #expect("Children’s well, 2027 🎉!".searchWords == ["childrens", "well", "2027", "🎉"])
+        expectEqual("CHILDREN’S Cafe\u{301} – Straße".searchable, "children's cafe - strasse")
+        expectEqual("Ｇａｌａ\u{A0}２５ ٢٥ ﬁn so\u{AD}ft 𝐁𝐨𝐥𝐝".searchable, "gala 25 25 fin soft bold")
+        expectEqual("ΟΔΟΣ".searchable, "οδός".searchable)
+        expectEqual("İSTANBUL".searchable, "ıstanbul".searchable)
+        expectEqual("Children’s well, 2027 🎉!".searchWords, ["childrens", "well", "2027", "🎉"])
         #expect(TextSearch("o’neil ADA@").matches("Ada O'Neil", nil, "x") && !TextSearch("ada x").matches("Ada"))
         #expect(TextSearch(" ").isEmpty && TextSearch("").matches("Ada") && !TextSearch("?!").matches("Ada?!"))
     }

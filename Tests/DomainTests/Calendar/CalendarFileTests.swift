@@ -1,5 +1,6 @@
 import Domain
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainMeetings
@@ -33,8 +34,9 @@ import Testing
 
     @Test func aSingleMeetingIsInUTC() throws {
         let text = Self.text(try Self.meeting("2027-03-28T02:30", nil))
-        #expect(
-            Self.lines(text, "METHOD", "UID", "DTSTART", "DTEND", "TZID", "ATTENDEE") == [
+        expectEqual(
+            Self.lines(text, "METHOD", "UID", "DTSTART", "DTEND", "TZID", "ATTENDEE"),
+            [
                 "METHOD:PUBLISH", "UID:meeting-7@gala", "DTSTART:20270328T013000Z", "DTEND:20270328T023000Z",
             ]
         )
@@ -47,8 +49,9 @@ import Testing
         ]
         meeting.changes[0].isCancelled = true
         meeting.changes[1].start = LocalDateTime("2027-04-05T09:00")
-        #expect(
-            Self.lines(Self.text(meeting), "DTSTART", "RRULE", "EXDATE", "RECURRENCE-ID") == [
+        expectEqual(
+            Self.lines(Self.text(meeting), "DTSTART", "RRULE", "EXDATE", "RECURRENCE-ID"),
+            [
                 "DTSTART:20260329T020000", "RRULE:FREQ=YEARLY;BYMONTH=3;BYDAY=-1SU",
                 "DTSTART:20261025T030000", "RRULE:FREQ=YEARLY;BYMONTH=10;BYDAY=-1SU",
                 "DTSTART;TZID=Europe/Berlin:20270314T023000", "RRULE:FREQ=WEEKLY;COUNT=40",
@@ -63,7 +66,7 @@ import Testing
 
     @Test func aZoneWithoutChangesHasOneObservance() throws {
         let text = Self.text(try Self.meeting("2027-03-14T10:00", "FREQ=DAILY", zone: "Asia/Kathmandu"))
-        #expect(Self.lines(text, "TZOFFSET") == ["TZOFFSETFROM:+0545", "TZOFFSETTO:+0545"])
+        expectEqual(Self.lines(text, "TZOFFSET"), ["TZOFFSETFROM:+0545", "TZOFFSETTO:+0545"])
     }
 
     @Test func userTextIsEscaped() throws {
@@ -71,8 +74,9 @@ import Testing
         meeting.name = "a;b,c\\d\r\nEND:VEVENT\u{0}"
         meeting.agenda = String(repeating: "é😀", count: 100)
         let text = Self.text(meeting, organizer: "E\":mailto:eve@a.org\r\nX:")
-        #expect(
-            Self.lines(text, "SUMMARY", "DESCRIPTION", "ORGANIZER", "END:VEVENT") == [
+        expectEqual(
+            Self.lines(text, "SUMMARY", "DESCRIPTION", "ORGANIZER", "END:VEVENT"),
+            [
                 #"SUMMARY:a\;b\,c\\d\nEND:VEVENT"#, "DESCRIPTION:" + (meeting.agenda ?? ""),
                 #"ORGANIZER;CN="E':mailto:eve@a.orgX:":mailto:g@a.org"#, "END:VEVENT",
             ]
@@ -104,10 +108,10 @@ import Testing
         let text = Self.reply.replacing(";TZID=W. Europe Standard Time:20270328T033000", with: recurrenceID)
         let reply = try #require(CalendarReply.parse(text).first)
         let series = MeetingTimetable(try Self.meeting("2027-03-27T02:30", "FREQ=DAILY")).series
-        #expect(reply.uid == "meeting-7@gala")
-        #expect(reply.sequence == 2)
-        #expect(reply.answers == [.init(address: "ada@example.org", answer: .maybe)])
-        #expect(reply.occurrence?.local(in: series)?.description == "2027-03-28T02:30")
+        expectEqual(reply.uid, "meeting-7@gala")
+        expectEqual(reply.sequence, 2)
+        expectEqual(reply.answers, [.init(address: "ada@example.org", answer: .maybe)])
+        expectEqual(reply.occurrence?.local(in: series)?.description, "2027-03-28T02:30")
     }
 
     @Test(arguments: [
@@ -127,7 +131,7 @@ import Testing
         ("REPLY", "COUNTER"), ("20270328T033000", "soon"), ("SEQUENCE:2", "SEQUENCE:x"), ("TENTATIVE", ""),
     ])
     func anUnclearReplyIsNoAnswer(old: String, new: String) {
-        #expect(CalendarReply.parse(Self.reply.replacing(old, with: new)).map(\.answers) == [[]])
+        expectEqual(CalendarReply.parse(Self.reply.replacing(old, with: new)).map(\.answers), [[]])
     }
 
     @Test func damagedRepliesNeverGiveASecondAnswer() {

@@ -26,12 +26,12 @@ import Testing
             let found = Array(series.occurrences().prefix(Self.maxOccurrences))
             let digest = found.reduce(0) { ($0 * 1_000_003 + $1.instant.milliseconds / 1_000) % 4_294_967_291 }
             let last = series.last?.local.date.description ?? "endless"
-            #expect(["\(found.count)", "\(digest)", last] == Array(fields[3...]), "\(line)")
+            expectEqual(["\(found.count)", "\(digest)", last], Array(fields[3...]), "\(line)")
 
             guard found.count > 1 else { continue }
             let (earlier, later) = (found[found.count / 2 - 1], found[found.count / 2])
-            #expect(series.first(after: earlier.instant) == later, "\(line)")
-            #expect(series.last(before: later.instant) == earlier, "\(line)")
+            expectEqual(series.first(after: earlier.instant), later, "\(line)")
+            expectEqual(series.last(before: later.instant), earlier, "\(line)")
             let nextDay = earlier.local.adding(days: 1)
             #expect(series.contains(later.local), "\(line)")
             #expect(series.contains(nextDay) == (nextDay == later.local), "\(line)")

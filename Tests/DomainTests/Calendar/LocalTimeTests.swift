@@ -1,24 +1,25 @@
 import Domain
+import TestAssertions
 import Testing
 
 @Suite struct LocalTimeTests {
     @Test(arguments: [
         "2027-03-08T19:30", "2027-03-08 19:30:00", " 2027/3/8, 7.30 PM ", "20270308T193000", "2027-03-08t19:30:00.000",
     ])
-    func commonSpellingsAreAccepted(text: String) { #expect(LocalDateTime(text)?.description == "2027-03-08T19:30") }
+    func commonSpellingsAreAccepted(text: String) { expectEqual(LocalDateTime(text)?.description, "2027-03-08T19:30") }
 
     @Test(arguments: [
         "", "2027-03-08", "2027-02-29T10:00", "2027-03-08T24:00", "2027-03-08T10:60", "2027-03-08T10:00Z",
         "2027-03-08T10:00+01:00", "2027-03-08T10:00:30", "03/04/2027 10:00", "1969-12-31T23:59", "2027-03-08 13 pm",
         "2027-03-08T10", "9999-01-01T00:00",
     ])
-    func ambiguousAndImpossibleTimesAreRefused(text: String) { #expect(LocalDateTime(text) == nil) }
+    func ambiguousAndImpossibleTimesAreRefused(text: String) { expectNil(LocalDateTime(text)) }
 
     @Test func zoneNamesIgnoreCase() {
-        #expect(NamedTimeZone(" america/new york ")?.name == "America/New_York")
-        #expect(NamedTimeZone("utc") == .utc)
-        #expect(NamedTimeZone("Asia/\u{212A}olkata") == nil)
-        #expect(NamedTimeZone("GMT+2") == nil)
+        expectEqual(NamedTimeZone(" america/new york ")?.name, "America/New_York")
+        expectEqual(NamedTimeZone("utc"), .utc)
+        expectNil(NamedTimeZone("Asia/\u{212A}olkata"))
+        expectNil(NamedTimeZone("GMT+2"))
     }
 
     @Test(arguments: [
@@ -33,19 +34,20 @@ import Testing
     ])
     func aSkippedTimeUsesTheEarlierOffsetAndARepeatedOneIsTheFirst(zone: String, local: String, utc: String) throws {
         let instant = try #require(NamedTimeZone(zone)).instant(of: #require(LocalDateTime(local)))
-        #expect(instant.description == utc + ":00.000Z")
+        expectEqual(instant.description, utc + ":00.000Z")
     }
 
     @Test func periodsFollowTheCalendar() throws {
         let date = try #require(CalendarDate("2027-01-31"))
-        #expect(date.adding(1, .month).description == "2027-02-28")
-        #expect(date.adding(13, .month).description == "2028-02-29")
-        #expect(
-            CalendarUnit.allCases.map { date.start(of: $0).description } == [
+        expectEqual(date.adding(1, .month).description, "2027-02-28")
+        expectEqual(date.adding(13, .month).description, "2028-02-29")
+        expectEqual(
+            CalendarUnit.allCases.map { date.start(of: $0).description },
+            [
                 "2027-01-31", "2027-01-25", "2027-01-01", "2027-01-01",
             ]
         )
         #expect(date.start(of: .year).isoWeek == (2026, 53))
-        #expect(date.adding(-3_000, .year).year == 1)
+        expectEqual(date.adding(-3_000, .year).year, 1)
     }
 }

@@ -39,9 +39,9 @@ import Testing
     func aRuleGivesItsDays(start: String, rule: String, following: String, words: String) throws {
         let series = try Self.series(start + "T10:00", rule)
         let days = series.occurrences().prefix(4).map { $0.local.date.description }
-        #expect(days.joined(separator: " ") == start + " " + following)
-        #expect(series.summary == words)
-        #expect(series.rule?.description == rule)
+        expectEqual(days.joined(separator: " "), start + " " + following)
+        expectEqual(series.summary, words)
+        expectEqual(series.rule?.description, rule)
     }
 
     @Test(arguments: [
@@ -54,8 +54,8 @@ import Testing
     ])
     func rulesOfCalendarProgramsAreNormalized(written: String, stored: String, isExtended: Bool) throws {
         let rule = try #require(try Self.series("2027-01-01T10:00", written).rule)
-        #expect(rule.description == stored)
-        #expect(rule.isExtended == isExtended)
+        expectEqual(rule.description, stored)
+        expectEqual(rule.isExtended, isExtended)
     }
 
     @Test(arguments: [("2027-01-02", 53), ("2028-01-01", 52)])
@@ -63,12 +63,12 @@ import Testing
         let series = try Self.series(start + "T10:00", "FREQ=YEARLY;BYWEEKNO=\(week);BYDAY=SA")
         let expected = (0..<2_000).map { series.start.adding(days: 7 * $0) }.filter { $0.date.isoWeek.week == week }
         #expect(expected.count > 5)
-        #expect(series.occurrences().prefix(expected.count).map(\.local) == expected)
+        expectEqual(series.occurrences().prefix(expected.count).map(\.local), expected)
     }
 
     @Test func spellingDoesNotMatter() throws {
         let rule = try RecurrenceRule(parsing: "rrule:count=4; byday=fr,mo,fr; freq=weekly; interval=1;")
-        #expect(rule.description == "FREQ=WEEKLY;BYDAY=MO,FR;COUNT=4")
+        expectEqual(rule.description, "FREQ=WEEKLY;BYDAY=MO,FR;COUNT=4")
     }
 
     @Test(arguments: [
@@ -86,7 +86,7 @@ import Testing
     ])
     func aRefusalNamesTheRule(rule: String, words: String) {
         let error = #expect(throws: RecurrenceError.self) { try Self.series("2027-01-01T10:00", rule) }
-        #expect(error?.reason.contains(words) == true, "\(error?.reason ?? "")")
+        expectEqual(error?.reason.contains(words), true, "\(error?.reason ?? "")")
     }
 
     @Test func jumpingAgreesWithCountingDays() throws {
@@ -107,11 +107,11 @@ import Testing
             )
             let series = try OccurrenceSeries(start: start, zone: zone, rule: rule)
             let expected = Self.counted(rule, from: start)
-            #expect(series.occurrences().map(\.local) == expected, "\(start) \(rule)")
-            #expect(series.last?.local == expected.last)
+            expectEqual(series.occurrences().map(\.local), expected, "\(start) \(rule)")
+            expectEqual(series.last?.local, expected.last)
             let probe = zone.instant(of: expected[below(expected.count)]).advanced(by: .seconds(below(3) - 1))
-            #expect(series.first(after: probe)?.local == expected.first { zone.instant(of: $0) > probe })
-            #expect(series.last(before: probe)?.local == expected.last { zone.instant(of: $0) < probe })
+            expectEqual(series.first(after: probe)?.local, expected.first { zone.instant(of: $0) > probe })
+            expectEqual(series.last(before: probe)?.local, expected.last { zone.instant(of: $0) < probe })
             #expect(expected.allSatisfy(series.contains) && !series.contains(start.adding(minutes: 1)))
         }
     }
@@ -145,7 +145,7 @@ import Testing
         var accepted = 0
         for _ in 0..<2_000 {
             let text = (0...random.next() % 5).map { _ in pieces[Int(random.next() % UInt64(pieces.count))] }.joined()
-            if let time = LocalDateTime(text) { #expect(LocalDateTime(time.description) == time) }
+            if let time = LocalDateTime(text) { expectEqual(LocalDateTime(time.description), time) }
             guard let rule = try? RecurrenceRule(parsing: "FREQ=MONTHLY;" + text) else { continue }
             accepted += 1
             try expectEqual(RecurrenceRule(parsing: rule.description), rule)

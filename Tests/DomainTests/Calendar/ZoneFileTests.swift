@@ -1,5 +1,6 @@
 import DomainCore
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import DomainCalendar
@@ -32,7 +33,7 @@ import Testing
 
     @Test func everyZoneEqualsPythonsZoneinfoOnTheSameFiles() throws {
         let database = try #require(ZoneDatabase(read: Self.read))
-        #expect(database.malformed == [])
+        expectEqual(database.malformed, [])
         let (python, pipe) = (Process(), Pipe())
         python.executableURL = URL(fileURLWithPath: "/usr/bin/env")
         python.arguments = ["python3", "-c", Self.reference, Self.folder] + TimeZoneNames.all
@@ -46,33 +47,34 @@ import Testing
             let wrong = stride(from: 1, to: words.count, by: 2).first {
                 Int(words[$0]).map(zone.offsetSeconds) != Int(words[$0 + 1])
             }
-            #expect(wrong.map { words[$0] } == nil, "\(words[0])")
+            expectNil(wrong.map { words[$0] }, "\(words[0])")
         }
     }
 
     @Test func anAliasWithoutAFileUsesItsTarget() throws {
         let database = try #require(ZoneDatabase { $0.hasPrefix("US/") ? nil : Self.read($0) })
-        #expect(database.zones["US/Hawaii"]?.offsetSeconds(at: 1_800_000_000) == -36_000)
+        expectEqual(database.zones["US/Hawaii"]?.offsetSeconds(at: 1_800_000_000), -36_000)
     }
 
     @Test func aTruncatedFileIsReported() throws {
         let file = try #require(Self.read("Europe/Berlin"))
         #expect(file.indices.allSatisfy { ZoneFile(Array(file[..<$0])) == nil })
-        #expect(
-            ZoneDatabase { $0 == "Europe/Berlin" ? file.dropLast() : Self.read($0) }?.malformed == ["Europe/Berlin"]
+        expectEqual(
+            ZoneDatabase { $0 == "Europe/Berlin" ? file.dropLast() : Self.read($0) }?.malformed,
+            ["Europe/Berlin"]
         )
     }
 
     @Test func anOlderReleaseIsNotInstalled() throws {
         try #require(ZoneDatabase { $0 == "tzdata.zi" ? Array("# version 2019c\n".utf8) : nil }).installIfNewer()
-        #expect(ZoneDatabase.current == nil)
+        expectNil(ZoneDatabase.current)
     }
 
     /// No current zone counts the days of the year.
     @Test func julianDaysSkipTheLeapDay() throws {
         let leapDayNoon = try #require(CalendarDate("2028-02-29")).daysSince1970 * 86_400 + 43_200
-        #expect(POSIXZoneRule(ArraySlice("AAA0BBB,J60,J300".utf8))?.offsetSeconds(at: leapDayNoon) == 0)
-        #expect(POSIXZoneRule(ArraySlice("AAA0BBB,59,300".utf8))?.offsetSeconds(at: leapDayNoon) == 3_600)
+        expectEqual(POSIXZoneRule(ArraySlice("AAA0BBB,J60,J300".utf8))?.offsetSeconds(at: leapDayNoon), 0)
+        expectEqual(POSIXZoneRule(ArraySlice("AAA0BBB,59,300".utf8))?.offsetSeconds(at: leapDayNoon), 3_600)
         let permanent = try #require(POSIXZoneRule(ArraySlice("EST5EDT,0/0,J365/25".utf8)))
         #expect((0..<9_000).allSatisfy { permanent.offsetSeconds(at: leapDayNoon + $0 * 3_600) == -14_400 })
     }

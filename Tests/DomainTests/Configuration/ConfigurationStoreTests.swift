@@ -54,18 +54,18 @@ import Testing
         let (first, second) = (Node(backend), Node(backend))
         second.settings.setLocalValues(["log.level": "warning"])
         try await first.set("log.level", "debug")
-        #expect(first.settings[.logLevel] == "debug")
-        #expect(second.settings[.logLevel] == "warning")
+        expectEqual(first.settings[.logLevel], "debug")
+        expectEqual(second.settings[.logLevel], "warning")
         try await second.follower.refresh()
-        #expect(second.settings[.logLevel] == "debug")
+        expectEqual(second.settings[.logLevel], "debug")
         try await second.follower.report(as: 2)
         try await first.set("log.level", nil)
         try await first.follower.refresh()
-        #expect(first.follower.version(of: 1, askedAt: 1) == 2)
-        #expect(first.follower.version(of: 2, askedAt: 1) == 1)
+        expectEqual(first.follower.version(of: 1, askedAt: 1), 2)
+        expectEqual(first.follower.version(of: 2, askedAt: 1), 1)
         try await second.follower.refresh()
-        #expect(first.settings[.logLevel] == "info")
-        #expect(second.settings[.logLevel] == "warning")
+        expectEqual(first.settings[.logLevel], "info")
+        expectEqual(second.settings[.logLevel], "warning")
         try await expectEqual(second.store.status(of: "log.level").source, .node)
         try await expectEqual(first.breaches, [])
     }
@@ -76,8 +76,8 @@ import Testing
         let earlier = try await node.services.database.snapshot().configuration()
         try await node.set("log.level", "error")
         node.settings.apply(earlier)
-        #expect(node.settings[.logLevel] == "error")
-        #expect(node.settings.version == 2)
+        expectEqual(node.settings[.logLevel], "error")
+        expectEqual(node.settings.version, 2)
     }
 
     @Test func aTagDoesNotComeBackWithTheDefault() async throws {
@@ -114,8 +114,8 @@ import Testing
             model.append(next)
             let (version, all) = try await node.store.all()
             let stored = all.filter { $0.source == .cluster }.map { ($0.setting.name, $0.value) }
-            #expect(version == model.count - 1)
-            #expect(Dictionary(uniqueKeysWithValues: stored) == next)
+            expectEqual(version, model.count - 1)
+            expectEqual(Dictionary(uniqueKeysWithValues: stored), next)
         }
         try await expectEqual(node.breaches, [])
     }
@@ -154,7 +154,7 @@ import Testing
         await #expect(throws: DomainError.upgradeNotFinished) { try await node.set("log.level", "debug") }
         await #expect(throws: DomainError.upgradeNotFinished) { try await node.rollBack(0) }
         try await expectEqual(node.store.all().settings.map(\.value), ["hold"])
-        #expect(backend.contents.map(\.key) == [Effects.key.bytes])
+        expectEqual(backend.contents.map(\.key), [Effects.key.bytes])
         backend.level = 3
         try await node.set("log.level", "debug")
         try await node.rollBack(0)

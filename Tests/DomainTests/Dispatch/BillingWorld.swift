@@ -44,7 +44,7 @@ struct BillingWorld: Sendable {
         try await expectEqual(world.breaches(), [])
         for currency in try await LedgerBooks(world.services).balances().balances.map(\.money.currency) {
             let clearing = try await world.balance(.gatewayClearing, currency)
-            #expect(-clearing == world.sandbox.balance(currency, at: world.now))
+            expectEqual(-clearing, world.sandbox.balance(currency, at: world.now))
         }
     }
 

@@ -35,7 +35,7 @@ import Testing
         }
         let last = PageRequest(after: withUnsafeBytes(of: ids[5_198].rawValue.bigEndian) { Array($0) })
         let page = try await world.services.nearby(DispatchWorld.point(), minutes: nil, for: world.rita, last)
-        #expect(page.items.map(\.service.id) == [ids[5_199]])
+        expectEqual(page.items.map(\.service.id), [ids[5_199]])
     }
 
     @Test func managerOfAThousandOrganizationsSeesTheRequestsOfTheLast() async throws {
@@ -54,7 +54,7 @@ import Testing
         }
         let request = try await world.request(service.id)
         let page = try await world.requests.list(.readable, for: world.mia, PageRequest())
-        #expect(page.items.map(\.request.id) == [request])
+        expectEqual(page.items.map(\.request.id), [request])
     }
 
     @Test func openRequestsAreListedNewestFirstWithoutThoseThatEnded() async throws {

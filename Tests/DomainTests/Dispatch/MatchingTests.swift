@@ -49,8 +49,8 @@ import Testing
             let request = try await world.request(service)
             try await expectEqual(declineAll(request, world), [good, first, second, recent, poor, nextBand])
             let waiting = try await world.read(request)
-            #expect(waiting.status == .searching)
-            #expect(waiting.offers == 6)
+            expectEqual(waiting.status, .searching)
+            expectEqual(waiting.offers, 6)
             // No feedback backs these ratings.
             for (key, _) in ratings { world.model.damage(key, nil) }
         }
@@ -123,7 +123,7 @@ import Testing
         for (index, user) in users.enumerated() { try world.move(user, to: 2 * index + 1) }
         var finder = Matcher(world.registry).finder(try await world.database.snapshot())
         try await expectEqual(finder.best(for: search)?.user, users[0])
-        #expect(finder.readCount == 125)
+        expectEqual(finder.readCount, 125)
         for user in users[..<1_000] { finder.take(user) }
         try await expectEqual(finder.best(for: search)?.user, users[1_000])
         #expect(finder.readCount < 1_000)
@@ -177,8 +177,8 @@ import Testing
             try await world.pass(seconds: 1)
             var asked: [UserID] = []
             for request in requests { if let user = try await world.asked(request) { asked.append(user) } }
-            #expect(asked.count == 3)
-            #expect(Set(asked).count == 3)
+            expectEqual(asked.count, 3)
+            expectEqual(Set(asked).count, 3)
         }
     }
 
@@ -223,7 +223,7 @@ import Testing
                 asked.append(user)
                 if user == carl { try await world.decline(user) } else { try await world.pass(seconds: 6) }
             }
-            #expect(asked == [alan, berta, carl] + (level == 3 ? [] : [alan, berta, alan, berta]))
+            expectEqual(asked, [alan, berta, carl] + (level == 3 ? [] : [alan, berta, alan, berta]))
         }
     }
 
@@ -295,8 +295,8 @@ import Testing
             try await expectEqual(world.refusal { try await world.decline(alan, offer) }, "illegal-transition")
             try await expectEqual(world.associates.setShift(online: false, of: alan).order?.order, order)
             let cancelled = try await world.cancel(request).request
-            #expect(cancelled.status == .cancelled)
-            #expect(cancelled.order == order.id)
+            expectEqual(cancelled.status, .cancelled)
+            expectEqual(cancelled.order, order.id)
             try await expectEqual(world.cancel(request, by: world.mia).request, cancelled)
             try await expectEqual(world.accept(alan, offer).status, .cancelled)
             try await expectNil(world.associates.status(of: alan).order)

@@ -31,11 +31,11 @@ import Testing
         )
         var bill = prices.bill(minutes: .max)
         bill.tip = fee
-        #expect(bill.total == 2_885 * fee)
+        expectEqual(bill.total, 2_885 * fee)
         #expect(bill.total <= Money.greatestAmount)
-        #expect(bill.commission == 1_442 * fee / 10_000 * 9_999)
+        expectEqual(bill.commission, 1_442 * fee / 10_000 * 9_999)
         let part = bill.portion(bill.total - 1)
-        #expect(part.total == bill.total - 1)
+        expectEqual(part.total, bill.total - 1)
         #expect((bill - part).isConsistent)
     }
 
@@ -67,9 +67,9 @@ import Testing
             try await expectEqual(world.refusal { try await maker.pay(order, .wallet) }, "payment-in-progress")
             try await world.pass(seconds: 10)
             let declined = try await maker.read(order.id)
-            #expect(declined.status == .unpaid)
-            #expect(declined.bill.tip == 0)
-            #expect(declined.billing.payment?.status == .declined)
+            expectEqual(declined.status, .unpaid)
+            expectEqual(declined.bill.tip, 0)
+            expectEqual(declined.billing.payment?.status, .declined)
             try await expectEqual(world.books(), Self.empty)
             try await expectEqual(maker.confirmCash(order.id).status, .closed)
             try await expectEqual(world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) }, "already-paid")
@@ -83,7 +83,7 @@ import Testing
             try await expectEqual(world.maker.pay(order, BillingWorld.card(.timeout)).status, .processing)
             try await world.pass(seconds: 10)
             try await expectEqual(world.maker.read(order.id).status, .closed)
-            #expect(world.sandbox.charges(at: world.now).map(\.amount) == [1_650])
+            expectEqual(world.sandbox.charges(at: world.now).map(\.amount), [1_650])
             try await expectEqual(world.books(), Self.paid)
         }
     }
@@ -153,7 +153,7 @@ import Testing
             async let wallet = world.refusal { try await maker.pay(order, .wallet) }
             async let cash = world.refusal { try await maker.confirmCash(order.id) }
             let refusals = try await [card, wallet, cash].compactMap(\.self)
-            #expect(refusals.count == 2)
+            expectEqual(refusals.count, 2)
             #expect(Set(refusals).isSubset(of: ["already-paid", "payment-in-progress"]))
             try await expectEqual(world.invoices().count, 1)
         }
@@ -187,8 +187,8 @@ import Testing
             }
             world.model.failures = .none
             let invoices = try await world.invoices()
-            #expect(invoices.map(\.number.sequence) == Array(1...16))
-            #expect(invoices.map(\.issuedAt) == invoices.map(\.issuedAt).sorted())
+            expectEqual(invoices.map(\.number.sequence), Array(1...16))
+            expectEqual(invoices.map(\.issuedAt), invoices.map(\.issuedAt).sorted())
         }
     }
 
@@ -198,8 +198,9 @@ import Testing
             for _ in 0..<2 { try await world.maker.confirmCash(world.unpaid().id) }
             try await world.maker.refund(#require(try await world.invoices().first).order)
             let invoices = try await world.invoices()
-            #expect(
-                invoices.map { "\($0.number) \($0.kindName)" } == [
+            expectEqual(
+                invoices.map { "\($0.number) \($0.kindName)" },
+                [
                     "2026-000001 invoice", "2027-000001 invoice", "2027-000002 credit-note",
                 ]
             )
@@ -235,7 +236,7 @@ import Testing
         try await BillingWorld.run { world in
             try await world.promo("FREE", .amount(9_000), max: 9_000, budget: 9_000)
             let order = try await world.unpaid(promo: "free")
-            #expect(order.status == .closed)
+            expectEqual(order.status, .closed)
             #expect(order.releasedAt != nil)
             try await expectEqual(world.invoices().map(\.paidBy), [.nothing])
             try await expectEqual(world.books(), [1_275, 0, 225, -1_500])
@@ -270,7 +271,7 @@ import Testing
                 of: order.id,
                 for: OrderMaker.actor(world.rita)
             )
-            #expect(listed.items.map(\.refund.status) == [.succeeded])
+            expectEqual(listed.items.map(\.refund.status), [.succeeded])
         }
     }
 
@@ -335,7 +336,7 @@ import Testing
             let settled: DebtSettlement = try await world.maker.result {
                 try await Debts(world.services).settle(.associate(world.associate), writeOff, once: nil, answer: $0)
             }
-            #expect(settled.money.amount == 375)
+            expectEqual(settled.money.amount, 375)
             try await world.decide(dispute, isWon: true)
             try await expectEqual(world.earnings(), 900)
             try await expectEqual(world.balance(.disputeLoss), 0)
@@ -348,7 +349,7 @@ import Testing
             let promo = try await world.promo(stored, .amount(100), max: 100, budget: 500)
             try await expectEqual(world.unpaid(promo: typed).billing.promo, promo.terms)
             let refusal = try await world.refusal { try await world.promo(typed, .amount(1), max: 1, budget: 1) }
-            #expect(refusal == "promo-code-taken")
+            expectEqual(refusal, "promo-code-taken")
         }
     }
 

@@ -76,14 +76,14 @@ private struct OrderScene {
                     let user = ofManagers.contains(step.kind) ? mia : scene.alan
                     do {
                         try await scene.take(step, by: user)
-                        #expect(step == last)
+                        expectEqual(step, last)
                     } catch let error as DomainError {
                         let own = legal.filter { $0 == .stop || ofManagers.contains($0) == (user == mia) }.map(
                             \.rawValue
                         )
                         #expect(step != last)
-                        #expect(error.code == "illegal-transition")
-                        #expect(error.possible == own)
+                        expectEqual(error.code, "illegal-transition")
+                        expectEqual(error.possible, own)
                     }
                     try await expectEqual(scene.read(), before)
                 }
@@ -128,10 +128,10 @@ private struct OrderScene {
             try await scene.world.cancel(scene.accepted.request)
             let order = try await scene.read()
             #expect(order.status == (fee == 0 ? .cancelled : .unpaid))
-            #expect(order.bill.total == fee)
-            #expect(order.outcome == .cancelled)
-            #expect(order.releasedAt == order.endedAt)
-            #expect(order.list == .cancelled)
+            expectEqual(order.bill.total, fee)
+            expectEqual(order.outcome, .cancelled)
+            expectEqual(order.releasedAt, order.endedAt)
+            expectEqual(order.list, .cancelled)
             expect(try await scene.isFree())
         }
     }
@@ -168,9 +168,9 @@ private struct OrderScene {
                 try scene.world.move(scene.alan, to: 100)
             }
             let order = try await scene.after(10)
-            #expect(order.status == .unpaid)
-            #expect(order.outcome == .noShow)
-            #expect(order.bill.total == 500)
+            expectEqual(order.status, .unpaid)
+            expectEqual(order.outcome, .noShow)
+            expectEqual(order.bill.total, 500)
             expect(try await scene.isFree())
         }
     }
@@ -187,8 +187,8 @@ private struct OrderScene {
             try world.move(scene.alan, to: 4_000)
             try await expectEqual(scene.refusal(.noShow), "too-far")
             let abandoned = try await scene.after(3_600)
-            #expect(abandoned.status == .cancelled)
-            #expect(abandoned.bill.total == 0)
+            expectEqual(abandoned.status, .cancelled)
+            expectEqual(abandoned.bill.total, 0)
             try await expectEqual(world.read(abandoned.request).status, .cancelled)
         }
     }
@@ -202,15 +202,15 @@ private struct OrderScene {
             try await scene.start()
             try await expectEqual(scene.after(595).status, .started)
             let ended = try await scene.after(5)
-            #expect(ended.status == .unpaid)
-            #expect(ended.minutes == 10)
-            #expect(ended.bill.total == 1_500)
+            expectEqual(ended.status, .unpaid)
+            expectEqual(ended.minutes, 10)
+            expectEqual(ended.bill.total, 1_500)
             try await expectNil(scene.after(290).releasedAt)
             expect(try await !scene.isFree())
             expect(try await !isOverdue())
 
             let released = try await scene.after(11).releasedAt
-            #expect(released == ended.endedAt?.advanced(by: .seconds(300)))
+            expectEqual(released, ended.endedAt?.advanced(by: .seconds(300)))
             expect(try await scene.isFree())
             expect(try await isOverdue())
             try await expectEqual(scene.take(.waive(reason: "Charity"), by: scene.world.mia).releasedAt, released)
@@ -227,8 +227,8 @@ private struct OrderScene {
         try await OrderScene.run(terms: terms) { scene async throws in
             try await scene.start()
             let order = try await scene.after(61)
-            #expect(order.status == .unpaid)
-            #expect(order.releasedAt == order.endedAt)
+            expectEqual(order.status, .unpaid)
+            expectEqual(order.releasedAt, order.endedAt)
         }
     }
 
@@ -237,7 +237,7 @@ private struct OrderScene {
         try await OrderScene.run(terms: terms) { scene async throws in
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)
-            #expect(closed.status == .closed)
+            expectEqual(closed.status, .closed)
             #expect(closed.billing.invoice != nil)
             #expect(closed.releasedAt != nil)
             try await expectEqual(scene.take(.stop, by: scene.world.rita), closed)

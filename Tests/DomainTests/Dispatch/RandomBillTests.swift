@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import PaymentSandbox
 import Raft
+import TestAssertions
 import Testing
 
 /// Pays, refunds and charges back 1,000 random bills through the services, and compares the ledger with arithmetic
@@ -120,10 +121,10 @@ import Testing
                 let service = try await Self.offer(prices, code: "C\(number)", world)
                 for _ in 0..<5 { try await Self.order(service, prices, code: "c\(number)", &dice, &expected, world) }
             }
-            #expect(expected.accounts.count == 100)
+            expectEqual(expected.accounts.count, 100)
             #expect(expected.seen.isSuperset(of: ["wallets", "gateway-clearing", "cash", "refund", "chargeback"]))
             let booked = try await Self.transfers(by: expected, world)
-            for (order, accounts) in expected.accounts { #expect(booked[order] ?? [:] == accounts, "order \(order)") }
+            for (order, accounts) in expected.accounts { expectEqual(booked[order] ?? [:], accounts, "order \(order)") }
         }
     }
 
@@ -178,10 +179,10 @@ import Testing
                 order = try await maker.confirmCash(order.id, tip: tip)
             }
             expected.seen.insert(source ?? "cash")
-            #expect(Int128(order.bill.total) == sums.total)
+            expectEqual(Int128(order.bill.total), sums.total)
             try await reverse(order, &sums, step: step, &dice, &expected, world)
         }
-        #expect(order.status == .closed)
+        expectEqual(order.status, .closed)
         (expected.accounts[order.id], expected.currencies[order.id]) = (
             sums.accounts(paidFrom: source), prices.currency
         )
@@ -202,7 +203,7 @@ import Testing
         while sums.total > 0, dice.below(3) == 0 {
             let amount = part(of: sums.total)
             let made = try await world.maker.refund(order.id, amount)
-            #expect(made.creditNote.bill.total == amount)
+            expectEqual(made.creditNote.bill.total, amount)
             sums.reverse(Int128(amount))
             expected.orders[made.refund.id.rawValue] = order.id
             expected.seen.insert("refund")
@@ -234,8 +235,8 @@ import Testing
             let page = try await LedgerBooks(world.services).transfers(PageRequest(limit: 1_000, after: cursor))
             for transfer in page.items.map(\.record) where transfer.kind != .topUp && transfer.kind != .gatewayFee {
                 let order = try #require(expected.orders[transfer.reference])
-                #expect(transfer.state == .posted)
-                #expect(transfer.money.currency == expected.currencies[order])
+                expectEqual(transfer.state, .posted)
+                expectEqual(transfer.money.currency, expected.currencies[order])
                 sums[order, default: [:]][name(transfer.debit), default: 0] -= Int128(transfer.money.amount)
                 sums[order, default: [:]][name(transfer.credit), default: 0] += Int128(transfer.money.amount)
             }

@@ -73,7 +73,7 @@ import Testing
             guard let amount = try parse(text, "USD").value else { continue }
             accepted += 1
             let digits = text.compactMap(\.wholeNumberValue).map { String($0) }.joined()
-            #expect(significant(String(amount)) == significant(digits), "\(text)")
+            expectEqual(significant(String(amount)), significant(digits), "\(text)")
             for mark in [TypedAmount.Mark.point, .comma] {
                 try expectEqual(parse(text, "USD", .known(mark)), .amount(amount), "\(text)")
             }
@@ -84,10 +84,10 @@ import Testing
     @Test func aCoveredFeeLeavesExactlyTheGift() throws {
         let dollars = try #require(Currency("USD"))
         let fee = CardFee(basisPoints: 290, fixed: 30)
-        #expect(fee.addition(to: Money(4_000, dollars)) == 151)
+        expectEqual(fee.addition(to: Money(4_000, dollars)), 151)
         for amount in stride(from: Int64(50), to: 100_000, by: 997) {
             let total = amount + fee.addition(to: Money(amount, dollars))
-            #expect(total - fee.part(of: total) == amount)
+            expectEqual(total - fee.part(of: total), amount)
         }
     }
 }

@@ -157,7 +157,7 @@ import Testing
             while let row = reader.next() { rows.append(row) }
             if !reader.isComplete { reader = CSVRows(delimiter: 44, at: reader.position) }
         }
-        #expect(rows.map(\.line) == Array(stride(from: 1, to: 200, by: 2)))
+        expectEqual(rows.map(\.line), Array(stride(from: 1, to: 200, by: 2)))
         #expect(rows.allSatisfy { $0.cells?.prefix(2) == ["a", "b \"c"] })
     }
 

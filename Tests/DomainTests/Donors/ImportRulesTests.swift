@@ -40,7 +40,7 @@ import Testing
             "B,2,Winter,no,MA,PayPal,,2",
             "C,3,Spring,no,MA,Cash,Thank you,3"
         )
-        #expect(gifts == ["A 1", "B 2", "C 3"])
+        expectEqual(gifts, ["A 1", "B 2", "C 3"])
     }
 
     @Test func refundColumnsAndDisputesAreDeducted() async throws {

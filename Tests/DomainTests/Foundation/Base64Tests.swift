@@ -1,6 +1,7 @@
 import Domain
 import Foundation
 import Raft
+import TestAssertions
 import Testing
 
 @Suite struct Base64Tests {
@@ -9,11 +10,11 @@ import Testing
         for count in 0...200 {
             let bytes = (0..<count).map { _ in UInt8.random(in: 0...255, using: &random) }
             let text = Data(bytes).base64EncodedString()
-            #expect(Base64.encode(bytes) == Array(text.utf8))
-            #expect(Base64.decodePadded(text) == bytes)
-            #expect(Base64.decodePadded("é\(text)".dropFirst()) == bytes)
-            #expect(Base64.decodeWithoutPadding(text.prefix { $0 != "=" }) == bytes)
-            #expect(Base64.decodeForAddresses(Base64.encodeForAddresses(bytes)) == bytes)
+            expectEqual(Base64.encode(bytes), Array(text.utf8))
+            expectEqual(Base64.decodePadded(text), bytes)
+            expectEqual(Base64.decodePadded("é\(text)".dropFirst()), bytes)
+            expectEqual(Base64.decodeWithoutPadding(text.prefix { $0 != "=" }), bytes)
+            expectEqual(Base64.decodeForAddresses(Base64.encodeForAddresses(bytes)), bytes)
         }
     }
 
@@ -23,9 +24,9 @@ import Testing
         for _ in 0..<20_000 {
             let count = Int.random(in: 0...8, using: &random)
             let text = String((0..<count).compactMap { _ in letters.randomElement(using: &random) })
-            if let bytes = Base64.decodePadded(text) { #expect(Base64.encode(bytes) == Array(text.utf8)) }
-            if let bytes = Base64.decodeWithoutPadding(text) { #expect(Base64.encodeWithoutPadding(bytes) == text) }
-            if let bytes = Base64.decodeForAddresses(text) { #expect(Base64.encodeForAddresses(bytes) == text) }
+            if let bytes = Base64.decodePadded(text) { expectEqual(Base64.encode(bytes), Array(text.utf8)) }
+            if let bytes = Base64.decodeWithoutPadding(text) { expectEqual(Base64.encodeWithoutPadding(bytes), text) }
+            if let bytes = Base64.decodeForAddresses(text) { expectEqual(Base64.encodeForAddresses(bytes), text) }
         }
     }
 }

@@ -1,15 +1,16 @@
 import Domain
+import TestAssertions
 import Testing
 
 @Test(arguments: [(1, 46_545), (2, 26_013), (9_223_372_036_854_775_807, 18_443)] as [(UInt64, UInt16)])
 func bucketsOfNumbersNeverChange(_ number: UInt64, _ bucket: UInt16) {
-    #expect(Bucket(of: number).rawValue == bucket)
-    #expect(Bucket(of: UserID(number)).rawValue == bucket)
+    expectEqual(Bucket(of: number).rawValue, bucket)
+    expectEqual(Bucket(of: UserID(number)).rawValue, bucket)
 }
 
 @Test(arguments: [("", 62_762), ("amelie", 32_055), ("ünïcode", 2_916)] as [(String, UInt16)])
 func bucketsOfTextsNeverChange(_ text: String, _ bucket: UInt16) {
-    #expect(Bucket(of: text).rawValue == bucket)
+    expectEqual(Bucket(of: text).rawValue, bucket)
 }
 
 @Test func consecutiveIDsAreSpreadEvenly() {

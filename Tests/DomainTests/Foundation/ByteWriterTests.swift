@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @Test(arguments: [0, 1, 1_023, 1_024, 1_025, 5_000, 70_000])
@@ -10,7 +11,7 @@ func theWriterAcceptsAnyNumberOfBytes(count: Int) {
         writer.append(text: "é")
         writer.append(",")
     }
-    #expect(gathered == bytes + bytes + [0xC3, 0xA9, 0x2C])
+    expectEqual(gathered, bytes + bytes + [0xC3, 0xA9, 0x2C])
 }
 
 @Test func numbersAreWrittenInDecimalDigits() {
@@ -20,6 +21,6 @@ func theWriterAcceptsAnyNumberOfBytes(count: Int) {
             writer.append(decimal: number)
             writer.append(")")
         }
-        #expect(String(decoding: text, as: UTF8.self) == "(\(number))")
+        expectEqual(String(decoding: text, as: UTF8.self), "(\(number))")
     }
 }

@@ -10,7 +10,7 @@ private let bucket = Bucket(0x1234)
 private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicographicallyPrecedes(b.bytes) }
 
 @Test func keysBeginWithSpaceBucketAndTable() {
-    #expect(DomainKey(table, in: bucket).bytes == [0x10, 0x12, 0x34, 0xF0])
+    expectEqual(DomainKey(table, in: bucket).bytes, [0x10, 0x12, 0x34, 0xF0])
 }
 
 @Test func numbersKeepTheirOrderAndInvertedOnesReverseIt() {
@@ -36,8 +36,8 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     let key = DomainKey(table, in: Bucket(of: user)).appending(user).appending("a\0b").appendingNewestFirst(5)
         .appending(byte: 9)
     var reader = try KeyReader(key.bytes)
-    #expect(reader.bucket == Bucket(of: user))
-    #expect(reader.table == table)
+    expectEqual(reader.bucket, Bucket(of: user))
+    expectEqual(reader.table, table)
     try expectEqual(reader.number(), 77)
     try expectEqual(reader.text(), "a\0b")
     try expectEqual(reader.newestFirst(), 5)
@@ -65,7 +65,7 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
         let place = (0..<generator.next() % 20).map { _ in UInt8(truncatingIfNeeded: generator.next()) }
         let range = key.range(after: place)
         #expect(range.lower.starts(with: key.bytes))
-        #expect(range.upper == key.range.upper)
+        expectEqual(range.upper, key.range.upper)
     }
     #expect(key.range.contains(key.appending(UInt64.max).bytes))
     #expect(!key.range.contains(DomainKey(table, in: Bucket(0x1235)).bytes))

@@ -51,7 +51,7 @@ import Testing
             if runs == 1 { _ = try await database.transact { try $0.insert([], at: b) } }
             transaction.put([UInt8(count)], at: [10])
         }
-        #expect(runs == 2)
+        expectEqual(runs, 2)
         try await expectEqual(database.snapshot(at: committed.timestamp).get([10])?.content, .bytes([1]))
     }
 
@@ -61,14 +61,14 @@ import Testing
         let first = try await database.transact { ($0.put([1], at: a), $0.put([1], at: b)) }.timestamp
         let second = try await database.transact { $0.delete(b) }.timestamp
         let part = try await database.changes(in: range, after: start, limit: 1)
-        #expect(part.entries.map(\.key) == [a, b])
-        #expect(part.next == first)
+        expectEqual(part.entries.map(\.key), [a, b])
+        expectEqual(part.next, first)
         #expect(!part.isComplete)
         let rest = try await database.changes(in: range, after: first)
-        #expect(rest.entries == [.init(key: b, timestamp: second, entry: nil)])
+        expectEqual(rest.entries, [.init(key: b, timestamp: second, entry: nil)])
         #expect(rest.isComplete)
         let all = try await database.changes(in: range, after: start)
-        #expect(all.entries.map(\.timestamp) == [first, second])
+        expectEqual(all.entries.map(\.timestamp), [first, second])
         #expect(all.next > second)
         backend.forget(before: all.next)
         await #expect(throws: TransactionError.snapshotTooOld) { try await database.changes(in: range, after: start) }
@@ -81,7 +81,7 @@ import Testing
         _ = try await database.transact { $0.put([1], at: b) }
         let version = try await database.transact { $0.put([1], at: a) }.timestamp
         let told = try await change
-        #expect(told.entries.map(\.timestamp) == [version])
+        expectEqual(told.entries.map(\.timestamp), [version])
         let nothing = try await withThrowingTaskGroup(of: Changes?.self) { group in
             group.addTask { try await database.changes(in: range, after: told.next, wait: .seconds(10)) }
             group.addTask {
@@ -94,7 +94,7 @@ import Testing
             defer { group.cancelAll() }
             return try await group.next() ?? nil
         }
-        #expect(nothing?.entries == [])
+        expectEqual(nothing?.entries, [])
         let waiting = Task { try await database.changes(in: range, after: told.next, wait: .seconds(10)) }
         waiting.cancel()
         try await expectEqual(waiting.value.entries, [])
@@ -129,7 +129,7 @@ import Testing
             _ = try? await database.transact(patience: .milliseconds(1)) { $0.put([9], at: a) }
             transaction.put((value ?? []) + [1], at: b)
         }
-        #expect(runs == Database.lockingAfter + 1)
+        expectEqual(runs, Database.lockingAfter + 1)
     }
 
     /// After a failed lock request, both the lock's existence and its number are unknown. The attempt must not commit,
@@ -148,7 +148,7 @@ import Testing
                 transaction.put([1], at: b)
             }
         }
-        #expect(runs == Database.lockingAfter + 1)
+        expectEqual(runs, Database.lockingAfter + 1)
         try await expectNil(database.snapshot().get(b))
     }
 

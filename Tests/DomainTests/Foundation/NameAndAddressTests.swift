@@ -1,4 +1,5 @@
 import DomainCore
+import TestAssertions
 import Testing
 
 @Suite struct NameAndAddressTests {
@@ -9,7 +10,7 @@ import Testing
     ])
     func aNameIsReadIntoItsParts(full: String, parts: String) {
         let name = PersonName(full)
-        #expect([name.title, name.first, name.last].joined(separator: "|") == parts)
+        expectEqual([name.title, name.first, name.last].joined(separator: "|"), parts)
     }
 
     @Test func couplesAndCompaniesAreRecognized() {
@@ -18,7 +19,7 @@ import Testing
             (.company, ["Sample Tools Ltd.", "Roth GmbH & Co. KG", "Lee & Sons", "Tierhilfe e.V.", "Acme, Inc."]),
             (.person, ["José Ortega y Gasset", "Ev Williams", "Edward Council", "Andy Sands", "Metin And"]),
         ]
-        for (kind, names) in kinds { #expect(names.filter { PersonName($0).kind != kind } == []) }
+        for (kind, names) in kinds { expectEqual(names.filter { PersonName($0).kind != kind }, []) }
     }
 
     @Test(arguments: [
@@ -30,8 +31,8 @@ import Testing
     ])
     func spellingsOfOneNameMatch(one: String, other: String, isMatch: Bool) {
         let (a, b) = (PersonName(one), PersonName(other))
-        #expect(a.mayBe(b) == isMatch)
-        #expect(b.mayBe(a) == isMatch)
+        expectEqual(a.mayBe(b), isMatch)
+        expectEqual(b.mayBe(a), isMatch)
         if isMatch { #expect(!Set(PersonName.Comparison(a).keys).isDisjoint(with: PersonName.Comparison(b).keys)) }
     }
 
@@ -54,6 +55,6 @@ import Testing
                 region: region,
                 country: country
             )
-        #expect(address.text().split(separator: "\n").joined(separator: ", ") == text)
+        expectEqual(address.text().split(separator: "\n").joined(separator: ", "), text)
     }
 }

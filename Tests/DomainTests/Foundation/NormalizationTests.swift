@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 /// Stored keys and password hashes depend on these results. They are compared as bytes, because `==` normalizes.
@@ -13,17 +14,17 @@ import Testing
         ("\u{FB01}", "\u{FB01}", "\u{FB01}"),
     ])
     func normalFormsAreStable(text: String, composed: String, decomposed: String) {
-        #expect(Array(text.composed.utf8) == Array(composed.utf8))
-        #expect(Array(text.decomposed.utf8) == Array(decomposed.utf8))
+        expectEqual(Array(text.composed.utf8), Array(composed.utf8))
+        expectEqual(Array(text.decomposed.utf8), Array(decomposed.utf8))
     }
 
     @Test func addressKeysNormalizeOnlyTheDomain() {
         let address = FoldedAddress("JU\u{308}\u{212A}@BU\u{308}CHER.example")
-        #expect(Array(address.text.utf8) == Array("ju\u{308}\u{212A}@b\u{FC}cher.example".utf8))
+        expectEqual(Array(address.text.utf8), Array("ju\u{308}\u{212A}@b\u{FC}cher.example".utf8))
     }
 
     @Test func searchTermsAreStable() {
         let folded = "CAF\u{C9} \u{130}\u{DF} \u{419} \u{304C} \u{D55C}".searchable
-        #expect(Array(folded.utf8) == Array("cafe iss \u{438} \u{304B}\u{3099} \u{1112}\u{1161}\u{11AB}".utf8))
+        expectEqual(Array(folded.utf8), Array("cafe iss \u{438} \u{304B}\u{3099} \u{1112}\u{1161}\u{11AB}".utf8))
     }
 }

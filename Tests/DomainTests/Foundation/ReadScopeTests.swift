@@ -34,7 +34,7 @@ import Testing
             _ = try await (read(a), read(b), read(a))
             _ = try await database.transact(copy)
         }
-        #expect(model.reads == 1)
+        expectEqual(model.reads, 1)
     }
 
     @Test func aCommitRenewsTheSnapshotAndKeepsWhatItProves() async throws {
@@ -48,7 +48,7 @@ import Testing
             }
             let before = model.reads
             try await expectEqual(database.snapshot().get(b), StoredEntry(.bytes([8]), version: committed.timestamp))
-            #expect(model.reads == before)
+            expectEqual(model.reads, before)
             try await expectEqual(read(a), .bytes([7]))
             try await expectEqual(read(counter), .counter(2))
         }
@@ -92,7 +92,7 @@ import Testing
             try await copy(txn)
             try await write(7, at: [3])
         }
-        #expect(runs == 1)
+        expectEqual(runs, 1)
     }
 
     @Test func anOutdatedSnapshotSavesTheReadsOfATransactionThatCommits() async throws {
@@ -101,7 +101,7 @@ import Testing
             ReadScope.renew()
             _ = try await database.transact(copy)
         }
-        #expect(model.reads == 1)
+        expectEqual(model.reads, 1)
     }
 
     enum Decision: CaseIterable {

@@ -105,14 +105,14 @@ private struct LaterSample: Record {
     let expected: [UInt8] = [
         1, 2, 0xAC, 0x02, 4, 13, 8, 2, 13, 3, 3, 1, 0x61, 13, 2, 3, 0, 14, 1, 18, 9,
     ]
-    #expect(sample.encoded == expected)
+    expectEqual(sample.encoded, expected)
 }
 
 @Test func moneyIsEightBytesAndACode() throws {
     var sample = Sample()
     sample.price = Money(-1_250, try #require(Currency("KWD")))
     let price: [UInt8] = [17, 11, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFB, 0x1E, 0x4B, 0x57, 0x44]
-    #expect(sample.encoded.suffix(15) == price + [18, 9])
+    expectEqual(sample.encoded.suffix(15), price + [18, 9])
 }
 
 @Test(arguments: [0, 1, 124, 125, 126, 1_100, 16_379, 16_380, 16_381, 40_000])
@@ -138,9 +138,9 @@ func nestedRecordsAreLengthPrefixed(letters: Int) throws {
     #expect(!today.unknownFields.isEmpty)
     today.number = 1
     let again = try LaterSample(encoded: today.encoded)
-    #expect(again.today.number == 1)
-    #expect(again.between == ["new", "newer"])
-    #expect(again.behind == 5)
+    expectEqual(again.today.number, 1)
+    expectEqual(again.between, ["new", "newer"])
+    expectEqual(again.behind, 5)
 }
 
 @Test func corruptBytesNeverCrashTheDecoder() throws {
@@ -160,7 +160,7 @@ func nestedRecordsAreLengthPrefixed(letters: Int) throws {
         do {
             // Only the canonical encoding is accepted.
             let sample = try Sample(encoded: bytes)
-            #expect(sample.encoded == bytes)
+            expectEqual(sample.encoded, bytes)
         } catch { refused += 1 }
     }
     #expect(refused > 1_000)

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @Test(arguments: [
@@ -8,7 +9,7 @@ import Testing
     ("2026-03-01T12:00:00.123456789-00:00", 1_772_366_400_123),
 ])
 func instantsAreParsedFromRFC3339(_ text: String, _ milliseconds: UInt64) {
-    #expect(Instant(rfc3339: text)?.milliseconds == milliseconds)
+    expectEqual(Instant(rfc3339: text)?.milliseconds, milliseconds)
 }
 
 @Test(arguments: [
@@ -17,16 +18,16 @@ func instantsAreParsedFromRFC3339(_ text: String, _ milliseconds: UInt64) {
     "2026-03-01T12:00:00Zx", "2026-13-01T12:00:00Z", "+026-03-01T12:00:00Z", "2026-03-01T12:00:00.1234567890Z",
 ])
 func invalidInstantsAreRejected(_ text: String) {
-    #expect(Instant(rfc3339: text) == nil)
+    expectNil(Instant(rfc3339: text))
 }
 
 @Test func instantsHaveACanonicalFormat() {
-    #expect(Instant(milliseconds: 951_868_799_999).description == "2000-02-29T23:59:59.999Z")
-    #expect(Instant(milliseconds: 0).description == "1970-01-01T00:00:00.000Z")
-    #expect(Instant(milliseconds: .max).description == "9999-12-31T23:59:59.999Z")
+    expectEqual(Instant(milliseconds: 951_868_799_999).description, "2000-02-29T23:59:59.999Z")
+    expectEqual(Instant(milliseconds: 0).description, "1970-01-01T00:00:00.000Z")
+    expectEqual(Instant(milliseconds: .max).description, "9999-12-31T23:59:59.999Z")
     let moment = Instant(milliseconds: 1_000)
-    #expect(moment.advanced(by: .milliseconds(-2_000)) == Instant(milliseconds: 0))
-    #expect(moment.advanced(by: .seconds(2)).duration(since: moment) == .seconds(2))
+    expectEqual(moment.advanced(by: .milliseconds(-2_000)), Instant(milliseconds: 0))
+    expectEqual(moment.advanced(by: .seconds(2)).duration(since: moment), .seconds(2))
 }
 
 @Test func fourHundredYearsOfDatesRoundTrip() throws {
@@ -36,12 +37,12 @@ func invalidInstantsAreRejected(_ text: String) {
             for day in 1...31 {
                 guard let date = CalendarDate(year: year, month: month, day: day) else { continue }
                 expected += 1
-                #expect(date.daysSince1970 == expected)
-                if day == 1 { #expect(CalendarDate(date.description) == date) }
+                expectEqual(date.daysSince1970, expected)
+                if day == 1 { expectEqual(CalendarDate(date.description), date) }
             }
         }
     }
-    #expect(CalendarDate("2026-2-01") == nil)
-    #expect(CalendarDate("2100-02-29") == nil)
-    #expect(CalendarDate("0000-01-01") == nil)
+    expectNil(CalendarDate("2026-2-01"))
+    expectNil(CalendarDate("2100-02-29"))
+    expectNil(CalendarDate("0000-01-01"))
 }

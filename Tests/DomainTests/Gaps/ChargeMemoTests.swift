@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import PaymentSandbox
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -21,8 +22,9 @@ import Testing
         let memo = ChargeMemo(order, begun: .latest)
         #expect((2...48).contains(memo.metadata.count))
         #expect(memo.metadata.allSatisfy { $0.name.count <= 40 && $0.value.count <= 500 })
-        #expect(
-            ChargeMemo(metadata: Dictionary(uniqueKeysWithValues: memo.metadata.map { ($0.name, $0.value) })) == memo
+        expectEqual(
+            ChargeMemo(metadata: Dictionary(uniqueKeysWithValues: memo.metadata.map { ($0.name, $0.value) })),
+            memo
         )
     }
 
@@ -59,7 +61,7 @@ import Testing
                     let amount =
                         memo.purpose.kind == .donation
                         ? try lost.details(Donation.self).total : try lost.details(Reservation.self).charge
-                    #expect(amount == lost.money)
+                    expectEqual(amount, lost.money)
                 } catch is RebuildObstacle {}
             }
         }

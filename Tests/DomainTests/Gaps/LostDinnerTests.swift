@@ -82,7 +82,7 @@ import Testing
         try await expectEqual(new.raised(by: event), 12_500)
         let own = try await new.node.registry[Commitments.self].own(party, for: donor).own
         let expected: [Int64] = steps == 0 ? [] : [10_000, 2_500]
-        #expect(own.commitments.map(\.amount) == expected)
-        #expect(own.due.amount == 0)
+        expectEqual(own.commitments.map(\.amount), expected)
+        expectEqual(own.due.amount, 0)
     }
 }

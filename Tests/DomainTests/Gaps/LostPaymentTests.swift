@@ -46,11 +46,11 @@ import Testing
         let rebuilt = try await new.donations()
         try await expectEqual(rebuilt.map(\.id), old.donations().map(\.id))
         let (legs, lost) = (rebuilt.flatMap(\.legs), try await old.donations().flatMap(\.legs))
-        #expect(legs.map(\.transfer) == lost.map(\.transfer))
-        #expect(legs.map(\.event) == [event, other])
-        #expect(legs.map(\.amount) == [5_001, 300])
+        expectEqual(legs.map(\.transfer), lost.map(\.transfer))
+        expectEqual(legs.map(\.event), [event, other])
+        expectEqual(legs.map(\.amount), [5_001, 300])
         try await expectEqual(rebuilt.map(\.payment), old.donations().map(\.payment))
-        #expect(rebuilt.map(\.isAnonymous) == [true])
+        expectEqual(rebuilt.map(\.isAnonymous), [true])
         try await expectEqual([new.raised(by: event), new.wallet(), new.balance(of: .suspense)], [5_001, 900, 0])
     }
 
@@ -65,7 +65,7 @@ import Testing
         for amount: Int64 in [500, 600, 700] { try await old.give(old.gift(amount, to: event)) }
         let new = try await old.restore(backup)
         let report = try await isScheduled ? new.reconciliation.runIfDue() : new.reconciliation.run()
-        #expect(report?.gap?.rebuiltPayments == 3)
+        expectEqual(report?.gap?.rebuiltPayments, 3)
         try await expectEqual(new.reconcile(), [])
         try await expectEqual(new.raised(by: event), 1_800)
     }
@@ -125,8 +125,8 @@ import Testing
         let new = try await old.restore(backup)
         try await expectEqual(new.reconcile(), [])
         let rebuilt = try await new.node.tickets.reservations.reservation(id, for: donor)
-        #expect(rebuilt.status == .paid)
-        #expect(rebuilt.tickets?.count == 1)
+        expectEqual(rebuilt.status, .paid)
+        expectEqual(rebuilt.tickets?.count, 1)
         try await expectEqual(new.raised(by: event), 500)
         try await expectNil(new.reserve(type, at: event, by: TestPlatform.organizer))
     }
@@ -140,7 +140,7 @@ import Testing
             try await new.node.tickets.doors.verdict(on: Scan(code: code, gate: "North", nonce: "1"), by: user)
         }
         let genuine = try await verdict(code, by: TestPlatform.organizer)
-        #expect(genuine.result == .unknown)
+        expectEqual(genuine.result, .unknown)
         #expect(genuine.isSoldAfterBackup)
         var bytes = try #require(Base64.decodeForAddresses(code))
         bytes[bytes.count - 1] ^= 1
@@ -158,18 +158,18 @@ import Testing
         let new = try await old.restore(backup)
         try await new.pay(new.reserve(type, at: event, by: TestPlatform.organizer), by: TestPlatform.organizer)
         let listed = try await new.reconcile()
-        #expect(listed.map(\.id) == [charge])
-        #expect(listed.first?.event == event)
-        #expect(listed.first?.detail.contains("the places are no longer available") == true)
+        expectEqual(listed.map(\.id), [charge])
+        expectEqual(listed.first?.event, event)
+        expectEqual(listed.first?.detail.contains("the places are no longer available"), true)
         if isAccepted { try await new.reconciliation.accept(difference: charge) }
         new.behaviors.set([.healthy, .healthy, .healthy, .responseLost])
         await #expect(throws: GatewayUnavailable.self) { try await new.reconciliation.refund(charge: charge) }
         for _ in 0..<2 { try await expectEqual(new.reconciliation.refund(charge: charge).differences, []) }
-        #expect(new.world.with { $0.refunds(of: charge, at: 0) }.map(\.amount) == [2_000])
+        expectEqual(new.world.with { $0.refunds(of: charge, at: 0) }.map(\.amount), [2_000])
         let assignment = try await refusal {
             try await new.reconciliation.assign(charge: charge, to: event, address: nil, by: admin)
         }
-        #expect(assignment == "charge-decided")
+        expectEqual(assignment, "charge-decided")
         try await expectEqual(new.reconcile(), [])
         try await expectEqual(new.balance(of: .suspense), 0)
     }
@@ -211,7 +211,7 @@ import Testing
             let code = try await refusal {
                 try await new.reconciliation.assign(charge: charge, to: event, address: address, by: admin)
             }
-            #expect(code == expected)
+            expectEqual(code, expected)
         }
         try await expectEqual(new.donations(of: new.guest("ada@example.org")).map(\.total.amount), [700])
         try await expectEqual(new.reconcile(), [])

@@ -34,12 +34,12 @@ import Testing
         try await old.pass(120)
         let new = old.boot(image)
         try await new.pass(20)
-        #expect(new.charges == [1_000, 1_000])
+        expectEqual(new.charges, [1_000, 1_000])
         try await expectEqual(new.donations().map(\.id), old.donations().map(\.id))
         try await expectEqual(new.reconcile(), [])
         try await expectEqual(new.reconciliation.report().gap?.rebuiltPayments, 1)
         try await new.pass(7 * Self.day)
-        #expect(new.charges == [1_000, 1_000, 1_000])
+        expectEqual(new.charges, [1_000, 1_000, 1_000])
         try await expectEqual(new.raised(by: event), 3_000)
     }
 
@@ -52,7 +52,7 @@ import Testing
         try #require(old.charges == [1_000, 1_000])
         let new = old.boot(image)
         try await new.pass(30)
-        #expect(new.charges == [1_000, 1_000])
+        expectEqual(new.charges, [1_000, 1_000])
         try await expectEqual(new.donations().map(\.status), [.succeeded, .succeeded])
         try await expectEqual(new.reconcile(), [])
     }
@@ -61,10 +61,10 @@ import Testing
         try await old.pass(7 * Self.day - 300)
         let new = try await old.restore(old.backUp(), after: 600)
         try await new.pass(10)
-        #expect(new.charges == [1_000])
+        expectEqual(new.charges, [1_000])
         try await new.releaseEffects()
-        #expect(new.charges == [1_000, 1_000])
-        #expect(notices == 0)
+        expectEqual(new.charges, [1_000, 1_000])
+        expectEqual(notices, 0)
         try await expectEqual(new.reconcile(), [])
     }
 
@@ -76,10 +76,10 @@ import Testing
         try #require(old.world.charges().last?.metadata["gala_memo_0"] == nil)
         let new = old.boot(image)
         try await new.pass(20)
-        #expect(new.charges == [1_000, 1_000])
+        expectEqual(new.charges, [1_000, 1_000])
         try await expectEqual(new.reconcile().map(\.kind), [.unmatched])
         try await new.pass(7 * Self.day)
-        #expect(new.charges == [1_000, 1_000, 1_000])
+        expectEqual(new.charges, [1_000, 1_000, 1_000])
     }
 
     @Test func noCardIsChargedWhileTheGatewayDoesNotList() async throws {
@@ -87,7 +87,7 @@ import Testing
         try await old.pass(7 * Self.day)
         try await expectEqual(old.donations().count, 1)
         try await old.pass(60)
-        #expect(old.charges == [1_000, 1_000])
+        expectEqual(old.charges, [1_000, 1_000])
     }
 
     @Test func afterALongGapDonorsAreToldBeforeTheNextCharge() async throws {
@@ -96,13 +96,13 @@ import Testing
         let new = try await old.restore(backup, after: Self.day)
         try await new.releaseEffects()
         try await new.pass(6 * Self.day)
-        #expect(notices == 1)
-        #expect(new.charges == [1_000])
+        expectEqual(notices, 1)
+        expectEqual(new.charges, [1_000])
         try await new.pass(3 * Self.day)
-        #expect(new.charges == [1_000, 1_000])
+        expectEqual(new.charges, [1_000, 1_000])
         try await new.pass(4 * Self.day)
-        #expect(notices == 1)
-        #expect(new.charges == [1_000, 1_000, 1_000])
+        expectEqual(notices, 1)
+        expectEqual(new.charges, [1_000, 1_000, 1_000])
         try await expectEqual(new.reconcile(), [])
     }
 
@@ -117,8 +117,8 @@ import Testing
         let (lost, rebuilt) = try await (
             old.gifts.gift(gift, for: TestPlatform.donor).record, new.gifts.gift(gift, for: TestPlatform.donor).record
         )
-        #expect(rebuilt.next == lost.next)
-        #expect(rebuilt.gift.total.amount == 505)
+        expectEqual(rebuilt.next, lost.next)
+        expectEqual(rebuilt.gift.total.amount, 505)
     }
 
     @Test func aGiftThatBeganInTheGapGoesOn() async throws {
@@ -128,7 +128,7 @@ import Testing
         try await expectEqual(new.reconcile(), [])
         try await new.releaseEffects()
         try await new.pass(7 * Self.day)
-        #expect(new.charges.sorted() == [700, 700, 1_000, 1_000])
+        expectEqual(new.charges.sorted(), [700, 700, 1_000, 1_000])
         try await expectEqual(new.reconcile(), [])
     }
 }

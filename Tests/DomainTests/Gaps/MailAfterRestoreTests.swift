@@ -30,7 +30,7 @@ import Testing
         }
         _ = try await platform.node.registry[PersonalData.self].beginErasure(of: TestPlatform.donor, by: admin.id)
         for _ in 0..<2 { try await platform.pass(10) }
-        #expect(mails(platform, containing: "The data of user 7 were erased") == ["root@example.org"])
+        expectEqual(mails(platform, containing: "The data of user 7 were erased"), ["root@example.org"])
     }
 
     @Test func aNodeWithoutAMailServerKeepsReceiptsForOneThatHasIt() async throws {
@@ -44,7 +44,7 @@ import Testing
         try await joined.workers.drain()
         #expect(platform.outside.mails.isEmpty)
         try await platform.pass(600)
-        #expect(platform.outside.mails.map(\.recipient) == ["7@example.org"])
+        expectEqual(platform.outside.mails.map(\.recipient), ["7@example.org"])
         platform.model.advance(by: .seconds(3 * 3_600))
         try await setup.synchronize()
         #expect(!setup.othersHaveMail)

@@ -23,7 +23,7 @@ import Testing
                 world.model.advance(by: .seconds(60))
             }
             let numbers = try await world.invoices().map(\.number.description)
-            #expect(numbers == Array(repeating: "2026-000001", count: earlier) + ["2026-100001", "2026-100002"])
+            expectEqual(numbers, Array(repeating: "2026-000001", count: earlier) + ["2026-100001", "2026-100002"])
         }
     }
 
@@ -57,6 +57,6 @@ import Testing
         let resumed = try await Database(model).transact {
             try await NumberSeries.resume(after: UInt64(last), storedAt: storedAt, in: $0)
         }
-        #expect(resumed.value == UInt64(expected))
+        expectEqual(resumed.value, UInt64(expected))
     }
 }

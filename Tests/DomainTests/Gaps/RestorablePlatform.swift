@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -223,7 +224,7 @@ final class RestorablePlatform: BooksPlatform {
         try await workers.drain()
         let report = try await reconciliation.run()
         let breaches = try await Verification(services.database).run().breaches.map(\.detail)
-        #expect(breaches == [], sourceLocation: sourceLocation)
+        expectEqual(breaches, [], sourceLocation: sourceLocation)
         #expect(report.balances.allSatisfy { $0.difference == 0 }, sourceLocation: sourceLocation)
         return report.differences
     }

@@ -67,9 +67,9 @@ import Testing
             let named = try #require(charge.metadata["payment"].flatMap { PaymentID($0) })
             let payment = try await platform.payments.find(named, chargedBy: charge.id)
             if let payment, payment.intent == charge.id {
-                #expect(payment.status == .succeeded)
-                #expect(payment.money.amount == charge.amount)
-                #expect(payment.refunded == charge.refunded)
+                expectEqual(payment.status, .succeeded)
+                expectEqual(payment.money.amount, charge.amount)
+                expectEqual(payment.refunded, charge.refunded)
                 #expect(!listed.contains(charge.id))
             } else {
                 #expect(listed.contains(charge.id) || charge.refunded == charge.amount || charge.isDisputed)

@@ -88,7 +88,7 @@ import Testing
             }
         }
         #expect(pauses[0] >= .milliseconds(100))
-        #expect(pauses[1] == .zero)
+        expectEqual(pauses[1], .zero)
     }
 
     @Test func aSlowNetworkIsNotMistakenForLoad() throws {

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -28,14 +29,14 @@ import Testing
     }
 
     @Test func fewJobsWaitAboutASecond() {
-        #expect(gather(jobsPerSecond: 2).wait == .milliseconds(996))
+        expectEqual(gather(jobsPerSecond: 2).wait, .milliseconds(996))
     }
 
     @Test func aBatchWaitsAtMostTwiceAndNotWhenFull() {
         var batchDelay = BatchDelay(at: Home(0))
         batchDelay.committed(1, at: start)
         let waits = [0, BatchDelay.targetBatchSize, 1, 1, 1].map { batchDelay.beginWait(for: $0) }
-        #expect(waits == [false, false, true, true, false])
+        expectEqual(waits, [false, false, true, true, false])
     }
 
     @Test func theFirstJobAfterIdlingDoesNotWait() {

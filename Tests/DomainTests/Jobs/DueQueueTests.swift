@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -30,8 +31,8 @@ import Testing
         for (subject, due) in [(1, 30), (2, 10), (3, 20)] as [(UInt64, UInt64)] {
             dueQueue.add(try Self.job(subject, due: due))
         }
-        #expect(Self.due(dueQueue, at: 20) == [2, 3])
-        #expect(dueQueue.next(after: Instant(milliseconds: 20)) == Instant(milliseconds: 30))
+        expectEqual(Self.due(dueQueue, at: 20), [2, 3])
+        expectEqual(dueQueue.next(after: Instant(milliseconds: 20)), Instant(milliseconds: 30))
     }
 
     @Test func aFailedJobIsRetriedLater() throws {
@@ -40,7 +41,7 @@ import Testing
         dueQueue.add(job)
         dueQueue.end(job, retryAt: Instant(milliseconds: 50))
         #expect(Self.due(dueQueue, at: 49).isEmpty)
-        #expect(Self.due(dueQueue, at: 50) == [1])
+        expectEqual(Self.due(dueQueue, at: 50), [1])
     }
 
     @Test func onlyANewerVersionReplacesAJob() throws {
@@ -51,7 +52,7 @@ import Testing
         dueQueue.add(old)
         #expect(Self.due(dueQueue, at: 20).isEmpty)
         dueQueue.add(try Self.job(1, due: 10, version: 2))
-        #expect(Self.due(dueQueue, at: 20) == [1])
+        expectEqual(Self.due(dueQueue, at: 20), [1])
     }
 
     @Test func aJobStaysQueuedUntilRemovedOrReplaced() throws {
@@ -74,16 +75,16 @@ import Testing
             dues.append(due)
             dueQueue.add(try Self.job(subject, due: due))
         }
-        #expect(dueQueue.count == DueQueue.capacity)
+        expectEqual(dueQueue.count, DueQueue.capacity)
         let found = dueQueue.due(at: Instant(milliseconds: 100_000), limit: .max) { _ in true }
-        #expect(found.map(\.due.milliseconds) == Array(dues.sorted().prefix(DueQueue.capacity)))
+        expectEqual(found.map(\.due.milliseconds), Array(dues.sorted().prefix(DueQueue.capacity)))
         let horizon = try #require(dueQueue.horizon)
         for job in found { dueQueue.remove(job.position) }
         // Jobs after the horizon are not loaded until it is due.
         let before = Instant(milliseconds: horizon.due.milliseconds - 1)
-        #expect(dueQueue.unread(at: before) == nil)
-        #expect(dueQueue.next(after: before) == horizon.due)
-        #expect(dueQueue.unread(at: horizon.due) == horizon)
+        expectNil(dueQueue.unread(at: before))
+        expectEqual(dueQueue.next(after: before), horizon.due)
+        expectEqual(dueQueue.unread(at: horizon.due), horizon)
     }
 
     /// Loads pages of jobs as a worker does, until there is work.
@@ -115,10 +116,10 @@ import Testing
             }
             #expect(dueQueue.count <= DueQueue.capacity)
         }
-        #expect(done == [7_777])
-        #expect(dueQueue.next(after: now) == Instant(milliseconds: 500))
+        expectEqual(done, [7_777])
+        expectEqual(dueQueue.next(after: now), Instant(milliseconds: 500))
         dueQueue.resume(at: Instant(milliseconds: 500))
         Self.read(silent, &dueQueue, at: Instant(milliseconds: 500))
-        #expect(Self.due(dueQueue, at: 500, limit: 3) == [1, 2, 3])
+        expectEqual(Self.due(dueQueue, at: 500, limit: 3), [1, 2, 3])
     }
 }

@@ -37,10 +37,10 @@ import Testing
         try await jobs.drain(for: .seconds(3 * 86_400), steps: 3)
         expect(await jobs.outside.mails.isEmpty)
         let notices = try await jobs.notifications.inbox.list(of: user.record.id, PageRequest())
-        #expect(notices.items.count == 1)
+        expectEqual(notices.items.count, 1)
         let waiting = try await Jobs(jobs.services, jobs.handlers, effects: Effects(jobs.services, cluster: "one"))
             .list(.waiting, PageRequest())
-        #expect(waiting.items.map(\.isHeld) == [true])
+        expectEqual(waiting.items.map(\.isHeld), [true])
         // The hold also applies to a node that starts later.
         let restarted = TestJobs(model, cluster: "one")
         try await restarted.drain()
@@ -86,7 +86,7 @@ import Testing
             for _ in 0..<Home.count { group.addTask { await gate.isOpen(start.advanced(by: .seconds(14))) } }
             return await group.reduce(0) { $0 + ($1 ? 1 : 0) }
         }
-        #expect(allowed == 0)
+        expectEqual(allowed, 0)
     }
 
     @Test func aCopyUnderAnotherClusterNameSendsNothing() async throws {
@@ -100,8 +100,8 @@ import Testing
         try await copy.drain(for: .seconds(10), steps: 5)
         expect(await copy.outside.mails.isEmpty)
         let setting = try await Effects(copy.services, cluster: "two").setting().record
-        #expect(setting.mode == .hold)
-        #expect(setting.comment?.contains("one") == true)
+        expectEqual(setting.mode, .hold)
+        expectEqual(setting.comment?.contains("one"), true)
         try await Self.set(.run, copy, cluster: "two")
         try await copy.drain(for: .seconds(10), steps: 5)
         await expectEqual(copy.outside.mails.count, 1)
@@ -147,8 +147,8 @@ import Testing
         let jobs = TestJobs()
         let effects = Effects(jobs.services, cluster: "one")
         let first = try await effects.set(.hold, "Why", ifVersion: .zero, by: UserID(7))
-        #expect(first.record.comment == "Why")
-        #expect(first.record.changedBy == UserID(7))
+        expectEqual(first.record.comment, "Why")
+        expectEqual(first.record.changedBy, UserID(7))
         await #expect(throws: DomainError.stale) { try await effects.set(.run, nil, ifVersion: .zero, by: nil) }
         jobs.model.level = FeatureLevel(1)
         await #expect(throws: DomainError.self) { try await effects.set(.run, nil, ifVersion: first.version, by: nil) }

@@ -1,6 +1,7 @@
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -29,6 +30,6 @@ import Testing
                 return [whileHeld, await workers.counts.done]
             }
         }
-        #expect(done == [0, 1])
+        expectEqual(done, [0, 1])
     }
 }

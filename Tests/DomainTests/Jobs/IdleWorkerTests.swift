@@ -2,6 +2,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -30,7 +31,7 @@ import Testing
                 return (idlePolls, await workers.counts.done)
             }
         }
-        #expect(idlePolls == 4, "at 0, 3, 23 and 43 seconds")
-        #expect(done == 1)
+        expectEqual(idlePolls, 4, "at 0, 3, 23 and 43 seconds")
+        expectEqual(done, 1)
     }
 }

@@ -88,7 +88,7 @@ import Testing
         try await jobs.drain()
         try await expectEqual(Self.count(jobs), 999)
         let counts = await jobs.workers.counts
-        #expect(counts.done == 999)
+        expectEqual(counts.done, 999)
         #expect(counts.commits <= 64)
     }
 
@@ -99,8 +99,8 @@ import Testing
         try await jobs.drain()
         try await expectEqual(Self.count(jobs), 39)
         let counts = await jobs.workers.counts
-        #expect(counts.done == 39)
-        #expect(counts.failed == 1)
+        expectEqual(counts.done, 39)
+        expectEqual(counts.failed, 1)
         #expect(counts.commits <= 6)
     }
 
@@ -137,8 +137,8 @@ import Testing
         try await jobs.drain()
         try await expectEqual(Self.count(jobs), 180)
         let counts = await jobs.workers.counts
-        #expect(counts.done == 180)
-        #expect(counts.failed == 1)
+        expectEqual(counts.done, 180)
+        expectEqual(counts.failed, 1)
         #expect(counts.commits <= 10)
     }
 
@@ -166,9 +166,9 @@ import Testing
         let backlog = Array(repeating: job, count: 140)
         var limit = BatchLimit()
         limit.measured([[job]], [2_000])
-        #expect(limit.count(of: backlog) == 1)
+        expectEqual(limit.count(of: backlog), 1)
         for _ in 0..<10 { limit.measured([[job]], [3]) }
-        #expect(limit.count(of: backlog) == 140)
+        expectEqual(limit.count(of: backlog), 140)
     }
 
     @Test func batchesAreNotSplitWhileTheStoreIsUnavailable() async throws {
@@ -245,10 +245,10 @@ import Testing
         let operators = Jobs(jobs.services, jobs.handlers)
         let dead = try await operators.list(.dead, PageRequest())
         let job = try #require(dead.items.first)
-        #expect(dead.items.count == 1)
-        #expect(job.kind == "count")
-        #expect(job.lastError?.contains("thirteen") == true)
-        #expect(JobID(job.id.description) == job.id)
+        expectEqual(dead.items.count, 1)
+        expectEqual(job.kind, "count")
+        expectEqual(job.lastError?.contains("thirteen"), true)
+        expectEqual(JobID(job.id.description), job.id)
         try await operators.replay(job.id)
         expect(try await operators.list(.dead, PageRequest()).items.isEmpty)
         let waiting = try await operators.list(.waiting, kind: Count.kind, PageRequest())
@@ -278,7 +278,7 @@ import Testing
     }
 
     @Test func theFastEncodingOfANewJobMatchesItsRecord() {
-        #expect(JobRecord.encoded(new: ExternalCall(5)) == JobRecord(ExternalCall(5)).encoded)
+        expectEqual(JobRecord.encoded(new: ExternalCall(5)), JobRecord(ExternalCall(5)).encoded)
     }
 
     @Test func aCallAfterACrashIsMarkedAsAPossibleRepeat() async throws {

@@ -60,9 +60,9 @@ import Testing
             try await Self.schedule(Self.counts(64..<128), services)
             try await time.sleep(.seconds(1))
         }
-        #expect(planned.withLockedValue { $0 } == [16, 16, 16, 16])
-        #expect(counts.commits == 4)
-        #expect(counter == .counter(64))
+        expectEqual(planned.withLockedValue { $0 }, [16, 16, 16, 16])
+        expectEqual(counts.commits, 4)
+        expectEqual(counter, .counter(64))
     }
 
     @Test func oneBadJobDoesNotStopTheBatchOfAPartition() throws {
@@ -71,8 +71,8 @@ import Testing
             try await Self.schedule(Self.counts(0..<64), services)
             try await time.sleep(.milliseconds(500))
         }
-        #expect(counts.failed == 1)
-        #expect(counter == .counter(63))
+        expectEqual(counts.failed, 1)
+        expectEqual(counter, .counter(63))
     }
 
     @Test func splitsAndMergesNeitherLoseNorRepeatNorPauseJobs() throws {
@@ -86,7 +86,7 @@ import Testing
                 await expectEqual(workers.counts.done, (round + 1) * 64)
             }
         }
-        #expect(counter == .counter(256))
+        expectEqual(counter, .counter(256))
     }
 
     @Test func aSlowJobDelaysOnlyItsOwnHome() throws {
@@ -103,15 +103,15 @@ import Testing
             await expectEqual(workers.counts.done, 63)
             try await time.sleep(.seconds(12))
         }
-        #expect(counter == .counter(64))
+        expectEqual(counter, .counter(64))
     }
 
     @Test func aBacklogIsStillBatchedAfterATakeover() throws {
         let counts = try run([sharedCount], backlog: (1...40).map { Count(7, revision: $0) }) { _, _ in
             try await time.sleep(Takeover.pause)
         }
-        #expect(counts.commits == 1)
-        #expect(counter == .counter(40))
+        expectEqual(counts.commits, 1)
+        expectEqual(counter, .counter(40))
     }
 
     @Test func aBacklogOfCallsDrainsAtFullSpeedInSharedCommits() throws {

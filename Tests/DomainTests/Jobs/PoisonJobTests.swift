@@ -81,26 +81,26 @@ import Testing
             }
         }
         try await leaders.go(for: .seconds(600), handler)
-        #expect(leaders.crashes.count == 3)
+        expectEqual(leaders.crashes.count, 3)
         // A supervisor has time to restart the node before the next one crashes.
         #expect(leaders.pauses.allSatisfy { $0 >= Takeover.pause })
         let snapshot = try await TestJobs(leaders.model).services.database.snapshot()
         for subject in others {
             let found = try await snapshot.get(DomainKey(Table(0xF0), in: Bucket(1)).appending(subject).bytes)
-            #expect(found?.content == .counter(1), "\(subject)")
+            expectEqual(found?.content, .counter(1), "\(subject)")
         }
         let mended = JobHandler.commit(Work.self) { job, _ in
             completions.add(job.subject)
             return { _ in }
         }
         let dead = try await leaders.dead(mended)
-        #expect(dead.map(\.subject) == [Self.poison])
-        #expect(dead.first?.lastError?.contains("node has ended") == true)
+        expectEqual(dead.map(\.subject), [Self.poison])
+        expectEqual(dead.first?.lastError?.contains("node has ended"), true)
         // A replay succeeds with a fixed handler.
         let jobs = TestJobs(leaders.model, more: [mended])
         try await Jobs(jobs.services, jobs.handlers).replay(try #require(dead.first).id)
         try await jobs.drain()
-        #expect(completions.all == [Self.poison])
+        expectEqual(completions.all, [Self.poison])
     }
 
     @Test func aPoisonCallIsDeadLetteredWithoutItsNeighbours() async throws {
@@ -117,9 +117,9 @@ import Testing
             }
         }
         try await leaders.go(for: .seconds(900), handler)
-        #expect(leaders.crashes.count == 3)
+        expectEqual(leaders.crashes.count, 3)
         #expect(leaders.pauses.allSatisfy { $0 >= .seconds(55) })
-        #expect(Set(completions.all) == [1, 2, 3, 700, 701])
+        expectEqual(Set(completions.all), [1, 2, 3, 700, 701])
         let nobody = CrashableNode(leaders.model)
         try await expectEqual(leaders.dead(handler(nobody)).map(\.subject), [Self.poison])
     }
@@ -142,8 +142,8 @@ import Testing
             model.advance(by: .seconds(1))
         }
         let counts = await jobs.workers.counts
-        #expect(counts.done == 1)
-        #expect(counts.dead == 0)
+        expectEqual(counts.done, 1)
+        expectEqual(counts.dead, 0)
     }
 
     @Test func unrelatedCrashesDoNotDeadLetterAJob() async throws {
@@ -163,6 +163,6 @@ import Testing
             try txn.insert(record, at: JobIdentity(of: Work(5)).key(due: jobs.services.now, at: Self.home))
         }
         try await jobs.drain()
-        #expect(completions.all == [5])
+        expectEqual(completions.all, [5])
     }
 }

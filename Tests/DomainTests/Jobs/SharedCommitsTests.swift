@@ -44,21 +44,21 @@ import Testing
 
     @Test func theHomesOfAPartitionShareOneCommit() throws {
         let timestamps = try commit()
-        #expect(timestamps.count == 32)
-        #expect(Set(timestamps).count == 4)
-        #expect(counter == .counter(32))
+        expectEqual(timestamps.count, 32)
+        expectEqual(Set(timestamps).count, 4)
+        expectEqual(counter, .counter(32))
     }
 
     @Test func aFailingJobDoesNotFailTheOthers() throws {
         try expectEqual(commit(failing: 6).count, 31)
-        #expect(counter == .counter(31))
+        expectEqual(counter, .counter(31))
     }
 
     @Test func anUnknownOutcomeIsNotRepeated() throws {
         var odds = FailureOdds.none
         odds.unknownWithEffect = 1_000
         expect(try commit(odds: odds).isEmpty)
-        #expect(counter == .counter(32))
+        expectEqual(counter, .counter(32))
     }
 
     @Test func theReceiptsOfABusyPartitionShareCommits() throws {
@@ -81,10 +81,10 @@ import Testing
                 return await outside.mails.count
             }
         }
-        #expect(mailed == 40)
+        expectEqual(mailed, 40)
         let prefixes = donors.map { IssuedReceipt.keys(of: $0).bytes }
         let receipts = time.model.contents.filter { row in prefixes.contains { row.key.starts(with: $0) } }
-        #expect(receipts.count == 40)
+        expectEqual(receipts.count, 40)
         #expect(Set(receipts.map(\.entry.version)).count <= 20)
     }
 }

@@ -34,13 +34,13 @@ import Testing
             for holder in 1...20 as ClosedRange<UInt64> { group.addTask { try await lease(holder).hold() } }
             return try await group.reduce(into: 0) { $0 += $1 ? 1 : 0 }
         }
-        #expect(holders == 1)
+        expectEqual(holders, 1)
     }
 
     @Test func aLeaseIsNotRenewedInItsFirstHalf() async throws {
         expect(try await lease(1).hold())
         let before = model.contents
         expect(try await lease(1).hold())
-        #expect(model.contents == before)
+        expectEqual(model.contents, before)
     }
 }

@@ -36,10 +36,10 @@ import Testing
         try await expectEqual(collect().removed, 0)
         let replay = try await platform.give([(cause, 7)], key: "g")
         #expect(replay.isReplay)
-        #expect(replay.conclusion == first.conclusion)
+        expectEqual(replay.conclusion, first.conclusion)
         platform.model.advance(by: .seconds(120))
         try await expectEqual(collect().removed, 2)
-        #expect(records == 0)
+        expectEqual(records, 0)
         expect(try await !platform.give([(cause, 7)], key: "g").isReplay)
         try await expectEqual(platform.available(), 86)
         try await expectEqual(platform.breaches(), [])
@@ -56,10 +56,10 @@ import Testing
         try await platform.give([(cause, 1)], from: UserID(2), key: "young")
         let others = platform.model.contents.filter { $0.key[3] != Table.requests.rawValue }
         let collected = try await collect()
-        #expect(collected.removed == 601)
+        expectEqual(collected.removed, 601)
         #expect(collected.steps > 10)
-        #expect(records == 1)
-        #expect(platform.model.contents.filter { $0.key[3] != Table.requests.rawValue } == others)
+        expectEqual(records, 1)
+        expectEqual(platform.model.contents.filter { $0.key[3] != Table.requests.rawValue }, others)
         try await expectEqual(collect().removed, 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -70,7 +70,7 @@ import Testing
         for number in 0..<250 { try await platform.give([(cause, 1)], key: "\(number)") }
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
         try await expectEqual(collect().removed, 251)
-        #expect(records == 0)
+        expectEqual(records, 0)
     }
 
     /// Leaves the charge undecided, and makes the store unavailable before the result is recorded.
@@ -113,7 +113,7 @@ import Testing
         platform.model.failures = .none
         platform.model.settle()
         try await collect()
-        #expect(records == 50)
+        expectEqual(records, 50)
         for user in 1...50 as ClosedRange<UInt64> {
             expect(try await platform.give([(cause, 1)], from: UserID(user), key: "g").isReplay)
         }

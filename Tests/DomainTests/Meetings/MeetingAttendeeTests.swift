@@ -21,8 +21,8 @@ import Testing
             let error = await #expect(throws: DomainError.self) {
                 try await world.invite(["carl", "nobody", "a@@b"], to: id)
             }
-            #expect(error?.faults.map(\.pointer) == ["/attendees/1/username", "/attendees/2/email"])
-            #expect(world.model.contents == before)
+            expectEqual(error?.faults.map(\.pointer), ["/attendees/1/username", "/attendees/2/email"])
+            expectEqual(world.model.contents, before)
         }
     }
 
@@ -61,7 +61,7 @@ import Testing
                 }
                 return try await group.reduce(into: [String?]()) { $0.append($1) }
             }
-            #expect(refusals.compactMap(\.self) == Array(repeating: "full", count: 4))
+            expectEqual(refusals.compactMap(\.self), Array(repeating: "full", count: 4))
             try await expectEqual(world.view(id).version, version)
             try await expectEqual(
                 world.refusal { try await world.change(id) { $0.capacity = 1 } },
@@ -100,7 +100,7 @@ import Testing
                 "meeting-changed"
             )
             let again = try await world.answer(.accepted, id, as: world.berta, sequence: 2)
-            #expect(again.attendee?.isOutdated(in: moved) == false)
+            expectEqual(again.attendee?.isOutdated(in: moved), false)
             try await expectEqual(world.refusal { try await world.answer(.accepted, id, as: world.ada) }, "not-found")
         }
     }
@@ -129,12 +129,12 @@ import Testing
             try await world.rate(4, id, as: world.berta, on: second)
             try await world.rate(2, id, as: world.carl, on: second)
             let all = try await world.meetings.feedback(on: nil, of: id, for: world.ada, PageRequest())
-            #expect(all.count == 3)
-            #expect(all.averageHundredths == 367)
-            #expect(all.page.items.map(\.rating) == [5, 4, 2])
+            expectEqual(all.count, 3)
+            expectEqual(all.averageHundredths, 367)
+            expectEqual(all.page.items.map(\.rating), [5, 4, 2])
             let one = try await world.meetings.feedback(on: World.local(second), of: id, for: world.ada, PageRequest())
-            #expect(one.count == 2)
-            #expect(one.averageHundredths == 300)
+            expectEqual(one.count, 2)
+            expectEqual(one.averageHundredths, 300)
 
             try await world.advance(to: "2027-03-23T10:01")
             try await expectEqual(
@@ -144,7 +144,7 @@ import Testing
             let peek = try await world.refusal {
                 try await world.meetings.feedback(on: nil, of: id, for: world.berta, PageRequest())
             }
-            #expect(peek == "not-found")
+            expectEqual(peek, "not-found")
         }
     }
 
@@ -164,7 +164,7 @@ import Testing
             var filter = MeetingFilter()
             filter.isOwn = true
             let hosted = try await world.meetings.list(filter, for: world.berta, PageRequest()).items.map(\.meeting)
-            #expect(hosted.count == 4)
+            expectEqual(hosted.count, 4)
             #expect(hosted.allSatisfy { $0.hosts == [world.ada, world.berta] })
         }
     }
@@ -194,10 +194,10 @@ import Testing
                         }
                     }
                 }
-                #expect(stored() == texts)
+                expectEqual(stored(), texts)
                 _ = try await personalData.beginErasure(of: user, by: user)
                 while try await !personalData.continueErasure(of: user) {}
-                #expect(stored() == [])
+                expectEqual(stored(), [])
             }
             try await erase(world.berta, expectingNo: ["Name of berta", "Comment 4"])
             try await expectEqual(world.attendees(of: past).map(\.answer), [.accepted, .invited])
@@ -254,21 +254,21 @@ import Testing
             for guest in guests[1...2] { try await world.meetings.remove(guest, from: id, by: world.ada) }
             try await world.invite([addresses[2]], to: id)
             try await world.advance(to: "2027-03-08T00:00")
-            #expect(stored() == addresses)
+            expectEqual(stored(), addresses)
             try await world.advance(to: "2027-03-10T00:00")
-            #expect(stored() == Array(addresses[2...]))
+            expectEqual(stored(), Array(addresses[2...]))
 
             try await world.advance(to: "2027-05-01T00:00")
             try await expectEqual(world.view(id).meeting.status, .archived)
             try await world.meetings.remove(guests[3], from: id, by: world.ada)
             try await world.advance(to: "2027-05-10T00:00")
-            #expect(stored() == [addresses[2], addresses[4]])
+            expectEqual(stored(), [addresses[2], addresses[4]])
 
             let personalData = world.registry[PersonalData.self]
             _ = try await personalData.beginErasure(of: world.ada, by: world.ada)
             while try await !personalData.continueErasure(of: world.ada) {}
             try await world.advance(to: "2027-05-20T00:00")
-            #expect(stored() == [])
+            expectEqual(stored(), [])
         }
     }
 

@@ -26,7 +26,7 @@ import Testing
             for user in [world.berta, world.carl] { try await world.answer(.accepted, id, as: user) }
             try await world.answer(.rejected, id, as: world.carl, on: second)
             let tally = try await world.meetings.tally(of: world.view(id), on: World.local(second))
-            #expect(tally == MeetingTally(invited: 0, accepted: 1, rejected: 1, maybe: 0))
+            expectEqual(tally, MeetingTally(invited: 0, accepted: 1, rejected: 1, maybe: 0))
             try await expectEqual(
                 names(AttendeeFilter(answer: .rejected, occurrence: World.local(second))),
                 ["Name of carl"]
@@ -46,7 +46,7 @@ import Testing
             let late = try await world.refusal {
                 try await world.answer(.maybe, id, as: world.berta, on: second, sequence: 0)
             }
-            #expect(late == "meeting-changed")
+            expectEqual(late, "meeting-changed")
             try await world.answer(.maybe, id, as: world.berta, sequence: 0)
             try await expectEqual(world.answers(of: world.berta, in: id), [.maybe, .invited, .maybe])
             try await world.answer(.maybe, id, as: world.berta)
@@ -131,7 +131,7 @@ import Testing
                 try await world.refusal { try await world.change(third, of: id) { $0.isCancelled = false } },
                 try await world.refusal { try await world.change(id) { $0.recurrence = nil } },
             ]
-            #expect(refusals == ["illegal-transition", "illegal-transition"])
+            expectEqual(refusals, ["illegal-transition", "illegal-transition"])
             try await world.change(id) { $0.recurrence?.end = .count(3) }
             try await expectEqual(world.starts(of: id), ["03-02T17:00", "03-09T17:00", "03-16T17:00"])
             try await expectEqual(world.dates(of: id).map(\.agenda), [nil, nil, "Budget"])
@@ -153,8 +153,8 @@ import Testing
             while try await !personalData.continueErasure(of: world.ada) {}
             let held = try await world.meetings.occurrence(World.local(first), as: .user(world.berta, of: id))
                 .occurrence
-            #expect(held.agenda == nil)
-            #expect(held.occurrence.location == nil)
+            expectNil(held.agenda)
+            expectNil(held.occurrence.location)
             try await expectEqual(world.registry[Attachments.self].files([file]), [])
         }
     }
@@ -169,11 +169,11 @@ import Testing
                 try await world.refusal { try await world.change(third, of: id) { $0.attachments = [file] } },
                 try await world.refusal { try await world.change(id) { $0.recurrence?.end = .count(2) } },
             ]
-            #expect(refusals == ["upgrade-not-finished", "illegal-transition"])
+            expectEqual(refusals, ["upgrade-not-finished", "illegal-transition"])
             try await world.change(id) { $0.location = "Hall" }
             let meeting = try await world.change(id) { $0.recurrence?.end = .count(3) }
-            #expect(meeting.heldDetails == [])
-            #expect(meeting.changes[0].timeSequence == nil)
+            expectEqual(meeting.heldDetails, [])
+            expectNil(meeting.changes[0].timeSequence)
             try await expectEqual(world.facts().last, .changed(occurrence: nil))
         }
     }

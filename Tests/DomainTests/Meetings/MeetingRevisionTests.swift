@@ -60,9 +60,9 @@ import Testing
             let past = try await world.refusal {
                 try await Self.split(id, at: "2027-03-02T18:00", world) { $0.name = "Late" }
             }
-            #expect(past == "already-begun")
+            expectEqual(past, "already-begun")
             let unchanged = try await Self.split(id, at: "2027-03-09T18:00", world) { _ in }
-            #expect(unchanged.meeting.id == id)
+            expectEqual(unchanged.meeting.id, id)
 
             let view = try await Self.split(id, at: "2027-03-09T18:00", world) {
                 $0.start = World.local("2027-03-09T18:30")
@@ -96,7 +96,7 @@ import Testing
             try await expectEqual(splitAgain(), "illegal-transition")
             _ = try await world.facts()
             let attendees = try await world.attendees(of: later.id)
-            #expect(attendees.map(\.id) == ids)
+            expectEqual(attendees.map(\.id), ids)
             #expect(!attendees.contains { $0.isOutdated(in: later) })
             try await expectNil(splitAgain())
         }

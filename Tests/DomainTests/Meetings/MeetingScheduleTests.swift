@@ -100,8 +100,8 @@ import Testing
             try await expectEqual(world.view(id).meeting.status, .scheduled)
             try await world.advance(to: "2027-03-05T10:00")
             let ended = try await world.view(id)
-            #expect(ended.meeting.status == .ended)
-            #expect(ended.current.startsAt == World.instant("2027-03-05T09:00"))
+            expectEqual(ended.meeting.status, .ended)
+            expectEqual(ended.current.startsAt, World.instant("2027-03-05T09:00"))
             try await expectEqual(world.refusal { try await world.take(.cancel, of: id) }, "illegal-transition")
             try await expectEqual(
                 world.refusal { try await world.change(id) { $0.name = "Late" } },
@@ -130,9 +130,9 @@ import Testing
             try await expectEqual(world.facts(), [.cancelled(occurrence: nil)])
             try await world.take(.archive, of: id)
             let archived = try await world.view(id).meeting
-            #expect(archived.status == .archived)
+            expectEqual(archived.status, .archived)
             #expect(archived.wasCancelled)
-            #expect(archived.sequence == 1)
+            expectEqual(archived.sequence, 1)
         }
     }
 
@@ -180,13 +180,13 @@ import Testing
                 let error = await #expect(throws: DomainError.self) {
                     try await world.create("2027-03-09T10:00", nil, edit)
                 }
-                #expect(error?.faults.map(\.pointer) == [pointer])
+                expectEqual(error?.faults.map(\.pointer), [pointer])
             }
             world.model.level = 2
             let early = try await world.refusal { try await world.create() }
-            #expect(early == "upgrade-not-finished")
+            expectEqual(early, "upgrade-not-finished")
             world.model.level = .realMoney
-            #expect(world.model.contents == before)
+            expectEqual(world.model.contents, before)
         }
     }
 
@@ -239,8 +239,8 @@ import Testing
             let refusal = try await world.refusal {
                 try await world.meetings.change(both, seen: staff.version, by: world.berta) { $0.name = "Mine" }
             }
-            #expect(staff.role == .staff)
-            #expect(refusal == "forbidden")
+            expectEqual(staff.role, .staff)
+            expectEqual(refusal, "forbidden")
         }
     }
 }

@@ -48,7 +48,7 @@ import Testing
             let (ids, date) = (try await parts(in: world), World.local("2027-04-27T18:00"))
             _ = try await world.meetings.cancel(from: date, of: ids[1], seen: nil, by: world.ada, scope: .series)
             let dates = try await meetings(ids[0], in: world).flatMap { MeetingTimetable($0).occurrences(limit: 10) }
-            #expect(dates.map(\.isCancelled) == [false, false, false, true, true])
+            expectEqual(dates.map(\.isCancelled), [false, false, false, true, true])
         }
     }
 
@@ -60,7 +60,7 @@ import Testing
             let caller = MeetingCaller.attendee(gus, of: ids[1])
             try await world.meetings.answer(MeetingReply(answer: .maybe), as: caller, scope: .series)
             let seen = try await world.meetings.series(as: caller).parts
-            #expect(seen.map(\.meeting.id) == [ids[1], ids[2]])
+            expectEqual(seen.map(\.meeting.id), [ids[1], ids[2]])
             #expect(seen.allSatisfy { $0.attendee?.answer == .maybe })
             try await world.invite(["carl"], to: ids[0])
             try await expectEqual(world.meetings.series(as: .user(world.carl, of: ids[0])).parts.count, 1)
@@ -84,8 +84,8 @@ import Testing
             }
             let series = try await world.meetings.series(as: .user(world.ada, of: ids[0]))
             let dates = series.parts.flatMap { MeetingTimetable($0.meeting).occurrences(limit: 10) }
-            #expect(dates.map(\.start) == (0..<6).map { start.adding(days: 7 * $0) })
-            #expect(dates.map(\.location) == [nil, nil, "Hall", "Hall", "Annex", "Annex"])
+            expectEqual(dates.map(\.start), (0..<6).map { start.adding(days: 7 * $0) })
+            expectEqual(dates.map(\.location), [nil, nil, "Hall", "Hall", "Annex", "Annex"])
             #expect(series.parts.allSatisfy { $0.meeting.name == "Council" })
             try await expectEqual(world.dates(of: ids[2]).map(\.agenda), ["Budget", nil])
             let overlap = try await world.refusal {
@@ -98,8 +98,8 @@ import Testing
                     $0.start = dates[3].start
                 }
             }
-            #expect(overlap == "invalid")
-            #expect(early == "invalid")
+            expectEqual(overlap, "invalid")
+            expectEqual(early, "invalid")
         }
     }
 

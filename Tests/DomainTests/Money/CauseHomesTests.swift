@@ -28,7 +28,7 @@ import Testing
     private func giveAll(_ cause: EventID, key: String = "g") async throws {
         for (place, user) in donors.enumerated() {
             let given = try await platform.give([(cause, Int64(place + 1))], from: user, key: key)
-            #expect(given.status == 201)
+            expectEqual(given.status, 201)
         }
     }
 
@@ -95,7 +95,7 @@ import Testing
         let list = platform.model.contents.first { $0.key == EventKeys.homes(cause).bytes }
         try await fill(donors.filter { $0 != distant })
         try await giveAll(cause, key: "again")
-        #expect(platform.model.contents.first { $0.key == EventKeys.homes(cause).bytes } == list)
+        expectEqual(platform.model.contents.first { $0.key == EventKeys.homes(cause).bytes }, list)
     }
 
     @Test func anEventWithTheHomesOfAnEarlierReleaseIsOpenedOnlyOnce() async throws {
@@ -140,8 +140,8 @@ import Testing
         let then = try await database.snapshot().timestamp
         try await platform.give([(cause, 500)], from: donors[3], key: "later")
         let totals = try await platform.causes.totals(of: cause)
-        #expect(totals.raised.amount == sum + 500)
-        #expect(totals.count == 51)
+        expectEqual(totals.raised.amount, sum + 500)
+        expectEqual(totals.count, 51)
         try await expectEqual(platform.causes.totals(of: cause, at: then).raised.amount, sum)
         var seen: [Int64] = []
         var after: [UInt8]?
@@ -151,7 +151,7 @@ import Testing
             seen += page.items.map(\.entry.money.amount)
             after = page.next
         } while after != nil
-        #expect(seen == (1...50).reversed())
+        expectEqual(seen, (1...50).reversed())
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -162,7 +162,7 @@ import Testing
         let first = try await platform.causes.history(of: cause, PageRequest(limit: 2)).page
         for place in 5..<50 { try await platform.give([(cause, Int64(place + 1))], from: donors[place], key: "g") }
         let rest = try await platform.causes.history(of: cause, PageRequest(after: first.next)).page
-        #expect((first.items + rest.items).map(\.entry.money.amount) == [5, 4, 3, 2, 1])
+        expectEqual((first.items + rest.items).map(\.entry.money.amount), [5, 4, 3, 2, 1])
     }
 
     @Test func historicalPagesSkipNewerEntriesInEveryHome() async throws {
@@ -173,8 +173,8 @@ import Testing
         // More entries in one home than a single scan skips.
         for number in 0..<700 { try await platform.give([(cause, 1)], from: donors[0], key: "\(number)") }
         let page = try await platform.causes.history(of: cause, PageRequest(limit: 50), at: then).page
-        #expect(page.items.map(\.entry.money.amount) == (1...50).reversed())
-        #expect(page.next == nil)
+        expectEqual(page.items.map(\.entry.money.amount), (1...50).reversed())
+        expectNil(page.next)
     }
 
     @Test func theFeedReturnsDonationsOfAllHomesOnceAndInOrder() async throws {
@@ -190,7 +190,7 @@ import Testing
             told += news.entries.map(\.item.entry.money.amount)
             cursor = news.next
         }
-        #expect(told == Array(1...50))
+        expectEqual(told, Array(1...50))
     }
 
     @Test func aWaitingFeedSeesANewlyOpenedHome() async throws {
@@ -202,7 +202,7 @@ import Testing
         try await platform.give([(cause, 5)], from: distant, key: "g")
         var told = try await news
         if told.entries.isEmpty { told = try await platform.causes.news(of: cause, after: told.next, wait: .zero) }
-        #expect(told.entries.map(\.item.entry.money.amount) == [5])
+        expectEqual(told.entries.map(\.item.entry.money.amount), [5])
     }
 
     @Test func aTransactionIsFoundByIDInAnyHome() async throws {
@@ -250,7 +250,7 @@ import Testing
         let given = try await give(to: cause, from: distant, before: .causeHomes) {
             _ = try? await platform.bring(cause, to: .closed)
         }
-        #expect(given.refusal == "event-closed")
+        expectEqual(given.refusal, "event-closed")
         try await expectEqual(homes(cause).count, 1)
         try await expectEqual(platform.breaches(), [])
     }
@@ -263,7 +263,7 @@ import Testing
         let given = try await give(to: cause, from: distant, before: .transfers) {
             _ = try? await platform.bring(cause, to: .closed)
         }
-        #expect(given.refusal == "event-closed")
+        expectEqual(given.refusal, "event-closed")
         try await expectEqual(platform.causes.totals(of: cause).count, 1)
     }
 
@@ -276,7 +276,7 @@ import Testing
                 _ = try? await platform.give([(cause, 1)], from: user, key: "g")
             }
         }
-        #expect(given.status == 201)
+        expectEqual(given.status, 201)
         try await expectEqual(platform.causes.totals(of: cause).count, 50)
         try await expectEqual(platform.breaches(), [])
     }
@@ -290,7 +290,7 @@ import Testing
             platform.model.divide(into: 5)
             let second = try await platform.give([(cause, 3)], from: user, key: "g")
             #expect(second.isReplay)
-            #expect(second.ids == first.ids)
+            expectEqual(second.ids, first.ids)
         }
         try await expectEqual(platform.causes.totals(of: cause).count, 50)
         try await expectEqual(platform.breaches(), [])
@@ -328,13 +328,13 @@ import Testing
         let account = CauseAccount(cause, TestPlatform.usd)
         try await expectNil(portions(account, sum + 1))
         let all = try #require(try await portions(account, sum))
-        #expect(all.count == 12)
-        #expect(all.reduce(0) { $0 + $1.amount } == sum)
+        expectEqual(all.count, 12)
+        expectEqual(all.reduce(0) { $0 + $1.amount }, sum)
         try await pay(account, all)
         try await expectEqual(account.available(in: database.snapshot()), 0)
         // The only violation is this payout's dangling reference.
         let rules = Set(try await Verification(database).run().breaches.map(\.rule))
-        #expect(rules == ["top-up"])
+        expectEqual(rules, ["top-up"])
     }
 
     @Test func aRefundDebitsTheHomeOfItsDonation() async throws {
@@ -347,8 +347,8 @@ import Testing
         let account = CauseAccount(cause, TestPlatform.usd)
         let portions = try #require(try await portions(account, 5, from: transfer))
         let refund = account.debit(portions[0], to: .wallet(distant), as: TransferID(64), .topUp, reference: 1)
-        #expect(portions.count == 1)
-        #expect(refund.causeHome == transfer.causeHome)
+        expectEqual(portions.count, 1)
+        expectEqual(refund.causeHome, transfer.causeHome)
         #expect(refund.causeHome != nil)
     }
 
@@ -387,11 +387,11 @@ import Testing
         try await giveAll(cause)
         #expect(!platform.model.contents.contains { $0.key[3] == Table.causeHomes.rawValue })
         let entries = LedgerKeys.entries(of: .cause(cause)).range
-        #expect(platform.model.contents.count { entries.contains($0.key) } == 50)
+        expectEqual(platform.model.contents.count { entries.contains($0.key) }, 50)
         for item in platform.model.contents where item.key[3] == Table.transfers.rawValue {
             let transfer = try Stored<Transfer>(item.entry, at: item.key).record
-            #expect(item.key == LedgerKeys.transfer(transfer.id).bytes)
-            #expect(transfer.causeHome == nil)
+            expectEqual(item.key, LedgerKeys.transfer(transfer.id).bytes)
+            expectNil(transfer.causeHome)
         }
         platform.model.level = .newest
         try await giveAll(cause, key: "after")

@@ -15,13 +15,13 @@ import Testing
         let causes = [try await platform.cause(), try await platform.cause(), try await platform.cause()]
         try await platform.take(100, key: "a")
         let given = try await platform.give(zip(causes, [10, 20, 30]).map { ($0, $1) }, key: "g")
-        #expect(given.status == 201)
-        #expect(given.ids.count == 4)
+        expectEqual(given.status, 201)
+        expectEqual(given.ids.count, 4)
         try await expectEqual(platform.available(), 40)
         for (cause, amount) in zip(causes, [10, 20, 30] as [Int64]) {
             let totals = try await platform.causes.totals(of: cause)
-            #expect(totals.raised.amount == amount)
-            #expect(totals.count == 1)
+            expectEqual(totals.raised.amount, amount)
+            expectEqual(totals.count, 1)
         }
         try await expectEqual(platform.breaches(), [])
     }
@@ -68,8 +68,8 @@ import Testing
                 try await platform.give(allocations, key: "g")
                 Issue.record("\(pointer) was accepted")
             } catch let error as DomainError {
-                #expect(error.kind == .invalid)
-                #expect(error.faults.first?.pointer == pointer)
+                expectEqual(error.kind, .invalid)
+                expectEqual(error.faults.first?.pointer, pointer)
             }
         }
         // Nothing was recorded: the key is free.
@@ -106,7 +106,7 @@ import Testing
         let jobs = platform.model.contents.filter {
             $0.key[3] == Table.jobs.rawValue && $0.key[12] == DonationSettled.kind.rawValue
         }
-        #expect(jobs.count == 1)
+        expectEqual(jobs.count, 1)
     }
 
     // MARK: Histories
@@ -116,18 +116,18 @@ import Testing
         try await platform.take(100, key: "a")
         for amount in 1...5 { try await platform.give([(cause, Int64(amount))], key: "\(amount)") }
         let first = try await platform.donations.history(of: TestPlatform.donor, PageRequest(limit: 2))
-        #expect(first.items.map(\.record.total.amount) == [5, 4])
+        expectEqual(first.items.map(\.record.total.amount), [5, 4])
         try await platform.give([(cause, 6)], key: "6")
         let second = try await platform.donations.history(
             of: TestPlatform.donor,
             PageRequest(limit: 2, after: first.next)
         )
-        #expect(second.items.map(\.record.total.amount) == [3, 2])
+        expectEqual(second.items.map(\.record.total.amount), [3, 2])
         let ofCause = try await platform.causes.history(of: cause, PageRequest(limit: 4)).page
-        #expect(ofCause.items.map(\.entry.money.amount) == [6, 5, 4, 3])
+        expectEqual(ofCause.items.map(\.entry.money.amount), [6, 5, 4, 3])
         let rest = try await platform.causes.history(of: cause, PageRequest(after: ofCause.next)).page
-        #expect(rest.items.map(\.entry.money.amount) == [2, 1])
-        #expect(rest.next == nil)
+        expectEqual(rest.items.map(\.entry.money.amount), [2, 1])
+        expectNil(rest.next)
     }
 
     @Test func totalsAndHistoriesSupportHistoricalReads() async throws {
@@ -140,7 +140,7 @@ import Testing
         try await expectEqual(platform.causes.totals(of: cause).raised.amount, 30)
         try await expectEqual(platform.causes.history(of: cause, PageRequest(), at: then).page.items.count, 1)
         let held = try await platform.wallets.balances(of: TestPlatform.donor, at: then)
-        #expect(held.map(\.available.amount) == [90])
+        expectEqual(held.map(\.available.amount), [90])
     }
 
     @Test func historicalPagesSkipNewerEntries() async throws {
@@ -152,11 +152,11 @@ import Testing
         for number in 0..<700 { try await platform.give([(cause, 1)], key: "\(number)") }
         let one = PageRequest(limit: 1)
         let ofCause = try await platform.causes.history(of: cause, one, at: then).page
-        #expect(ofCause.items.map(\.entry.money.amount) == [10])
-        #expect(ofCause.next == nil)
+        expectEqual(ofCause.items.map(\.entry.money.amount), [10])
+        expectNil(ofCause.next)
         let ofDonor = try await platform.donations.history(of: TestPlatform.donor, one, at: then)
-        #expect(ofDonor.items.map(\.record.total.amount) == [10])
-        #expect(ofDonor.next == nil)
+        expectEqual(ofDonor.items.map(\.record.total.amount), [10])
+        expectNil(ofDonor.next)
     }
 
     // MARK: Visibility
@@ -168,11 +168,11 @@ import Testing
         try await platform.give([(cause, 2)], key: "2")
         let organizer = TestPlatform.organizer
         let (viewer, page) = try await platform.causes.history(of: cause, for: organizer, PageRequest())
-        #expect(page.items.map { $0.donor(for: viewer) } == [TestPlatform.donor, nil])
+        expectEqual(page.items.map { $0.donor(for: viewer) }, [TestPlatform.donor, nil])
         for user in [UserID(55), TestPlatform.donor, nil] {
             let (viewer, page) = try await platform.causes.history(of: cause, for: user, PageRequest())
-            #expect(viewer == .anybody)
-            #expect(page.items.map { $0.donor(for: viewer) } == [nil, nil])
+            expectEqual(viewer, .anybody)
+            expectEqual(page.items.map { $0.donor(for: viewer) }, [nil, nil])
         }
     }
 
@@ -186,8 +186,8 @@ import Testing
             (platform.causes, TestPlatform.organizer, UserID(91)), (others, UserID(91), TestPlatform.organizer),
         ] {
             let (viewer, page) = try await causes.history(of: cause, for: organizer, PageRequest())
-            #expect(page.items.map { $0.donor(for: viewer) } == [TestPlatform.donor])
-            #expect(page.items.map { $0.message(for: viewer) } == ["Good luck"])
+            expectEqual(page.items.map { $0.donor(for: viewer) }, [TestPlatform.donor])
+            expectEqual(page.items.map { $0.message(for: viewer) }, ["Good luck"])
             try await expectEqual(causes.history(of: cause, for: stranger, PageRequest()).viewer, .anybody)
             let id = TransferID(given.ids[1])
             #expect(!(try await causes.transaction(id, for: organizer, isPrivileged: false).isGiver))
@@ -212,7 +212,7 @@ import Testing
         for user in 1...20 as ClosedRange<UInt64> {
             try await platform.take(10, by: UserID(user), key: "a")
             let id = TransferID(try await platform.give([(cause, 1)], from: UserID(user), key: "g").ids[1])
-            #expect(Home(namedBy: id) == Home(of: cause))
+            expectEqual(Home(namedBy: id), Home(of: cause))
         }
     }
 

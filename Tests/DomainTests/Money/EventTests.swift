@@ -33,8 +33,8 @@ import Testing
                 _ in
                 RecordedResponse(status: 200, content: [])
             }
-            #expect(closed.status == 200)
-            #expect(closed.isReplay == isReplay)
+            expectEqual(closed.status, 200)
+            expectEqual(closed.isReplay, isReplay)
         }
     }
 
@@ -66,7 +66,7 @@ import Testing
         }
         #expect(changed.version > seen.version)
         try await expectEqual(platform.events.event(event).version, changed.version)
-        #expect(changed.record.made == seen.version.instant)
+        expectEqual(changed.record.made, seen.version.instant)
         await #expect(throws: DomainError.stale) {
             try await platform.events.change(event, seen: seen.version, by: TestPlatform.organizer) { $0.details }
         }
@@ -96,7 +96,7 @@ import Testing
                 }
                 Issue.record("\(pointer) was accepted")
             } catch let error as DomainError {
-                #expect(error.faults.map(\.pointer) == [pointer])
+                expectEqual(error.faults.map(\.pointer), [pointer])
             }
         }
     }
@@ -111,11 +111,11 @@ import Testing
         var made: [EventID] = []
         for _ in 0..<5 { made.append(try await platform.cause()) }
         let first = try await platform.events.list(PageRequest(limit: 2))
-        #expect(first.items.map(\.record.id) == [made[4], made[3]])
+        expectEqual(first.items.map(\.record.id), [made[4], made[3]])
         _ = try await platform.cause()
         let rest = try await platform.events.list(PageRequest(after: first.next))
-        #expect(rest.items.map(\.record.id) == [made[2], made[1], made[0]])
-        #expect(rest.next == nil)
+        expectEqual(rest.items.map(\.record.id), [made[2], made[1], made[0]])
+        expectNil(rest.next)
     }
 
     @Test func anOrganizersListHasPersonalAndOrganizationEvents() async throws {
@@ -125,10 +125,10 @@ import Testing
         var filter = Events.Filter()
         filter.organizations = [.personal(TestPlatform.organizer), OrganizationID(5)]
         let page = try await platform.events.list(PageRequest(limit: 1), filter)
-        #expect(page.items.map(\.record.id) == [shared])
+        expectEqual(page.items.map(\.record.id), [shared])
         let rest = try await platform.events.list(PageRequest(after: page.next), filter)
-        #expect(rest.items.map(\.record.id) == [own])
-        #expect(rest.next == nil)
+        expectEqual(rest.items.map(\.record.id), [own])
+        expectNil(rest.next)
         // After leaving an organization, even the event's creator no longer lists it.
         filter.organizations = [.personal(TestPlatform.organizer)]
         try await expectEqual(platform.events.list(PageRequest(), filter).items.map(\.record.id), [own])
@@ -158,7 +158,7 @@ import Testing
                 found += page.items.map(\.record.id)
                 next = page.next
             } while next != nil
-            #expect(found == wanted.reversed(), "\(limit)")
+            expectEqual(found, wanted.reversed(), "\(limit)")
         }
     }
 
@@ -171,13 +171,13 @@ import Testing
             _ = try await platform.events.make(draft, once: nil) { _ in RecordedResponse(status: 201, content: []) }
         }
         let first = try await platform.events.list(PageRequest(limit: 1_000))
-        #expect(first.items.count == PageRequest.usualLimit)
-        #expect(first.next == first.places.last)
+        expectEqual(first.items.count, PageRequest.usualLimit)
+        expectEqual(first.next, first.places.last)
         let rest = try await platform.events.list(PageRequest(limit: 1_000, after: first.next))
-        #expect(rest.items.count == 30)
-        #expect(rest.next == nil)
+        expectEqual(rest.items.count, 30)
+        expectNil(rest.next)
         let ids = (first.items + rest.items).map(\.record.id)
-        #expect(Set(ids).count == 130)
-        #expect(ids == ids.sorted(by: >))
+        expectEqual(Set(ids).count, 130)
+        expectEqual(ids, ids.sorted(by: >))
     }
 }

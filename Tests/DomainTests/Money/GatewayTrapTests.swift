@@ -33,7 +33,7 @@ import Testing
             gateway: EarlyCallbackGateway {
                 others.model.advance(by: .seconds(2))
                 let settled = try await others.topUps.reconcile().settled
-                #expect(settled == 1)
+                expectEqual(settled, 1)
             }
         )
         try await expectEqual(early.take(500, key: "a").status, 201)
@@ -50,7 +50,7 @@ import Testing
     func theFirstFinalStatusOfATopUpWins(words: [ChargeResult]) async throws {
         let id = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         let known = try await platform.topUps.look(at: id, of: TestPlatform.donor)
-        #expect(known.status == .processing)
+        expectEqual(known.status, .processing)
         let topUps = platform.topUps
         for word in words {
             // Each caller has a stale copy in which the top-up is still processing.
@@ -77,8 +77,8 @@ import Testing
             for _ in 0..<50 { group.addTask { try await platform.take(7, key: "a") } }
             return try await group.reduce(into: [IdempotentResult]()) { $0.append($1) }
         }
-        #expect(Set(concluded.map(\.conclusion)).count == 1)
-        #expect(concluded.filter { !$0.isReplay }.count == 1)
+        expectEqual(Set(concluded.map(\.conclusion)).count, 1)
+        expectEqual(concluded.filter { !$0.isReplay }.count, 1)
         try await expectEqual(platform.available(), 7)
         try await expectEqual(platform.breaches(), [])
     }

@@ -75,7 +75,7 @@ import Testing
     func aWalletGiftIsOneEntry(parts: Int) async throws {
         let gift = gift(to: try await busyCause(parts: parts))
         let spans = try await model.commitSpans { for _ in 0..<5 { try await give(gift) } }
-        #expect(spans == [1, 1, 1, 1, 1])
+        expectEqual(spans, [1, 1, 1, 1, 1])
         #expect(platform.donations.begin(gift, once: key(of: donor)) { _ in Self.response } != nil)
         try await expectEqual(platform.breaches(), [])
     }
@@ -127,9 +127,9 @@ import Testing
         let gift = gift(to: cause, isAnonymous: true)
         try await warmUp(gift, donations)
         let spans = try await model.commitSpans { for _ in 0..<20 { try await give(gift, through: donations) } }
-        #expect(spans == Array(repeating: 1, count: 20))
+        expectEqual(spans, Array(repeating: 1, count: 20))
         let ids = try await platform.money.causes.history(of: cause, PageRequest()).page.items.map(\.transfer)
-        #expect(ids.count == 20)
+        expectEqual(ids.count, 20)
         #expect(ids.allSatisfy { Home(namedBy: $0) == Home(of: cause) })
         // They are consecutive in the event's home, so none was chosen or skipped for its bucket.
         #expect(zip(ids, ids.dropFirst()).allSatisfy { $0.rawValue - $1.rawValue == 64 })
@@ -143,7 +143,7 @@ import Testing
             }
             ids.insert(made.value)
         }
-        #expect(ids.count == 1)
+        expectEqual(ids.count, 1)
     }
 
     // MARK: Changes of partitions and levels
@@ -210,8 +210,8 @@ import Testing
         let id = PayoutID(try #require(asked.ids.first))
         _ = try await payouts.decide(id, .init(.approve, by: UserID(1), isPrivileged: true))
         let paid = try await payouts.decide(id, .init(.pay, by: UserID(1), isPrivileged: true))
-        #expect(paid.status == .paid)
-        #expect(paid.transfers.count == homes.count)
+        expectEqual(paid.status, .paid)
+        expectEqual(paid.transfers.count, homes.count)
         try await expectEqual(platform.money.breaches(), [])
     }
 
@@ -243,8 +243,8 @@ import Testing
                 .collect().map(\.id)
         }
         let ids = try await waiting()
-        #expect(ids.count == 10)
-        #expect(ids.count { $0.home.slice != nil } == 3)
+        expectEqual(ids.count, 10)
+        expectEqual(ids.count { $0.home.slice != nil }, 3)
         #expect(ids.allSatisfy { JobID($0.description) == $0 })
         try await JobWorkers(platform.services, handlers, .init(sleep: { _ in })).drain()
         try await expectEqual(waiting(), [])
@@ -269,7 +269,7 @@ import Testing
         let home = await homes.first { _ in true }
         running.cancel()
         await running.value
-        #expect(home == Home(of: donor))
+        expectEqual(home, Home(of: donor))
     }
 
     @Test func verificationFindsASliceThatIsNotListed() async throws {
@@ -279,7 +279,7 @@ import Testing
 
     @Test func anEntityHasItsOwnBucketInEachHomeAndSlice() {
         let homes = (0..<3_000).compactMap { Home(code: $0) }
-        #expect(homes.count == 64 * 17)
+        expectEqual(homes.count, 64 * 17)
         #expect(homes.allSatisfy { Home(code: $0.code) == $0 })
         for origin in [Bucket(0), Bucket(0x1234), Bucket(0xFFFF)] {
             #expect(homes.allSatisfy { Home(moving: origin, to: origin.moved(to: $0)) == $0 })

@@ -29,20 +29,20 @@ import Testing
         let given = TransferID(try await platform.give([(cause, 100)], key: "gift").ids[1])
         let wallets = platform.wallets
         let first = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 1))
-        #expect(first.items.map(\.transfer) == [given])
+        expectEqual(first.items.map(\.transfer), [given])
         try await settle()
         // Resuming from the cursor returns only the entries that existed before.
         let second = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 10, after: first.next))
-        #expect(second.items.map(\.transfer) == [early])
-        #expect(second.next == nil)
+        expectEqual(second.items.map(\.transfer), [early])
+        expectNil(second.next)
         // A new listing has the new entry first.
         let all = try await wallets.entries(of: TestPlatform.donor, PageRequest())
-        #expect(all.items.map(\.transfer) == [late, given, early])
-        #expect(all.items.map(\.at) == all.items.map(\.at).sorted(by: >))
-        #expect(all.items[0].entry.reference == late.rawValue)
-        #expect(all.items[0].entry.money.amount == 500)
+        expectEqual(all.items.map(\.transfer), [late, given, early])
+        expectEqual(all.items.map(\.at), all.items.map(\.at).sorted(by: >))
+        expectEqual(all.items[0].entry.reference, late.rawValue)
+        expectEqual(all.items[0].entry.money.amount, 500)
         let clearing = try await history(of: .platform(.gatewayClearing, Home(namedBy: late)))
-        #expect(clearing.map(\.transfer) == [late, early])
+        expectEqual(clearing.map(\.transfer), [late, early])
         expect(try await platform.causes.transaction(late, for: TestPlatform.donor, isPrivileged: false).isGiver)
         try await expectEqual(platform.breaches(), [])
     }
@@ -61,8 +61,8 @@ import Testing
             default: try await platform.take(5, from: "tok_late", key: "\(step)")
             }
             let now = try await history()
-            #expect(Array(now.suffix(known.count)) == known)
-            #expect(now.map(\.at) == now.map(\.at).sorted(by: >))
+            expectEqual(Array(now.suffix(known.count)), known)
+            expectEqual(now.map(\.at), now.map(\.at).sorted(by: >))
             known = now
         }
         try await expectEqual(platform.breaches(), [])
@@ -100,6 +100,6 @@ import Testing
         platform.model.damage(right.bytes, nil)
         platform.model.damage(LedgerKeys.entry(of: wallet, EntryID(late.rawValue)).bytes, content)
         let report = try await Verification(platform.services.database).run()
-        #expect(Set(report.breaches.map(\.rule)) == ["side-has-transfer", "transfer-has-sides"])
+        expectEqual(Set(report.breaches.map(\.rule)), ["side-has-transfer", "transfer-has-sides"])
     }
 }

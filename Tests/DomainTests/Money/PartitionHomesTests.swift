@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -14,7 +15,7 @@ import Testing
     @Test(arguments: [2, 3, 4, 16, 64])
     func eachHomeBelongsToOnePartition(partitions: Int) {
         let all = homes(partitions: partitions).flatMap { Array($0) }
-        #expect(all == Array(0..<Home.count))
+        expectEqual(all, Array(0..<Home.count))
     }
 
     @Test func partitionsThatAreSmallerThanAHomeHaveNone() {
@@ -31,7 +32,7 @@ import Testing
             ([0x11], [0xFF], 64..<64),
         ]
         for (lower, upper, homes) in cases {
-            #expect(PartitionHomes(of: KeyRange(lower, upper)).numbers == homes, "\(lower) to \(upper)")
+            expectEqual(PartitionHomes(of: KeyRange(lower, upper)).numbers, homes, "\(lower) to \(upper)")
         }
     }
 
@@ -43,7 +44,7 @@ import Testing
             partition = PartitionHomes(around: next, in: database)
             numbers += partition.numbers
         }
-        #expect(numbers == Array(0..<Home.count))
+        expectEqual(numbers, Array(0..<Home.count))
     }
 
     @Test func afterASplitOneHalfKeepsTheChosenHome() {
@@ -56,8 +57,8 @@ import Testing
 
     @Test func rowsPreferTheirOwnHome() {
         let partition = PartitionHomes(of: KeyRange([0x10, 8], [0x10, 20]))
-        #expect(partition.home(for: Bucket(0x0C05)) == Home(3))
+        expectEqual(partition.home(for: Bucket(0x0C05)), Home(3))
         #expect(partition.numbers.contains(Int(partition.home(for: Bucket(0xFC05)).number)))
-        #expect(PartitionHomes.none.home(for: Bucket(0xFC05)) == Home(63))
+        expectEqual(PartitionHomes.none.home(for: Bucket(0xFC05)), Home(63))
     }
 }

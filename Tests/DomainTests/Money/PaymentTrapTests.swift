@@ -50,8 +50,8 @@ import Testing
             try await group.waitForAll()
         }
         let totals = try await platform.causes.totals(of: cause)
-        #expect(totals.raised.amount == 3_000)
-        #expect(totals.count == 1_000)
+        expectEqual(totals.raised.amount, 3_000)
+        expectEqual(totals.count, 1_000)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -67,7 +67,7 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes == ["given": 50, "insufficient-funds": 50])
+        expectEqual(outcomes, ["given": 50, "insufficient-funds": 50])
         try await expectEqual(platform.available(), 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -80,8 +80,8 @@ import Testing
             for _ in 0..<50 { group.addTask { try await platform.give([(cause, 7)], key: "g") } }
             return try await group.reduce(into: [IdempotentResult]()) { $0.append($1) }
         }
-        #expect(Set(concluded.map(\.conclusion)).count == 1)
-        #expect(concluded.filter { !$0.isReplay }.count == 1)
+        expectEqual(Set(concluded.map(\.conclusion)).count, 1)
+        expectEqual(concluded.filter { !$0.isReplay }.count, 1)
         try await expectEqual(platform.available(), 993)
         try await expectEqual(platform.causes.totals(of: cause).count, 1)
     }
@@ -92,7 +92,7 @@ import Testing
         try await platform.take(100, key: "a")
         let first = try await platform.give([(cause, 7)], key: "g")
         let second = try await platform.give([(cause, 7)], key: "g")
-        #expect(first.ids == second.ids)
+        expectEqual(first.ids, second.ids)
         #expect(!first.ids.isEmpty)
     }
 
@@ -111,7 +111,7 @@ import Testing
         platform.model.failures = FailureOdds(unknownWithEffect: 1_000)
         // The node retries by itself, and finds the record of its first attempt.
         let first = try await platform.give([(cause, 7)], key: "g")
-        #expect(first.status == 201)
+        expectEqual(first.status, 201)
         #expect(!first.isReplay)
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
@@ -119,10 +119,10 @@ import Testing
             route: "POST /v1/donations",
             key: "g"
         )
-        #expect(outcome == .concluded(first.conclusion))
+        expectEqual(outcome, .concluded(first.conclusion))
         let again = try await platform.give([(cause, 7)], key: "g")
         #expect(again.isReplay)
-        #expect(again.conclusion == first.conclusion)
+        expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 93)
     }
 
@@ -143,12 +143,12 @@ import Testing
     @Test func aRefusalIsReplayed() async throws {
         let cause = try await platform.cause()
         let first = try await platform.give([(cause, 7)], key: "g")
-        #expect(first.refusal == "insufficient-funds")
+        expectEqual(first.refusal, "insufficient-funds")
         #expect(!first.isReplay)
         try await platform.take(100, key: "a")
         let again = try await platform.give([(cause, 7)], key: "g")
         #expect(again.isReplay)
-        #expect(again.conclusion == first.conclusion)
+        expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 100)
     }
 
@@ -177,7 +177,7 @@ import Testing
         }
         let closed = try await platform.events.event(cause).version
         let history = try await platform.causes.history(of: cause, PageRequest()).page.items
-        #expect(history.count == given)
+        expectEqual(history.count, given)
         #expect(history.allSatisfy { $0.at < closed })
         try await expectEqual(platform.give([(cause, 7)], key: "late").refusal, "event-closed")
         try await expectEqual(platform.available(), Int64(100 - given))
@@ -188,8 +188,8 @@ import Testing
         try await platform.take(1_250, TestPlatform.jpy, key: "a")
         try await platform.give([(cause, 1_250)], TestPlatform.jpy, key: "g")
         let raised = try await platform.causes.totals(of: cause).raised
-        #expect(raised == Money(1_250, TestPlatform.jpy))
-        #expect(raised.currency.exponent == 0)
+        expectEqual(raised, Money(1_250, TestPlatform.jpy))
+        expectEqual(raised.currency.exponent, 0)
     }
 
     @Test func moneyOfOneCurrencyDoesNotPayInAnother() async throws {
@@ -208,7 +208,7 @@ import Testing
             for: TestPlatform.donor,
             isPrivileged: false
         ).record
-        #expect(donation.total.amount == 10_000)
+        expectEqual(donation.total.amount, 10_000)
         try await expectEqual(platform.available(), 0)
     }
 
@@ -221,8 +221,8 @@ import Testing
             let now = try await platform.services.database.snapshot().timestamp
             let totals = try await platform.causes.totals(of: cause, at: now)
             let history = try await platform.causes.history(of: cause, PageRequest(), at: now).page.items
-            #expect(totals.raised.amount == history.reduce(0) { $0 + $1.entry.money.amount })
-            #expect(totals.count == Int64(history.count))
+            expectEqual(totals.raised.amount, history.reduce(0) { $0 + $1.entry.money.amount })
+            expectEqual(totals.count, Int64(history.count))
         }
     }
 }

@@ -30,7 +30,7 @@ import Testing
     @Test(arguments: ["tok_late", "tok_timeout", "tok_twice"])
     func aLatePaymentSettlesWithoutPolling(source: String) async throws {
         let first = try await platform.take(500, from: source, key: "a")
-        #expect(first.status == 202)
+        expectEqual(first.status, 202)
         // The original request may still be running.
         try await expectEqual(reconcile(platform).waiting, 1)
         platform.model.advance(by: .seconds(3))
@@ -39,7 +39,7 @@ import Testing
         try await expectEqual(reconcile(platform), TopUps.Reconciled())
         let again = try await platform.take(500, from: source, key: "a")
         #expect(again.isReplay)
-        #expect(again.conclusion == first.conclusion)
+        expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
     }
@@ -140,16 +140,16 @@ import Testing
         for number in 1...UInt64(2 * ReconciledSince.looks) {
             let looked = try await platform.topUps.reconcile(since: since.since)
             // No time has passed, so the original request counts as still running.
-            #expect(looked.waiting == 1)
-            #expect(looked.oldest == old)
-            #expect(looked.next == nil)
+            expectEqual(looked.waiting, 1)
+            expectEqual(looked.oldest, old)
+            expectNil(looked.next)
             since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + number))
             #expect(since.since == (number > UInt64(ReconciledSince.looks) ? old : nil))
         }
         platform.model.advance(by: .seconds(3))
         let looked = try await platform.topUps.reconcile(since: since.since)
-        #expect(looked.settled == 1)
-        #expect(looked.oldest == nil)
+        expectEqual(looked.settled, 1)
+        expectNil(looked.oldest)
         since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + 1_000))
         let bound = try #require(since.since)
         #expect(bound > ended)
@@ -177,8 +177,8 @@ import Testing
             looked += 1
             place = step.next
         } while place != nil && looked < 100
-        #expect(place == nil)
-        #expect(settled == 2)
+        expectNil(place)
+        expectEqual(settled, 2)
     }
 
     @Test func anUnreadablePaymentBlocksNoOthers() async throws {
@@ -187,8 +187,8 @@ import Testing
         platform.model.damage(WalletKeys.topUp(damaged, of: TestPlatform.donor).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
         let looked = try await reconcile(platform)
-        #expect(looked.settled == 1)
-        #expect(looked.failed == 1)
+        expectEqual(looked.settled, 1)
+        expectEqual(looked.failed, 1)
         try await expectEqual(platform.available(UserID(8)), 7)
     }
 
@@ -202,10 +202,10 @@ import Testing
         platform.model.damage(LedgerKeys.hold(at: clearing, damaged).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
         let looked = try await platform.topUps.reconcile()
-        #expect(looked.settled == 2)
-        #expect(looked.failed == 1)
-        #expect(looked.next == nil)
-        #expect(looked.oldest == damaged)
+        expectEqual(looked.settled, 2)
+        expectEqual(looked.failed, 1)
+        expectNil(looked.next)
+        expectEqual(looked.oldest, damaged)
         try await expectEqual(platform.available(), 6)
         try await expectEqual(platform.available(UserID(8)), 7)
         try await expectEqual(reconcile(platform).failed, 1)
@@ -221,13 +221,13 @@ import Testing
         let topUps = TopUps(services, gateway: SandboxGateway())
         let first = try await topUps.reconcile()
         #expect(first.hasPassedOver)
-        #expect(first.failed == 1)
+        expectEqual(first.failed, 1)
         #expect(first.next != nil)
         let rest = try await topUps.reconcile(from: first.next)
         #expect(!rest.hasPassedOver)
-        #expect(rest.failed == 0)
-        #expect(rest.next == nil)
-        #expect(first.settled + rest.settled == 29)
+        expectEqual(rest.failed, 0)
+        expectNil(rest.next)
+        expectEqual(first.settled + rest.settled, 29)
         // Later scans must not treat the skipped home as settled.
         var since = ReconciledSince()
         for number in 0...UInt64(ReconciledSince.looks) {

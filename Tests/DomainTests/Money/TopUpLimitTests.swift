@@ -34,10 +34,10 @@ import Testing
         }
         let before = try await platform.services.database.snapshot()
         let refused = try await platform.take(1, from: "tok_late", key: "more")
-        #expect(refused.refusal == "too-many-unsettled")
+        expectEqual(refused.refusal, "too-many-unsettled")
         // Only the request is recorded, so that a retry gets the same response.
         let changed = platform.model.contents.filter { $0.entry.version > before.timestamp }
-        #expect(changed.map(\.key) == [TestPlatform.key("more", route: "POST /v1/wallet/top-ups").place.bytes])
+        expectEqual(changed.map(\.key), [TestPlatform.key("more", route: "POST /v1/wallet/top-ups").place.bytes])
         expect(try await platform.take(1, from: "tok_late", key: "more").isReplay)
         try await expectEqual(platform.take(greatest, by: Self.neighbour, key: "a").status, 201)
         try await expectEqual(platform.available(Self.neighbour), greatest)
@@ -51,7 +51,7 @@ import Testing
         for key in ["a", "b", "c"] { try await expectEqual(platform.take(1, from: "tok_late", key: key).status, 202) }
         for (source, currency) in [("tok_ok", TestPlatform.usd), ("tok_late", TestPlatform.jpy)] {
             let refused = try await platform.take(1, currency, from: source, key: "\(source) more")
-            #expect(refused.refusal == "too-many-unsettled")
+            expectEqual(refused.refusal, "too-many-unsettled")
         }
         try await settle()
         try await expectEqual(platform.take(1, key: "e").status, 201)
@@ -70,7 +70,7 @@ import Testing
         for number in 0..<10 {
             try await expectEqual(platform.take(90, key: "\(number)").status, 201)
             let declined = try await platform.take(90, from: "tok_declined", key: "no \(number)")
-            #expect(declined.refusal == "payment-declined")
+            expectEqual(declined.refusal, "payment-declined")
         }
         try await expectEqual(platform.breaches(), [])
     }
@@ -82,7 +82,7 @@ import Testing
             }
             return try await group.reduce(into: []) { $0.append($1) }
         }
-        #expect(statuses.compactMap { $0 } == [202, 202, 202])
+        expectEqual(statuses.compactMap { $0 }, [202, 202, 202])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -115,6 +115,6 @@ import Testing
         platform.model.damage(WalletKeys.unsettled(TestPlatform.donor).bytes, .counter(99))
         platform.model.damage(WalletKeys.takenIn(TestPlatform.donor).bytes, nil)
         let report = try await Verification(platform.services.database).run()
-        #expect(report.breaches.map(\.rule) == ["top-up-counters", "top-up-counters"])
+        expectEqual(report.breaches.map(\.rule), ["top-up-counters", "top-up-counters"])
     }
 }

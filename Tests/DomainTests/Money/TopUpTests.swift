@@ -13,21 +13,21 @@ import Testing
 
     @Test func aTopUpIsCreditedOnceAndReplayed() async throws {
         let first = try await platform.take(500, key: "a")
-        #expect(first.status == 201)
+        expectEqual(first.status, 201)
         #expect(!first.isReplay)
         let again = try await platform.take(500, key: "a")
         #expect(again.isReplay)
-        #expect(again.conclusion == first.conclusion)
+        expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
     }
 
     @Test func aDeclinedTopUpCreditsNothing() async throws {
         let first = try await platform.take(500, from: "tok_declined", key: "a")
-        #expect(first.refusal == "payment-declined")
+        expectEqual(first.refusal, "payment-declined")
         let again = try await platform.take(500, from: "tok_declined", key: "a")
         #expect(again.isReplay)
-        #expect(again.conclusion == first.conclusion)
+        expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.wallets.balances(of: TestPlatform.donor), [])
         try await expectEqual(platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items, [])
         try await expectEqual(platform.breaches(), [])
@@ -36,11 +36,11 @@ import Testing
     @Test(arguments: ["tok_late", "tok_timeout", "tok_twice"])
     func aTopUpStaysProcessingUntilTheGatewayDecides(source: String) async throws {
         let first = try await platform.take(500, from: source, key: "a")
-        #expect(first.status == 202)
+        expectEqual(first.status, 202)
         let id = TransferID(first.ids[0])
         let balance = try await platform.wallets.balances(of: TestPlatform.donor)[0]
-        #expect(balance.available.amount == 0)
-        #expect(balance.incoming == 500)
+        expectEqual(balance.available.amount, 0)
+        expectEqual(balance.incoming, 500)
         try await expectEqual(platform.breaches(), [])
         platform.model.advance(by: .seconds(3))
         for _ in 0..<3 {
@@ -49,7 +49,7 @@ import Testing
         try await expectEqual(platform.available(), 500)
         let again = try await platform.take(500, from: source, key: "a")
         #expect(again.isReplay)
-        #expect(again.conclusion == first.conclusion)
+        expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -107,7 +107,7 @@ import Testing
         let clearing = LedgerAccount.platform(.gatewayClearing, Home(namedBy: id))
         platform.model.damage(LedgerKeys.balance(of: clearing, TestPlatform.usd).bytes, .counter(-.max + 5))
         let full = try await platform.take(6, key: "b")
-        #expect(full.refusal == "balance-limit")
+        expectEqual(full.refusal, "balance-limit")
         expect(try await platform.take(6, key: "b").isReplay)
         try await expectEqual(platform.take(5, key: "c").status, 201)
         try await expectEqual(platform.available(), 6)
@@ -122,6 +122,6 @@ import Testing
         try await platform.take(500, key: "a")
         try await platform.take(700, TestPlatform.jpy, key: "b")
         let balances = try await platform.wallets.balances(of: TestPlatform.donor).map(\.available)
-        #expect(balances == [Money(700, TestPlatform.jpy), Money(500, TestPlatform.usd)])
+        expectEqual(balances, [Money(700, TestPlatform.jpy), Money(500, TestPlatform.usd)])
     }
 }

@@ -29,7 +29,7 @@ import Testing
             counts = report.counts
             sums = report.sums
             breaches = report.breaches.map { "\($0.rule): \($0.detail)" }.sorted()
-            #expect(report.breachCount == breaches.count)
+            expectEqual(report.breachCount, breaches.count)
         }
     }
 
@@ -126,16 +126,16 @@ import Testing
             #expect(progress.percent >= last.percent)
             last = progress
         }
-        #expect(report.breaches.map(\.rule) == keys.map { _ in "readable" })
-        #expect([last.keys, last.percent, last.breachCount] == [keys.count, 100, keys.count])
+        expectEqual(report.breaches.map(\.rule), keys.map { _ in "readable" })
+        expectEqual([last.keys, last.percent, last.breachCount], [keys.count, 100, keys.count])
     }
 
     @Test func theListOfBreachesIsLimitedOverAllLanes() async throws {
         let model = ModelBackend()
         for byte in UInt8.min...UInt8.max { model.damage([0x10, byte], .counter(1)) }
         let report = try await Verification(Database(model)).run()
-        #expect(report.breachCount == 256)
-        #expect(report.breaches.count == VerificationReport.breachesLimit)
+        expectEqual(report.breachCount, 256)
+        expectEqual(report.breaches.count, VerificationReport.breachesLimit)
     }
 
     @Test func aFailedReadIsRetriedButNotForEver() async throws {

@@ -53,14 +53,14 @@ import Testing
         _ = try await scene()
         let report = try await Verification(platform.services.database).run()
         #expect(report.holds)
-        #expect(report.counts.transfers == 3)
-        #expect(report.counts.entries == 4)
-        #expect(report.counts.holds == 2)
-        #expect(report.counts.donations == 1)
-        #expect(report.counts.topUps == 2)
-        #expect(report.counts.requests == 3)
-        #expect(report.sums.map(\.debits) == [130])
-        #expect(report.sums.map(\.pendingDebits) == [50])
+        expectEqual(report.counts.transfers, 3)
+        expectEqual(report.counts.entries, 4)
+        expectEqual(report.counts.holds, 2)
+        expectEqual(report.counts.donations, 1)
+        expectEqual(report.counts.topUps, 2)
+        expectEqual(report.counts.requests, 3)
+        expectEqual(report.sums.map(\.debits), [130])
+        expectEqual(report.sums.map(\.pendingDebits), [50])
     }
 
     /// A page of transfers needs more lookups than fit into one read.
@@ -70,7 +70,7 @@ import Testing
         for number in 0..<400 { try await platform.give([(cause, 1)], key: "g\(number)") }
         let report = try await Verification(platform.services.database).run()
         #expect(report.holds)
-        #expect(report.counts.donations == 400)
+        expectEqual(report.counts.donations, 400)
     }
 
     @Test func cancellationStopsVerification() async throws {

@@ -29,15 +29,15 @@ import Testing
 
     @Test func preferencesKeepTheValuesOfALaterRelease() throws {
         var preferences = try NoticePreferences(encoded: Later().encoded)
-        #expect(preferences.language == .english)
-        #expect(preferences.channels(of: .events) == [.email])
+        expectEqual(preferences.language, .english)
+        expectEqual(preferences.channels(of: .events), [.email])
         try expectEqual(Later(encoded: preferences.encoded), Later())
         preferences.choose([.inbox], for: .events)
         preferences.choose(.german)
         let changed = try Later(encoded: preferences.encoded)
         let expected: [UInt64] = [0x3_0202, 0x28_0002]
-        #expect(changed.language == "de")
-        #expect(changed.topics == expected)
+        expectEqual(changed.language, "de")
+        expectEqual(changed.topics, expected)
     }
 
     @Test func redeliveredAccountMailStaysInItsLane() async throws {

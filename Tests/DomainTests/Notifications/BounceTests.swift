@@ -83,8 +83,8 @@ import Testing
         expect(try await welcomed.take(report))
         expect(try await welcomed.isBounced)
         let delivery = try await welcomed.delivery
-        #expect(delivery.status == .failed)
-        #expect(delivery.tries.map(\.error) == [nil, "5.1.1 smtp; 550 no such mailbox"])
+        expectEqual(delivery.status, .failed)
+        expectEqual(delivery.tries.map(\.error), [nil, "5.1.1 smtp; 550 no such mailbox"])
         expect(try await welcomed.take(report))
         try await expectEqual(welcomed.delivery, delivery)
         _ = try await welcomed.jobs.notifications.deliveries.redeliver(delivery.id)
@@ -142,7 +142,7 @@ import Testing
             try await world.time.sleep(.seconds(10))
             return await world.server.accepted.map(\.mail.recipient)
         }
-        #expect(recipients == ["invitation-0@example.org", "invitation-1@example.org"])
+        expectEqual(recipients, ["invitation-0@example.org", "invitation-1@example.org"])
     }
 
     @Test(arguments: ["5.5.0", "5.0.0"]) func anUnavailableMailboxIsUnknownOnlyWithOutlooksStatus(
@@ -239,8 +239,8 @@ import Testing
 
     @Test func ordinaryAndMalformedMailsAreNotReports() async throws {
         let welcomed = try await WelcomeScene()
-        #expect(BounceReport(Array(welcomed.mail.utf8)) == nil)
-        #expect(BounceReport([]) == nil)
+        expectNil(BounceReport(Array(welcomed.mail.utf8)))
+        expectNil(BounceReport([]))
         let report = Array(Self.report(welcomed.mail).utf8)
         #expect(BounceReport(report) != nil)
         // Truncated reports, which lose each boundary in turn.
@@ -248,6 +248,6 @@ import Testing
         let nested = (0..<300).reduce("x") { inner, _ in
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\(inner)\r\n--b--\r\n"
         }
-        #expect(BounceReport(Array(nested.utf8)) == nil)
+        expectNil(BounceReport(Array(nested.utf8)))
     }
 }

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainNotifications
@@ -26,9 +27,10 @@ import Testing
     ]
 
     @Test(arguments: deferrals) func aDeferredMailIsBlamedOnItsCause(reason: String, party: FailureParty) {
-        #expect(DeliveryProvider.mail.party(of: .refusedForNow(reason: reason)) == party)
-        #expect(
-            DeliveryProvider.mail.party(of: CallResult.refusedForNow(reason: reason).redacted(from: .mail)) == party
+        expectEqual(DeliveryProvider.mail.party(of: .refusedForNow(reason: reason)), party)
+        expectEqual(
+            DeliveryProvider.mail.party(of: CallResult.refusedForNow(reason: reason).redacted(from: .mail)),
+            party
         )
     }
 
@@ -43,7 +45,7 @@ import Testing
         let (now, target) = (Instant(milliseconds: 0), Delivery.Target.user(UserID(1), NotificationID(2), device: nil))
         var delivery = Delivery(id: DeliveryID(3), channel, kind: "donation-receipt", to: target, at: now)
         delivery.note(stored, at: now)
-        #expect(delivery.redactedTries.map(\.error) == [shown])
+        expectEqual(delivery.redactedTries.map(\.error), [shown])
     }
 
     @Test(arguments: [
@@ -52,6 +54,6 @@ import Testing
         ("timeout", .outage),
     ])
     func aRefusedTextIsBlamedOnItsCause(reason: String, party: FailureParty) {
-        #expect(DeliveryProvider.texts.party(of: .refusedForNow(reason: reason)) == party)
+        expectEqual(DeliveryProvider.texts.party(of: .refusedForNow(reason: reason)), party)
     }
 }

@@ -28,7 +28,7 @@ import Testing
         await incidents.raise(Self.kind, "First")
         let stored = platform.model.contents
         await incidents.raise(Self.kind, "Second")
-        #expect(platform.model.contents == stored)
+        expectEqual(platform.model.contents, stored)
         platform.model.advance(by: .seconds(400))
         await incidents.raise(Self.kind, "Third")
         platform.model.advance(by: .seconds(400))
@@ -42,7 +42,7 @@ import Testing
         let (incidents, stored) = (Incidents(platform.services), platform.model.contents)
         await incidents.raise(Self.kind, "It drips")
         await expectEqual(incidents.open().count, 1)
-        #expect(platform.model.contents == stored)
+        expectEqual(platform.model.contents, stored)
         platform.model.level = .incidents
         await incidents.raise(Self.kind, "It drips")
         await expectEqual(Incidents(platform.services).open().count, 1)

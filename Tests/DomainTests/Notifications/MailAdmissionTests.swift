@@ -16,8 +16,8 @@ import Testing
         for number in 1...2 as ClosedRange<UInt64> { try await expectEqual(world.send(number, to: to), .sent) }
         try await expectEqual(world.send(3, to: to), .delayed)
         let usage = try await world.usage()
-        #expect(usage.usedMails == 2)
-        #expect(usage.delayedMails == 1)
+        expectEqual(usage.usedMails, 2)
+        expectEqual(usage.delayedMails, 1)
         #expect(usage.renewsAt != nil)
         try await expectEqual(world.status(3)?.delayedUntil, usage.renewsAt)
         try await world.run(after: .seconds(3_600))

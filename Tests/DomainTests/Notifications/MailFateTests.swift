@@ -66,8 +66,8 @@ import Testing
 
     @Test func aUsersFileKeepsItsNameAndCannotInjectAHeader() {
         let file = MailAttachment(name: "Grüße\r\n\".pdf", mediaType: "a/b\r\nBcc: eve@example.org", bytes: [])
-        #expect(file.nameParameter("filename") == "filename*=utf-8''Gr%C3%BC%C3%9Fe%22.pdf")
-        #expect(file.mediaType == "application/octet-stream")
+        expectEqual(file.nameParameter("filename"), "filename*=utf-8''Gr%C3%BC%C3%9Fe%22.pdf")
+        expectEqual(file.mediaType, "application/octet-stream")
     }
 
     @Test func aFileThatDoesNotFitIsNamed() throws {
@@ -76,7 +76,7 @@ import Testing
             MailAttachment(name: $0, mediaType: "a/b", bytes: Array(repeating: 0, count: $1))
         }
         content.omitLargeFiles(in: .english)
-        #expect(content.attachments.map(\.name) == ["note.txt"])
+        expectEqual(content.attachments.map(\.name), ["note.txt"])
         try #require(content.paragraphs.count == 1)
         #expect(content.paragraphs[0].contains("film.mp4"))
     }

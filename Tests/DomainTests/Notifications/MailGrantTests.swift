@@ -37,6 +37,6 @@ import Testing
             try carryOver.read(row)
         }
         let keys = try carryOver.finish { ([], []) }.map(\.key)
-        #expect(keys == [CarryOver.marker.bytes, MailGrant.keys.appending(UInt64(7)).bytes])
+        expectEqual(keys, [CarryOver.marker.bytes, MailGrant.keys.appending(UInt64(7)).bytes])
     }
 }

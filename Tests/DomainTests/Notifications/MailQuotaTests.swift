@@ -134,10 +134,11 @@ import Testing
                 } catch is UndeclaredExemption {}
             }
             let reviewed = Self.reviewed.filter { $0.templates.contains(notice.name) }.map { $0.causes }
-            #expect(reviewed == [accepted], "list \(notice.name) once, with its exemptions and their reason")
+            expectEqual(reviewed, [accepted], "list \(notice.name) once, with its exemptions and their reason")
         }
-        #expect(
-            Self.reviewed.flatMap { $0.templates }.count == Self.templates.count,
+        expectEqual(
+            Self.reviewed.flatMap { $0.templates }.count,
+            Self.templates.count,
             "a listed template does not exist"
         )
     }

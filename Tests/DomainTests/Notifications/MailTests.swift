@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -46,7 +47,7 @@ import Testing
         let text = String(repeating: "Müller = Söhne \u{1F469}\u{200D}\u{1F467} ", count: 20) + " \nend "
         let folded = Mail.quotedPrintable(text)
         #expect(folded.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 76 })
-        #expect(Self.decode(folded) == text)
+        expectEqual(Self.decode(folded), text)
         let words = Mail.encoded(text.replacing("\n", with: ""))
         #expect(words.split(separator: "\r\n ").allSatisfy { $0.utf8.count <= 75 && $0.hasPrefix("=?utf-8?B?") })
     }

@@ -25,8 +25,8 @@ import Testing
             return await (delays, world.server.accepted, world.server.attempts)
         }
         #expect(delays.allSatisfy { $0 < .seconds(5) }, "\(delays)")
-        #expect(accepted.count == 1_010)
-        #expect(Set(accepted.map(\.mail.recipient)).count == 1_010)
+        expectEqual(accepted.count, 1_010)
+        expectEqual(Set(accepted.map(\.mail.recipient)).count, 1_010)
         let rate = 1_010 / (try #require(accepted.last).at / .seconds(1))
         #expect(rate > 0.8 * Double(MailingWorld.Server.perSecond))
         #expect(attempts < 1_500, "the rate comes from pacing, and not from constant retries")
@@ -109,12 +109,12 @@ import Testing
         let now = Instant(milliseconds: 1_000_000)
         let order: [MailPriority] = [.transactional, .transactional, .bulk, .account]
         let admitted = order.map { rate.admit(100, $0, maxPerMinute: 240, at: now) }
-        #expect(admitted == [5, 0, 0, 3])
+        expectEqual(admitted, [5, 0, 0, 3])
     }
 
     @Test func aWarningAboutNewAccessDoesNotWaitBehindAMailing() {
         for notice in [Notices.managerAdded, Notices.ownerAdded, Notices.webhookAdded] {
-            #expect(notice.mailPriority == .transactional, "\(notice.name)")
+            expectEqual(notice.mailPriority, .transactional, "\(notice.name)")
         }
     }
 
@@ -123,6 +123,6 @@ import Testing
         let now = Instant(milliseconds: 1_000_000)
         rate.recordThrottled(at: now)
         let admitted = [0, 60, 121].map { rate.admit(100, .bulk, maxPerMinute: 0, at: now.advanced(by: .seconds($0))) }
-        #expect(admitted == [0, 1, 100])
+        expectEqual(admitted, [0, 1, 100])
     }
 }

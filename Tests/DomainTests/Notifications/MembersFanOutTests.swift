@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainNotifications
@@ -29,7 +30,7 @@ import Testing
         try await jobs.drain()
         for (user, expected) in [(first, 1), (last, beyondFirstBatch)] {
             let inbox = try await jobs.services.database.snapshot().notifications(of: user).collect()
-            for notice in notices { #expect(inbox.count { $0.record.notice == notice.rawValue } == expected) }
+            for notice in notices { expectEqual(inbox.count { $0.record.notice == notice.rawValue }, expected) }
         }
     }
 }

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -54,7 +55,7 @@ import Testing
             "Saturday 28 February 2026", "Samstag, 28. Februar 2026", "sábado, 28 de febrero de 2026",
             "samedi 28 février 2026",
         ]
-        #expect(Language.allCases.map { $0.textWithWeekday(of: date) } == expected)
+        expectEqual(Language.allCases.map { $0.textWithWeekday(of: date) }, expected)
     }
 
     @Test func onlyLinksToTheSiteHideTheirAddress() {
@@ -63,12 +64,12 @@ import Testing
         content.paragraphs = ["Your <gift>:\nhttps://a.org/1", "https://a.org/2", "Sign in:\nhttps://a.org.example/"]
         let html = MailBody(subject: "", text: "Hello", content: content).html
         let labels = html.matches(of: #/>([^<>]+)</a>/#).map { String($0.1) }
-        #expect(labels == ["Your &lt;gift&gt;", "https://a.org/2", "https://a.org.example/"])
+        expectEqual(labels, ["Your &lt;gift&gt;", "https://a.org/2", "https://a.org.example/"])
 
         content.action = "Pay <£800>"
         content.paragraphs = ["https://b.org/", "https://a.org/1", "https://a.org/2"]
         let named = MailBody(subject: "", text: "", content: content).html.matches(of: #/>([^<>]+)</a>/#).map(\.1)
-        #expect(named == ["https://b.org/", "Pay &lt;£800&gt;", "https://a.org/2"])
+        expectEqual(named, ["https://b.org/", "Pay &lt;£800&gt;", "https://a.org/2"])
     }
 
     /// Dispatch names the action when it adds the link.
@@ -88,8 +89,8 @@ import Testing
 
     @Test func amountsAreFormattedAsOnPages() throws {
         let (pounds, francs) = (try #require(Currency("GBP")), try #require(Currency("CHF")))
-        #expect(Money(110_000, pounds).formatted(in: .english) == "£1,100")
-        #expect(Money(110_005, pounds).formatted(in: .german) == "1.100,05\u{A0}£")
-        #expect(Money(-1_200, francs).formattedExactly(in: .english) == "−CHF\u{A0}12.00")
+        expectEqual(Money(110_000, pounds).formatted(in: .english), "£1,100")
+        expectEqual(Money(110_005, pounds).formatted(in: .german), "1.100,05\u{A0}£")
+        expectEqual(Money(-1_200, francs).formattedExactly(in: .english), "−CHF\u{A0}12.00")
     }
 }

@@ -84,13 +84,13 @@ import Testing
         try await given.jobs.drain()
         try await given.jobs.drain(for: .seconds(3_600), steps: 4)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.donor, PageRequest()).items
-        #expect(inbox.map(\.kind) == ["donation-receipt", "welcome"])
-        #expect(inbox.first?.title == "Receipt for your gift of 12.50 USD")
-        #expect(inbox.first?.text.contains("12.50 USD: A well for the village") == true)
+        expectEqual(inbox.map(\.kind), ["donation-receipt", "welcome"])
+        expectEqual(inbox.first?.title, "Receipt for your gift of 12.50 USD")
+        expectEqual(inbox.first?.text.contains("12.50 USD: A well for the village"), true)
         let receipts = await given.jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "donation-receipt" }
-        #expect(receipts.count == 1)
+        expectEqual(receipts.count, 1)
         await expectEqual(given.jobs.outside.mails.last?.recipient, "ada@example.org")
-        #expect(Self.field("Gala-Repeat", receipts[0]) == nil)
+        expectNil(Self.field("Gala-Repeat", receipts[0]))
     }
 
     @Test func batchedReceiptsKeepTheOrderOfDonations() async throws {
@@ -101,11 +101,11 @@ import Testing
         try await given.jobs.drain()
         let inbox = try await given.jobs.notifications.inbox.list(of: given.donor, PageRequest()).items
         let receipts = inbox.filter { $0.kind == "donation-receipt" }
-        #expect(receipts.count == 5)
-        #expect(receipts.map(\.subject.id) == receipts.map(\.subject.id).sorted(by: >))
+        expectEqual(receipts.count, 5)
+        expectEqual(receipts.map(\.subject.id), receipts.map(\.subject.id).sorted(by: >))
         #expect(receipts.allSatisfy { $0.text.contains("12.50 USD: A well for the village") })
         let notices = await given.jobs.outside.messages.map { Self.field("Gala-Notice", $0) }
-        #expect(notices.count { $0 == "donation-receipt" } == 5)
+        expectEqual(notices.count { $0 == "donation-receipt" }, 5)
         await expectEqual(given.jobs.outside.posts.count, 5)
     }
 
@@ -117,13 +117,13 @@ import Testing
         let user = try await jobs.user("ada").record.id
         try await jobs.drain(for: .seconds(600), steps: 20)
         let mails = await jobs.outside.messages
-        #expect(mails.count == 3)
-        #expect(Set(mails.map { Self.field("Message-ID", $0) }).count == 1)
-        #expect(mails.map { Self.field("Gala-Repeat", $0) } == [nil, nil, "3"])
+        expectEqual(mails.count, 3)
+        expectEqual(Set(mails.map { Self.field("Message-ID", $0) }).count, 1)
+        expectEqual(mails.map { Self.field("Gala-Repeat", $0) }, [nil, nil, "3"])
         let delivery = try #require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
-        #expect(delivery.status == .delivered)
+        expectEqual(delivery.status, .delivered)
         #expect(delivery.isRepeat)
-        #expect(delivery.tries.map(\.error) == ["451 later", "no reply", nil])
+        expectEqual(delivery.tries.map(\.error), ["451 later", "no reply", nil])
         var filter = Deliveries.Filter()
         filter.user = user
         try await expectEqual(jobs.notifications.deliveries.list(filter, PageRequest()).items.count, 1)
@@ -174,8 +174,8 @@ import Testing
         try await jobs.drain()
         let deliveries = jobs.notifications.deliveries
         let waiting = try #require(try await deliveries.list(.init(), PageRequest()).items.first)
-        #expect(waiting.status == .waiting)
-        #expect(waiting.tries.last?.error == "550 relay not permitted")
+        expectEqual(waiting.status, .waiting)
+        expectEqual(waiting.tries.last?.error, "550 relay not permitted")
         try await jobs.drain(for: .seconds(60), steps: 2)
         try await expectEqual(deliveries.list(.init(), PageRequest()).items.first?.status, .delivered)
         #expect(try await !jobs.notifications.inbox.preferences(of: user.record.id).isBounced)
@@ -226,7 +226,7 @@ import Testing
             ["donation-receipt"]
         )
         let all = try await inbox.list(of: given.donor, PageRequest()).items
-        #expect(all.map { $0.readAt != nil } == [false, true])
+        expectEqual(all.map { $0.readAt != nil }, [false, true])
         await #expect(throws: DomainError.self) { try await inbox.read(upTo: first.id, by: given.organizer) }
     }
 
@@ -246,7 +246,7 @@ import Testing
             try await jobs.drain(for: .seconds(1))
         }
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
-        #expect(mails.count == 2)
+        expectEqual(mails.count, 2)
         let (old, new) = (try Self.token(mails[0]), try Self.token(mails[1]))
         await #expect(throws: Accounts.resetExpired) {
             _ = try await jobs.accounts.completeReset(old, passwordHash: "x")
@@ -276,7 +276,7 @@ import Testing
             try await jobs.drain(for: .seconds(1))
         }
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
-        #expect(mails.count == 5)
+        expectEqual(mails.count, 5)
         let token = try Self.token(try #require(mails.last))
         try await jobs.accounts.checkReset(token)
         try await jobs.drain(for: .seconds(1_800))
@@ -296,8 +296,8 @@ import Testing
         try await given.give()
         try await given.jobs.drain(for: .seconds(900), steps: 60)
         let bodies = await given.jobs.outside.bodies.map { $0.split(separator: " ").last.map(String.init) ?? "" }
-        #expect(bodies.suffix(2) == ["Two", "Three"])
-        #expect(Set(bodies.dropLast(2)) == ["One"])
+        expectEqual(bodies.suffix(2), ["Two", "Three"])
+        expectEqual(Set(bodies.dropLast(2)), ["One"])
     }
 
     @Test func requestsAreSignedByBothKeysForADay() async throws {
@@ -312,17 +312,17 @@ import Testing
         let id = try #require(fields["webhook-id"])
         let time = try #require(fields["webhook-timestamp"])
         let signatures = try #require(fields["webhook-signature"]).split(separator: " ")
-        #expect(signatures.count == 2)
+        expectEqual(signatures.count, 2)
         let secret = try #require(Base64.decodePadded(webhook.secret.dropFirst(6)))
         let digest = SeededSecrets().digest(Array("\(id).\(time).".utf8) + post.body, key: secret)
-        #expect(signatures.last == "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
-        #expect(post.author == .user)
+        expectEqual(signatures.last, "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
+        expectEqual(post.author, .user)
         #expect(String(decoding: post.body, as: UTF8.self).hasPrefix("donation.received"))
         try await given.jobs.drain(for: .seconds(86_401))
         _ = try await webhooks.test(webhook.id, by: given.organizer)
         try await given.jobs.drain()
         let last = await given.jobs.outside.posts.last?.headers.first { $0.name == "webhook-signature" }
-        #expect(last?.value.split(separator: " ").count == 1)
+        expectEqual(last?.value.split(separator: " ").count, 1)
     }
 
     @Test func aGoneWebhookIsDisabledAndItsOwnerNotified() async throws {
@@ -335,13 +335,13 @@ import Testing
         let webhooks = given.jobs.notifications.webhooks
         try await expectEqual(webhooks.webhook(webhook.id, by: given.organizer).record.status, .disabled)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.organizer, PageRequest()).items
-        #expect(inbox.first?.kind == "webhook-disabled")
+        expectEqual(inbox.first?.kind, "webhook-disabled")
         let mail = try #require(await given.jobs.outside.messages.last)
         let link = try #require(Self.field("List-Unsubscribe", mail))
         let token = try #require(link.split(separator: "/").last).dropLast()
         try await given.jobs.notifications.inbox.unsubscribe(String(token))
         let chosen = try await given.jobs.notifications.inbox.preferences(of: given.organizer).chosen
-        #expect(chosen.channels(of: .events) == [.inbox])
+        expectEqual(chosen.channels(of: .events), [.inbox])
         await #expect(throws: DomainError.notFound) { _ = try await webhooks.webhook(webhook.id, by: given.donor) }
     }
 }

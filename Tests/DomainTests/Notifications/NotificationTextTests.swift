@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -12,17 +13,17 @@ import Testing
 
     @Test func amountsAreLocalized() throws {
         let kwd = try #require(Currency("KWD"))
-        #expect(Money(1_250, Self.usd).text(in: .english) == "12.50 USD")
-        #expect(Money(-5, Self.usd).text(in: .german) == "-0,05 USD")
-        #expect(Money(1_250, Self.jpy).text(in: .french) == "1250 JPY")
-        #expect(Money(1_250, kwd).text(in: .spanish) == "1,250 KWD")
+        expectEqual(Money(1_250, Self.usd).text(in: .english), "12.50 USD")
+        expectEqual(Money(-5, Self.usd).text(in: .german), "-0,05 USD")
+        expectEqual(Money(1_250, Self.jpy).text(in: .french), "1250 JPY")
+        expectEqual(Money(1_250, kwd).text(in: .spanish), "1,250 KWD")
     }
 
     @Test func placeholdersInArgumentsAreNotExpanded() {
         let facts = [NoticeArgument("name", .text("{username} {x}")), NoticeArgument("username", .text("ada"))]
         let text = NoticeText(Notices.welcome, facts, in: .english)
-        #expect(text.title == "Welcome, {username} {x}")
-        #expect(text.text == "Your account ada is ready.")
+        expectEqual(text.title, "Welcome, {username} {x}")
+        expectEqual(text.text, "Your account ada is ready.")
     }
 
     /// A name must not reorder the text around it.
@@ -32,7 +33,7 @@ import Testing
     ])
     func bidirectionalNamesAreIsolated(name: String, shown: String) {
         let text = NoticeText(Notices.welcome, [NoticeArgument("name", .text(name))], in: .english)
-        #expect(Array(text.title.unicodeScalars) == Array("Welcome, \(shown)".unicodeScalars))
+        expectEqual(Array(text.title.unicodeScalars), Array("Welcome, \(shown)".unicodeScalars))
         let cause = NoticeArgument("causes", .share(of: name, Money(1_250, Self.usd)))
         let receipt = NoticeText(Notices.donationReceipt, [cause], in: .english)
         #expect(receipt.text.contains("\n12.50 USD: \(shown)\n"))
@@ -49,20 +50,21 @@ import Testing
                     }
                 )
             }
-            #expect(Set(names).count == 1, "\(notice.name)")
+            expectEqual(Set(names).count, 1, "\(notice.name)")
             #expect(Language.allCases.allSatisfy { notice.words[$0] != nil }, "\(notice.name)")
         }
-        #expect(
-            Set(TemplateCatalog(Capabilities.all).all.map(\.name)).count == TemplateCatalog(Capabilities.all).all.count
+        expectEqual(
+            Set(TemplateCatalog(Capabilities.all).all.map(\.name)).count,
+            TemplateCatalog(Capabilities.all).all.count
         )
     }
 
     @Test func phoneNumbersAreNormalized() {
         for text in ["+49 30 901820", "0049-30-901820", "+49 (30) 90.18.20", "+49/30/901820"] {
-            #expect(PreferencesChange.phoneNumber(text) == "+4930901820", "\(text)")
+            expectEqual(PreferencesChange.phoneNumber(text), "+4930901820", "\(text)")
         }
         for text in ["", "030 901820", "+", "+49", "+49 30 abc", "+1234567890123456"] {
-            #expect(PreferencesChange.phoneNumber(text) == nil, "\(text)")
+            expectNil(PreferencesChange.phoneNumber(text), "\(text)")
         }
     }
 
@@ -72,10 +74,10 @@ import Testing
         preferences.choose([.inbox, .push], for: .events)
         preferences.choose([], for: .receipts)
         let read = try NoticePreferences(encoded: preferences.encoded)
-        #expect(read == preferences)
-        #expect(read.channels(of: .events) == [.inbox, .push])
-        #expect(read.channels(of: .receipts) == [.email])
-        #expect(read.channels(of: .offers) == [.inbox, .email])
+        expectEqual(read, preferences)
+        expectEqual(read.channels(of: .events), [.inbox, .push])
+        expectEqual(read.channels(of: .receipts), [.email])
+        expectEqual(read.channels(of: .offers), [.inbox, .email])
     }
 
     @Test func linkTokensAreValidWhileTheirKeyIsConfigured() throws {
@@ -85,11 +87,11 @@ import Testing
         let new = LinkTokens([[2], [1]], secrets)
         let found = try #require(new.subscription(token))
         #expect(found == (UserID(7), .events))
-        #expect(LinkTokens([[2]], secrets).subscription(token) == nil)
-        #expect(new.subscription(String(token.dropLast())) == nil)
-        #expect(old.reset(5) == old.reset(5))
+        expectNil(LinkTokens([[2]], secrets).subscription(token))
+        expectNil(new.subscription(String(token.dropLast())))
+        expectEqual(old.reset(5), old.reset(5))
         #expect(old.reset(5) != old.reset(6))
-        #expect(old.reset(5).utf8.count == 43)
+        expectEqual(old.reset(5).utf8.count, 43)
     }
 
     @Test func webhookURLsAreValidated() {
@@ -102,12 +104,12 @@ import Testing
             #expect(codes(url).isEmpty, "\(url)")
         }
         for url in ["", "http://example.org", "https://", "https://a b", "https://u:p@example.org", "https://x:0/"] {
-            #expect(codes(url) == ["invalid-url"], "\(url)")
+            expectEqual(codes(url), ["invalid-url"], "\(url)")
         }
         for url in [
             "https://127.0.0.1/x", "https://localhost", "https://[::1]:1/", "https://0x7f.1/", "https://10.1.2.3",
         ] {
-            #expect(codes(url) == ["private-address"], "\(url)")
+            expectEqual(codes(url), ["private-address"], "\(url)")
             #expect(codes(url, allowsPrivate: true).isEmpty, "\(url)")
         }
         #expect(codes("http://127.0.0.1:7201/hooks/a", allowsPrivate: true).isEmpty)

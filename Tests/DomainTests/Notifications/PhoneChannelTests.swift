@@ -155,7 +155,7 @@ import Testing
         let world = try await World()
         for number in 0...PushSubscription.limit { try await world.subscribe("\(number)") }
         let endpoints = try await world.webPush.subscriptions(of: world.user).map(\.address.endpoint)
-        #expect(endpoints == (1...PushSubscription.limit).map { "https://push.example.org/\($0)" })
+        expectEqual(endpoints, (1...PushSubscription.limit).map { "https://push.example.org/\($0)" })
     }
 
     @Test func aRenewalReplacesTheSubscriptionAndCreatesNone() async throws {
@@ -196,10 +196,10 @@ import Testing
         }
         let sent = await world.jobs.outside.posts.dropFirst(2)
         let lifetimes = sent.compactMap { Int($0.headers.first?.value ?? "") }
-        #expect(lifetimes.map { ($0 + 1) / 5 * 5 } == [45, 45, 25, 25])
-        #expect(sent.count { $0.headers.contains(.init("Urgent", "true")) } == 2)
+        expectEqual(lifetimes.map { ($0 + 1) / 5 * 5 }, [45, 45, 25, 25])
+        expectEqual(sent.count { $0.headers.contains(.init("Urgent", "true")) }, 2)
         let deliveries = try await world.jobs.notifications.deliveries.list(.init(), PageRequest(limit: 2)).items
-        #expect(deliveries.map(\.status) == [.failed, .failed])
+        expectEqual(deliveries.map(\.status), [.failed, .failed])
         #expect(deliveries.allSatisfy { $0.isRepeat })
         try await world.verify()
     }
@@ -211,11 +211,11 @@ import Testing
         await world.jobs.outside.answer([.refusedForGood(reason: "21610", isRecipient: true)])
         try await world.notify()
         let sent = await world.jobs.outside.bodies
-        #expect(sent.last?.hasPrefix("Gala: Your password was changed\nhttps://gala.example.org/me/inbox/") == true)
+        expectEqual(sent.last?.hasPrefix("Gala: Your password was changed\nhttps://gala.example.org/me/inbox/"), true)
         let stopped = try await world.preferences()
         #expect(stopped.hasStoppedTexts)
         #expect(!stopped.isPhoneConfirmed)
-        #expect(stopped.bouncedAddress == nil)
+        expectNil(stopped.bouncedAddress)
         try await world.notify()
         await expectEqual(world.jobs.outside.bodies, sent)
         try await world.verify()

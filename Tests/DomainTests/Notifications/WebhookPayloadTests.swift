@@ -39,11 +39,11 @@ import Testing
             to: OrganizationID(7),
             at: Instant(milliseconds: 1_000)
         )
-        #expect(job.encoded == StoredJob(event).encoded)
-        #expect(job.subject == 9)
+        expectEqual(job.encoded, StoredJob(event).encoded)
+        expectEqual(job.subject, 9)
 
         let decoded = try WebhookDispatch(encoded: StoredJob(event).encoded)
-        #expect(decoded.type.event == .eventCancelled)
+        expectEqual(decoded.type.event, .eventCancelled)
         try expectEqual(EventPayload(encoded: decoded.encoded).event, event)
     }
 }

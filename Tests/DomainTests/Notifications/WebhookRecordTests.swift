@@ -28,7 +28,7 @@ import Testing
 
     @Test func unknownEventTypesSurviveARewriteUntilTheListIsReplaced() throws {
         var webhook = try Webhook(encoded: LaterWebhook().encoded)
-        #expect(webhook.events == [.eventUpdated])
+        expectEqual(webhook.events, [.eventUpdated])
         webhook.status = .disabled
         try expectEqual(LaterWebhook(encoded: webhook.encoded).events, [2, 999])
         webhook.events = [.eventCancelled]

@@ -148,9 +148,9 @@ struct AdmissionNode {
             CardTesting(money.services, policy: policy, mode: .test),
             CardTesting(money.services, policy: policy, mode: .live)
         )
-        #expect([test.perUser, test.perAddress, live.perUser, live.perAddress] == [nil, nil, 10, 50])
+        expectEqual([test.perUser, test.perAddress, live.perUser, live.perAddress], [nil, nil, 10, 50])
         policy.declinesPerUser = 2
-        #expect(CardTesting(money.services, policy: policy, mode: .test).perUser == 2)
+        expectEqual(CardTesting(money.services, policy: policy, mode: .test).perUser, 2)
     }
 
     @Test func declinesAreCountedForTheirEventAndThenDeleted() async throws {

@@ -16,14 +16,14 @@ import Testing
     @Test func aGiftFromACardReachesItsCausesAndTheirOrganizers() async throws {
         let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
         let given = try await platform.give([(a, 300), (b, 200)], key: "g")
-        #expect(given.status == 201)
+        expectEqual(given.status, 201)
         #expect(!given.isReplay)
         try await expectEqual(platform.raised(by: a), 300)
         try await expectEqual(platform.raised(by: b), 200)
         let history = try await platform.money.causes.history(of: a, for: TestPlatform.organizer, PageRequest())
         let posting = try #require(history.page.items.first)
-        #expect(posting.donor(for: history.viewer) == TestPlatform.donor)
-        #expect(posting.message(for: .organizer) == "Good luck")
+        expectEqual(posting.donor(for: history.viewer), TestPlatform.donor)
+        expectEqual(posting.message(for: .organizer), "Good luck")
         expect(try await platform.give([(a, 300), (b, 200)], key: "g").isReplay)
         try await expectEqual(platform.breaches(), [])
     }
@@ -38,21 +38,21 @@ import Testing
     func everyCardReachesAFinalStatusWithoutPolling(source: String, first: Int, end: Donation.Status) async throws {
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 500)], from: source, key: "g")
-        #expect(given.status == first)
+        expectEqual(given.status, first)
         try await platform.pass(12)
         let listed = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items
-        #expect(listed.map(\.record.status) == [end])
+        expectEqual(listed.map(\.record.status), [end])
         try await expectEqual(platform.raised(by: cause), end == .succeeded ? 500 : 0)
         let again = try await platform.give([(cause, 500)], from: source, key: "g")
         #expect(again.isReplay)
-        #expect(again.conclusion == given.conclusion)
+        expectEqual(again.conclusion, given.conclusion)
         try await expectEqual(platform.breaches(), [])
     }
 
     @Test func aDeclinedCardGivesNothingAndLeavesNothingHeld() async throws {
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 500)], from: "tok_declined", key: "g")
-        #expect(given.refusal == "payment-declined")
+        expectEqual(given.refusal, "payment-declined")
         expect(try await platform.give([(cause, 500)], from: "tok_declined", key: "g").isReplay)
         try await expectEqual(
             platform.give([(cause, 500)], from: "tok_unheard_of", key: "h").refusal,
@@ -60,15 +60,15 @@ import Testing
         )
         let report = try await Verification(platform.services.database).run()
         #expect(report.holds)
-        #expect(report.counts.holds == 0)
-        #expect(report.counts.payments == 2)
+        expectEqual(report.counts.holds, 0)
+        expectEqual(report.counts.payments, 2)
         try await expectEqual(platform.breaches(), [])
     }
 
     @Test func topUpsUseTheSamePaymentFlow() async throws {
         try await expectEqual(platform.take(500, key: "a").status, 201)
         let late = try await platform.take(300, from: "tok_timeout", key: "b")
-        #expect(late.status == 202)
+        expectEqual(late.status, 202)
         try await expectEqual(platform.take(300, from: "tok_declined", key: "c").refusal, "payment-declined")
         try await platform.pass(10)
         try await expectEqual(platform.money.available(), 800)
@@ -84,14 +84,14 @@ import Testing
         let cause = try await platform.money.cause()
         // The redirect needs a return URL.
         let blind = try await platform.give([(cause, 500)], from: "tok_action", key: "a")
-        #expect(blind.refusal == "payment-declined")
+        expectEqual(blind.refusal, "payment-declined")
         let given = try await platform.give(
             [(cause, 500)],
             from: "tok_action",
             returnURL: "https://a.example",
             key: "b"
         )
-        #expect(given.status == 202)
+        expectEqual(given.status, 202)
         let id = DonationID(given.ids[0])
         let seen = try await platform.donations.donation(id, for: TestPlatform.donor, isPrivileged: false).record
         let intent = try #require(seen.nextAction?.split(separator: "/").last).description
@@ -128,7 +128,7 @@ import Testing
         try await platform.pass(20)
         try await expectEqual(platform.raised(by: cause), 1_000)
         let now = Int64(platform.model.estimatedNow.milliseconds)
-        #expect(platform.world.with { $0.balance(at: now) }.map(\.amount) == [990])
+        expectEqual(platform.world.with { $0.balance(at: now) }.map(\.amount), [990])
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -83,7 +83,7 @@ import Testing
         let cause = try await platform.money.cause()
         platform.behaviors.set([.refusing(GatewayError(.amountTooSmall, "Amount must convert to at least 50 cents."))])
         let error = await #expect(throws: DomainError.self) { try await platform.give([(cause, 55)], key: "g") }
-        #expect(error?.faults.map(\.code) == ["unsupported-amount"])
+        expectEqual(error?.faults.map(\.code), ["unsupported-amount"])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -94,7 +94,7 @@ import Testing
             RecordedResponse(status: 202, content: [])
         }
         let stale = try await payment()
-        #expect(stale.nextAction == nil)
+        expectNil(stale.nextAction)
         try await platform.pass(6)
         // A node whose claim has expired creates a third, which is ignored too.
         let checkout = try #require(stale.checkout)
@@ -107,8 +107,8 @@ import Testing
         let shown = try await platform.payments.settle(stale, late) { payment, _ in payment }.value
         let sessions = platform.world.sessions().map(\.id)
         try #require(sessions.count == 3)
-        #expect(shown.checkout?.session == sessions[1])
-        #expect(shown.nextAction?.hasSuffix(sessions[1]) == true)
+        expectEqual(shown.checkout?.session, sessions[1])
+        expectEqual(shown.nextAction?.hasSuffix(sessions[1]), true)
     }
 
     @Test func clientsCannotSpendTheJobsBudgetForPolls() async {
@@ -118,7 +118,7 @@ import Testing
         for _ in 0..<500 {
             if await monitor.admitPoll(by: .client, at: now.advanced(by: .seconds(1))) { admitted += 1 }
         }
-        #expect(admitted == 110)
+        expectEqual(admitted, 110)
         expect(await monitor.admitPoll(by: .job, at: now))
     }
 }

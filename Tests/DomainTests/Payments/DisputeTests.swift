@@ -31,8 +31,8 @@ import Testing
         try await expectEqual(platform.raised(by: b), 0)
         try await expectEqual(platform.refund(given.ids[0], key: "r").refusal, "disputed")
         let funds = try await platform.refunds.balance(of: a, for: TestPlatform.organizer, isPrivileged: false).gifts
-        #expect(funds.received == 667)
-        #expect(funds.disputed == 667)
+        expectEqual(funds.received, 667)
+        expectEqual(funds.disputed, 667)
         try await expectEqual(platform.breaches(), [])
         platform.model.advance(by: .seconds(3))
         try await callBack()
@@ -77,19 +77,19 @@ import Testing
         try await expectEqual(platform.raised(by: cause), 1_000)
         let funds = try await platform.refunds.balance(of: cause, for: TestPlatform.organizer, isPrivileged: false)
             .gifts
-        #expect(funds.refunded == 400)
-        #expect(funds.disputed == 600)
+        expectEqual(funds.refunded, 400)
+        expectEqual(funds.disputed, 600)
         try await expectEqual(platform.breaches(), [])
     }
 
     /// Rounding must not lose a cent.
     @Test func partsAddUpToTheWhole() {
-        #expect(LargestRemainder.divide(100, by: [1, 1, 1]) == [34, 33, 33])
-        #expect(LargestRemainder.divide(10, by: [0, 5, 1]) == [0, 8, 2])
+        expectEqual(LargestRemainder.divide(100, by: [1, 1, 1]), [34, 33, 33])
+        expectEqual(LargestRemainder.divide(10, by: [0, 5, 1]), [0, 8, 2])
         for amount in 0...50 as ClosedRange<Int64> {
             for weights in [[3, 5, 7], [1, 1], [9, 0, 2, 2]] as [[Int64]] {
                 let parts = LargestRemainder.divide(amount, by: weights)
-                #expect(parts.reduce(0, +) == amount)
+                expectEqual(parts.reduce(0, +), amount)
                 #expect(parts.allSatisfy { $0 >= 0 })
             }
         }
@@ -123,7 +123,7 @@ import Testing
         }
         let reason = "The ledger is in test mode, and this node's gateway is not."
         let report = try await live.advanceCharge(of: platform.lastPayment(), timeout: .seconds(1))
-        #expect(report.state == .unknown(reason: reason))
+        expectEqual(report.state, .unknown(reason: reason))
         try await expectEqual(platform.funds(of: cause), 1_000)
 
         platform.world.expireKey()

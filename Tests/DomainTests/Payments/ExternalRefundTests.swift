@@ -52,7 +52,7 @@ import Testing
             for: TestPlatform.donor,
             isPrivileged: false
         )
-        #expect(donation.record.legs.map(\.refunded) == [67, 33])
+        expectEqual(donation.record.legs.map(\.refunded), [67, 33])
         try await expectSettled(a, at: 600)
     }
 

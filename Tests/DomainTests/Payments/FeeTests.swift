@@ -202,6 +202,6 @@ import Testing
         payment.fees?.shares[0].deducted = 100
         _ = try await platform.services.database.transact { try await $0.save(payment, replacing: old) }
         let breaches = try await Verification(platform.services.database).run().breaches
-        #expect(breaches.map(\.rule).sorted() == ["event-funds", "fees", "fees"])
+        expectEqual(breaches.map(\.rule).sorted(), ["event-funds", "fees", "fees"])
     }
 }

@@ -21,7 +21,7 @@ import Testing
         ] as [(Int, String?, String, FailureParty?)]
     )
     func errorsHaveAParty(status: Int, code: String?, message: String, party: FailureParty?) {
-        #expect(GatewayError(status: status, code: code, message: message).party == party)
+        expectEqual(GatewayError(status: status, code: code, message: message).party, party)
     }
 
     @Test func aLostCancellationDoesNotTurnAPausedAccountIntoADecline() async throws {

@@ -59,8 +59,8 @@ import Testing
         try await expectEqual(read(payment, as: .returnPage).fee, 5)
         node.model.advance(by: .seconds(120))
         try await node.pass(1)
-        #expect(world.calls == [.checkout, .settlement])
-        #expect(node.model.commits - before == 3)
+        expectEqual(world.calls, [.checkout, .settlement])
+        expectEqual(node.model.commits - before, 3)
         try await expectEqual(node.breaches(), [])
     }
 
@@ -68,21 +68,21 @@ import Testing
         let payment = try await checkout()
         try pay(payment)
         try await otherNode().payments.heard(ofIntent: #require(world.sessions().first?.intent), payment: payment.id)
-        #expect(world.calls == [.checkout])
+        expectEqual(world.calls, [.checkout])
     }
 
     @Test func oneOfManyReadersCreatesTheSession() async throws {
         node.behaviors.set([.requestLost, .requestLost])
         let payment = try await checkout()
         try await read(payment, as: .forwardingPage)
-        #expect(world.calls.count == 1)
+        expectEqual(world.calls.count, 1)
         node.model.advance(by: .seconds(6))
         try await read(payment, as: .forwardingPage)
         // Neither a node that read the payment before that claim, nor a reload, nor the job repeats the call.
         _ = try await otherNode().payments.refresh(payment)
         try await read(payment, as: .forwardingPage, on: otherNode())
         try await node.pass(1)
-        #expect(world.calls.count == 2)
+        expectEqual(world.calls.count, 2)
         try await node.pass(15)
         expect(try await stored(payment).nextAction != nil)
         expectEqual(world.sessions().count, 1)
@@ -119,7 +119,7 @@ import Testing
         try await read(payment, as: .forwardingPage)
         try await expectEqual(stored(payment).checkout?.session, unstored.session)
         #expect(unstored.opensSession)
-        #expect(world.sessions().count == 1)
+        expectEqual(world.sessions().count, 1)
     }
 
     @Test func repeatedClaimsBackOff() async throws {
@@ -129,7 +129,7 @@ import Testing
             node.model.advance(by: .seconds(1))
             try await read(payment, as: .forwardingPage)
         }
-        #expect(world.calls.count == 7)
+        expectEqual(world.calls.count, 7)
     }
 
     @Test func concurrentReadersShareOneCall() async throws {
@@ -140,7 +140,7 @@ import Testing
         while await reads.waiting(for: payment.id) == 0, world.calls.count == 1 { await Task.yield() }
         _ = try await reads.ending(payment.id) { try await node.payments.refresh(payment) }
         try await expectEqual(joined.status, .succeeded)
-        #expect(world.calls.count == 2)
+        expectEqual(world.calls.count, 2)
     }
 
     @Test func aCallbackDoesNotJoinAnEarlierRead() async throws {
@@ -165,7 +165,7 @@ import Testing
         }
         try await otherNode().callBack()
         try await expectEqual(shown.status, .succeeded)
-        #expect(world.calls == [.checkout, .settlement])
+        expectEqual(world.calls, [.checkout, .settlement])
     }
 
     @Test func theReturnPageAsksIfNoCallbackComes() async throws {
@@ -187,7 +187,7 @@ import Testing
         node.model.advance(by: PaymentJob.relaxedPollDelay)
         try await node.pass(1)
         try await expectEqual(stored(payment).status, .succeeded)
-        #expect(world.calls == [.checkout, .poll])
+        expectEqual(world.calls, [.checkout, .poll])
     }
 
     @Test(arguments: [false, true]) func aRequestReadsAfreshAfterItsOwnCallOrAnothers(joins: Bool) async throws {
@@ -217,19 +217,19 @@ import Testing
         world.callInterval = .milliseconds(800)
         var payments: [Payment] = []
         for user: UInt64 in 100..<105 { payments.append(try await checkout(user)) }
-        #expect(payments.map { $0.turn != nil } == [false, true, true, true, true])
+        expectEqual(payments.map { $0.turn != nil }, [false, true, true, true, true])
         // The node that gave out the turns is gone, and the last payers reload first.
         let other = otherNode()
         for opened in 1...5 {
             for payment in payments.reversed() { try await read(payment, as: .forwardingPage, on: other) }
-            #expect(world.calls.count == opened)
+            expectEqual(world.calls.count, opened)
             expect(try await stored(payments[opened - 1]).nextAction != nil)
             node.model.advance(by: .seconds(2))
         }
         for payment in payments { try pay(await stored(payment)) }
         try await other.callBack()
-        #expect(world.calls.count == 10)
-        #expect(world.charges().count == 5)
+        expectEqual(world.calls.count, 10)
+        expectEqual(world.charges().count, 5)
         try await expectEqual(node.breaches(), [])
     }
 

@@ -34,8 +34,8 @@ extension CardPlatform {
         let balances = try await LedgerBooks(services).balances().balances
         let second = try await reconciliation.run()
         try await expectEqual(LedgerBooks(services).balances().balances, balances)
-        #expect(second.differences.map(\.id) == first.differences.map(\.id))
-        #expect(second.totals == first.totals)
+        expectEqual(second.differences.map(\.id), first.differences.map(\.id))
+        expectEqual(second.totals, first.totals)
         #expect(first.comparedAt != nil)
         try await expectEqual(money.breaches(), [])
         return second
@@ -86,8 +86,8 @@ extension CardPlatform {
         let failed = try #require(world.payOut(usd, amount: 500, at: platform.now))
         world.perform(.failPayout(failed), at: platform.now)
         let report = try await platform.reconcile()
-        #expect(report.differences == [])
-        #expect(report.totals.foreignCount == 0)
+        expectEqual(report.differences, [])
+        expectEqual(report.totals.foreignCount, 0)
         try await expectEqual(platform.raised(by: event), 3_000)
         try await expectEqual(platform.balance(.bank), -2_000)
         try await expectEqual(platform.breaches(), [])
@@ -108,8 +108,8 @@ extension CardPlatform {
         world.dispute(intents[0], at: platform.now)
         try await platform.callBack()
         let report = try await platform.reconcile()
-        #expect(report.differences == [])
-        #expect(report.totals.foreignCount == 7)
+        expectEqual(report.differences, [])
+        expectEqual(report.totals.foreignCount, 7)
         try await expectEqual(platform.raised(by: event), 10_000)
         try await expectEqual(platform.balance(.suspense), 0)
         try await expectEqual(platform.balance(.gatewayClearing), -9_900)
@@ -127,9 +127,9 @@ extension CardPlatform {
         )
         if hasCallback { try await platform.callBack() }
         let difference = try #require(try await platform.reconcile().differences.first)
-        #expect(difference.id == intent)
-        #expect(difference.kind == .unmatched)
-        #expect(difference.money == Money(20_000, usd))
+        expectEqual(difference.id, intent)
+        expectEqual(difference.kind, .unmatched)
+        expectEqual(difference.money, Money(20_000, usd))
         try await expectEqual(platform.balance(.suspense), 20_000)
         try await platform.callBack()
         try await expectEqual(platform.breaches(), [])
@@ -153,8 +153,8 @@ extension CardPlatform {
         try await gift()
         let other = CardPlatform(platform.money, world: SandboxWorld(name: "y"))
         let difference = try #require(try await other.reconcile().differences.first)
-        #expect(difference.kind == .balance)
-        #expect(difference.money == Money(-9_900, usd))
+        expectEqual(difference.kind, .balance)
+        expectEqual(difference.money, Money(-9_900, usd))
         for _ in 0..<2 { try await other.reconciliation.accept(difference: difference.id) }
         try await expectEqual(other.reconcile().differences, [])
         try await expectEqual(other.balance(.suspense), -9_900)
@@ -174,8 +174,8 @@ extension CardPlatform {
         let before = try await LedgerBooks(platform.services).balances().balances
         platform.model.level = .realMoney
         let report = try await platform.reconcile()
-        #expect(report.differences.map(\.id) == [stray])
-        #expect(report.totals.foreignCount == 0)
+        expectEqual(report.differences.map(\.id), [stray])
+        expectEqual(report.totals.foreignCount, 0)
         try await expectEqual(LedgerBooks(platform.services).balances().balances, before)
         try await expectEqual(
             [platform.raised(by: refunded.event), platform.raised(by: disputed.event)],
@@ -190,8 +190,8 @@ extension CardPlatform {
         world.refundInDashboard(platform.lastIntent, amount: 2_000, at: platform.now)
         world.payOut(eur, amount: 1_000, at: platform.now)
         let report = try await platform.reconcile()
-        #expect(report.differences == [])
-        #expect(report.balances.map(\.converted) == [4_000, -8_000])
+        expectEqual(report.differences, [])
+        expectEqual(report.balances.map(\.converted), [4_000, -8_000])
         try await expectEqual(platform.raised(by: event), 8_000)
         try await expectEqual([platform.balance(.gatewayFees, eur), platform.balance(.gatewayFees)], [-50, 0])
     }
@@ -199,12 +199,12 @@ extension CardPlatform {
     @Test func aPendingRefundWaitsWithoutBeingADifference() async throws {
         try await platform.refund(gift(from: "tok_refund_late").id, key: "r")
         let pending = try await platform.reconcile()
-        #expect(pending.differences == [])
-        #expect(pending.totals.waitingCount == 1)
+        expectEqual(pending.differences, [])
+        expectEqual(pending.totals.waitingCount, 1)
         platform.model.advance(by: .seconds(3))
         let decided = try await platform.reconcile()
-        #expect(decided.differences == [])
-        #expect(decided.totals.waitingCount == 0)
+        expectEqual(decided.differences, [])
+        expectEqual(decided.totals.waitingCount, 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -214,7 +214,7 @@ extension CardPlatform {
         // Only the lists and the balance are answered.
         platform.behaviors.set([.healthy, .requestLost, .requestLost, .healthy, .healthy, .requestLost])
         let report = try await platform.reconciliation.run()
-        #expect(report.differences.map(\.kind) == [.unbooked])
+        expectEqual(report.differences.map(\.kind), [.unbooked])
         try await expectEqual(platform.balance(.bank), -1_000)
         platform.behaviors.set([])
         try await expectEqual(platform.reconcile().differences, [])
@@ -244,8 +244,8 @@ extension CardPlatform {
         try await gift()
         world.payOut(usd, amount: 1_000, at: platform.now)
         let report = try await platform.reconcile()
-        #expect(report.differences == [])
-        #expect(report.totals.foreignCount == 3)
+        expectEqual(report.differences, [])
+        expectEqual(report.totals.foreignCount, 3)
         try await expectEqual([platform.balance(.bank), platform.balance(.gatewayFees)], [-1_000, -100])
     }
 
@@ -284,7 +284,7 @@ extension CardPlatform {
         world.perform(.adjust(currency: "USD", amount: -7))
         let report = try await platform.reconcile()
         #expect(report.differences.isEmpty)
-        #expect(report.totals.foreignCount == 0)
+        expectEqual(report.totals.foreignCount, 0)
         try await expectEqual(platform.balance(.gatewayClearing), -world.balance(usd))
         try await expectEqual(platform.balance(.bank), 5_000)
         try await expectEqual(platform.balance(.gatewayFees), -130)
@@ -307,7 +307,7 @@ extension CardPlatform {
     @Test func reservesAndAdvancesAreNoIncidentAndNoDifference() async throws {
         world.perform(.set(.delays(.init(pending: 86_400_000))))
         try await gift()
-        #expect(world.payOut(usd, at: platform.now) == nil)
+        expectNil(world.payOut(usd, at: platform.now))
         world.perform(.reserve(currency: "USD", amount: 900))
         world.perform(.payOutInstantly(currency: "USD"))
         try await expectEqual(platform.reconcile().differences, [])
@@ -326,7 +326,7 @@ extension CardPlatform {
         try await expectEqual(platform.reconciliation.run().differences.map(\.money), [Money(-70, usd)])
         platform.model.advance(by: .seconds(isScheduled ? 3_600 : 30 * 86_400))
         let report = try await isScheduled ? platform.reconciliation.runIfDue() : platform.reconciliation.run()
-        #expect(report?.differences == [])
+        expectEqual(report?.differences, [])
         try await expectEqual(platform.balance(.gatewayFees), -190)
     }
 
@@ -339,7 +339,7 @@ extension CardPlatform {
         world.perform(.failPayout(payout))
         try await platform.reconcile()
         let incidents = await platform.payments.incidents.open()
-        #expect(incidents.map(\.subject) == [payout])
+        expectEqual(incidents.map(\.subject), [payout])
         #expect(incidents.allSatisfy { $0.name == "payout-failed" && $0.detail.contains("has been closed") })
     }
 
@@ -370,9 +370,9 @@ extension CardPlatform {
         }
         platform.model.failures = .none
         let report = try await platform.reconcile()
-        #expect(report.differences == [])
-        #expect(report.totals.count == 124)
-        #expect(report.totals.foreignCount == 40)
+        expectEqual(report.differences, [])
+        expectEqual(report.totals.count, 124)
+        expectEqual(report.totals.foreignCount, 40)
         try await expectEqual([platform.balance(.bank), platform.balance(.gatewayFees)], [-4_000, -1_400])
         try await expectEqual(platform.raised(by: event), 97_000)
     }
@@ -394,8 +394,8 @@ extension CardPlatform {
         try await gift()
         try await platform.money.take(1_000_000, key: "t")
         let report = try await platform.reconcile()
-        #expect(report.differences == [])
-        #expect(report.balances.map(\.builtIn) == [1_000_000])
+        expectEqual(report.differences, [])
+        expectEqual(report.balances.map(\.builtIn), [1_000_000])
         try await expectEqual(platform.payments.ledger.unreviewedTestMoney(), [])
     }
 
@@ -417,7 +417,7 @@ extension CardPlatform {
             users += page.items.map(\.user.rawValue)
             after = page.next
         } while after != nil
-        #expect(users.sorted() == [1, 2, 3, 4, 5])
+        expectEqual(users.sorted(), [1, 2, 3, 4, 5])
 
         for _ in 0..<2 { _ = try await ledger.review(decision, by: UserID(1)) }
         await #expect(throws: DomainError.self) {

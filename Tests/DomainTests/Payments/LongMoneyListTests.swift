@@ -62,7 +62,7 @@ import Testing
             refunds: platform.refunds,
             disputes: platform.disputes
         ).report()
-        #expect(report.differences.map(\.id) == (500..<500 + min(count, 500)).map { "txn_\($0)" })
+        expectEqual(report.differences.map(\.id), (500..<500 + min(count, 500)).map { "txn_\($0)" })
         #expect(report.hasMoreDifferences == (count > 500))
     }
 }

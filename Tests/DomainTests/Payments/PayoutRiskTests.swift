@@ -114,7 +114,7 @@ import Testing
         let payout = try await platform.payout(platform.requestPayout(1, of: second, .sales, key: "p"))
         let name = try await platform.services.database.snapshot().requiredEvent(debtor).details.name
         let warnings = try await platform.payouts.review(payout).warnings
-        #expect(warnings.map { $0.detail.contains("“\(name)”") } == [true, true])
+        expectEqual(warnings.map { $0.detail.contains("“\(name)”") }, [true, true])
     }
 
     @Test func theFlagFollowsRefundsThroughOtherAccountsAndCycles() async throws {

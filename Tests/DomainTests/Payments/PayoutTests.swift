@@ -40,7 +40,7 @@ import Testing
     @Test func aPayoutIsHeldOnRequestAndPostedWhenPaid() async throws {
         let cause = try await cause(with: 1_000)
         let asked = try await ask(700, of: cause, key: "a")
-        #expect(asked.status == 201)
+        expectEqual(asked.status, 201)
         expect(try await ask(700, of: cause, key: "a").isReplay)
         try await expectEqual(ask(301, of: cause, key: "b").refusal, "insufficient-funds")
         try await expectEqual(platform.causes.totals(of: cause).raised.amount, 1_000)
@@ -104,7 +104,7 @@ import Testing
         async let refund = cards.refund(given.ids[0], key: "r")
         async let payout = ask(1_000, of: cause, key: "p")
         let outcomes = [try await refund.refusal, try await payout.refusal]
-        #expect(outcomes.filter { $0 == nil }.count == 1)
+        expectEqual(outcomes.filter { $0 == nil }.count, 1)
         #expect(outcomes.contains("insufficient-funds"))
         try await expectEqual(cards.breaches(), [])
     }

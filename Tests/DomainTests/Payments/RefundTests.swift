@@ -25,14 +25,14 @@ import Testing
     @Test func aCardDonationIsRefundedToTheCard() async throws {
         let (cause, donation) = try await gift()
         let refunded = try await platform.refund(donation, key: "r")
-        #expect(refunded.status == 201)
+        expectEqual(refunded.status, 201)
         expect(try await platform.refund(donation, key: "r").isReplay)
         try await expectEqual(platform.raised(by: cause), 0)
         let funds = try await balance(of: cause)
-        #expect(funds.gifts.received == 1_000)
-        #expect(funds.gifts.refunded == 1_000)
-        #expect(funds.gifts.available == 0)
-        #expect(funds.openRefunds == 0)
+        expectEqual(funds.gifts.received, 1_000)
+        expectEqual(funds.gifts.refunded, 1_000)
+        expectEqual(funds.gifts.available, 0)
+        expectEqual(funds.openRefunds, 0)
         try await expectEqual(platform.money.available(), 0)
         // The gift stays counted.
         try await expectEqual(platform.money.causes.totals(of: cause).count, 1)
@@ -44,12 +44,12 @@ import Testing
         try await platform.take(1_000, key: "t")
         let given = try await platform.money.give([(a, 600), (b, 400)], key: "g")
         let refunded = try await platform.refund(given.ids[0], [(b, 150)], key: "r")
-        #expect(refunded.status == 201)
+        expectEqual(refunded.status, 201)
         try await expectEqual(platform.money.available(), 150)
         try await expectEqual(platform.raised(by: a), 600)
         try await expectEqual(platform.raised(by: b), 250)
         let history = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items
-        #expect(history.first?.record.refunded == 150)
+        expectEqual(history.first?.record.refunded, 150)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -65,7 +65,7 @@ import Testing
             given = try await platform.money.give(parts, key: "g")
         }
         let refunded = try await platform.refund(given.ids[0], key: "r")
-        #expect(refunded.status == 201)
+        expectEqual(refunded.status, 201)
         for (cause, _) in parts { try await expectEqual(platform.raised(by: cause), 0) }
         let available = try await platform.money.available()
         #expect(available == (isByCard ? 0 : 1_000))
@@ -76,7 +76,7 @@ import Testing
     @Test func aRefundIDRevealsNothingAboutTheDonor() async throws {
         let (cause, donation) = try await gift()
         let refunded = try await platform.refund(donation, key: "r")
-        #expect(Home(namedBy: RefundID(refunded.ids[0])) == Home(of: cause))
+        expectEqual(Home(namedBy: RefundID(refunded.ids[0])), Home(of: cause))
     }
 
     /// There are more new refunds than fit on the page.
@@ -84,8 +84,8 @@ import Testing
         let (cause, donation) = try await gift()
         for number in 0..<5 { try await platform.refund(donation, [(cause, 10)], key: "\(number)") }
         let page = try await platform.money.causes.history(of: cause, PageRequest(limit: 2)).page
-        #expect(page.items.map(\.entry.money.amount) == [1_000])
-        #expect(page.next == nil)
+        expectEqual(page.items.map(\.entry.money.amount), [1_000])
+        expectNil(page.next)
     }
 
     @Test func partialRefundsSucceedUpToTheTotal() async throws {
@@ -109,8 +109,8 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes["refunded"] == 3)
-        #expect(outcomes["refund-too-large"] == 7)
+        expectEqual(outcomes["refunded"], 3)
+        expectEqual(outcomes["refund-too-large"], 7)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -128,15 +128,15 @@ import Testing
     @Test func aFailedCardRefundCreditsTheWallet() async throws {
         let (_, donation) = try await gift(from: "tok_refund_fails")
         let refunded = try await platform.refund(donation, key: "r")
-        #expect(refunded.status == 201)
+        expectEqual(refunded.status, 201)
         platform.model.advance(by: .seconds(3))
         try await platform.callBack()
         try await platform.callBack()
         try await expectEqual(platform.money.available(), 1_000)
         let id = RefundID(refunded.ids[0])
         let seen = try await platform.refunds.refund(id, for: TestPlatform.donor, isPrivileged: false)
-        #expect(seen.refund.target == .wallet)
-        #expect(seen.refund.status == .succeeded)
+        expectEqual(seen.refund.target, .wallet)
+        expectEqual(seen.refund.status, .succeeded)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -148,7 +148,7 @@ import Testing
         try await platform.pass(30)
         let now = Int64(platform.model.estimatedNow.milliseconds)
         // The gateway keeps its fee.
-        #expect(platform.world.with { $0.balance(at: now) }.map(\.amount) == [-10])
+        expectEqual(platform.world.with { $0.balance(at: now) }.map(\.amount), [-10])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -171,7 +171,7 @@ import Testing
             isPrivileged: false,
             once: TestPlatform.key("c", UserID(8))
         ) { RecordedResponse(status: 201, content: Array($0.id.description.utf8)) }
-        #expect(one.status == 201)
+        expectEqual(one.status, 201)
         let id = RefundID(one.ids[0])
         await #expect(throws: DomainError.notFound) {
             try await platform.refunds.refund(id, for: TestPlatform.organizer, isPrivileged: false)

@@ -28,7 +28,7 @@ import Testing
 
     private func expectArrival() async throws {
         try await passAnHour()
-        #expect(world.charges().map(\.refunded) == [3_000])
+        expectEqual(world.charges().map(\.refunded), [3_000])
         try await expectEqual(platform.gatewayRefunds().last?.status, .succeeded)
         try await expectEqual(platform.wallet(), 0)
         let report = try await Reconciliation(
@@ -38,7 +38,7 @@ import Testing
             disputes: platform.disputes
         ).run()
         #expect(report.differences.isEmpty)
-        #expect(report.totals.waitingCount == 0)
+        expectEqual(report.totals.waitingCount, 0)
         try await expectEqual(platform.breaches(), [])
     }
 

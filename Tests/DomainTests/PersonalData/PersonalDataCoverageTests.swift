@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 /// Fails for a new capability or table until it says what happens to a user's data.
@@ -18,11 +19,11 @@ import Testing
             if case .delete(let prefix) = $0 { prefix(UserID(1)).table } else { nil }
         }
         let promised = TableCatalog(Capabilities.all).declarations.filter { $0.personalData == .deleted }
-        #expect(promised.filter { !deleted.contains($0.table) }.map(\.name) == [])
+        expectEqual(promised.filter { !deleted.contains($0.table) }.map(\.name), [])
     }
 
     @Test func sectionsHaveDistinctNames() {
         let names = Self.parts.compactMap { if case .section(let section) = $0 { section.name } else { nil } }
-        #expect(Set(names).count == names.count)
+        expectEqual(Set(names).count, names.count)
     }
 }

@@ -27,20 +27,20 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         ]
         for (from, to, meters) in cases {
             #expect(abs(from.distanceMeters(to: to) - meters) < 0.002, "\(from) to \(to)")
-            #expect(from.distanceMeters(to: to) == to.distanceMeters(to: from))
+            expectEqual(from.distanceMeters(to: to), to.distanceMeters(to: from))
         }
     }
 
     @Test func coordinatesAreBoundedRoundedAndPacked() throws {
-        #expect(GeoPoint(latitude: 90.000001, longitude: 0) == nil)
-        #expect(GeoPoint(latitude: 0, longitude: .nan) == nil)
+        expectNil(GeoPoint(latitude: 90.000001, longitude: 0))
+        expectNil(GeoPoint(latitude: 0, longitude: .nan))
         try expectEqual(point(-0.0000014, 8.54169951).description, "-0.000001, 8.5417")
         for corner in try [point(-90, -180), point(90, 180), point(0, 0)] {
             #expect(corner.packed != 0)
-            #expect(GeoPoint(packed: corner.packed) == corner)
+            expectEqual(GeoPoint(packed: corner.packed), corner)
         }
-        #expect(GeoPoint(packed: 0) == nil)
-        #expect(GeoPoint(packed: .max) == nil)
+        expectNil(GeoPoint(packed: 0))
+        expectNil(GeoPoint(packed: .max))
     }
 }
 
@@ -67,8 +67,8 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         try expectEqual(report(2, ago: 30), .ignored)
         try expectEqual(report(3, ago: 20), .applied)
         backend.advance(by: .seconds(100))
-        #expect(first.position(of: ada)?.point.latitude == 3)
-        #expect(first.position(of: ada)?.ageSeconds(at: first.now) == 120)
+        expectEqual(first.position(of: ada)?.point.latitude, 3)
+        expectEqual(first.position(of: ada)?.ageSeconds(at: first.now), 120)
         backend.advance(by: .seconds(1))
         expectNil(first.position(of: ada))
         expect(try Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
@@ -84,7 +84,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         first.setDeviceClock { ahead }
         #expect(throws: DomainError.stalePosition) { try report(1) }
         try report(1, ago: -3_590)
-        #expect(first.position(of: ada)?.ageSeconds(at: first.now) == 10)
+        expectEqual(first.position(of: ada)?.ageSeconds(at: first.now), 10)
     }
 
     @Test func aFullNodeKeepsServingTheUsersThatItKnows() throws {
@@ -111,7 +111,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         observation.cancel()
         try report(3)
         #expect(second.merge(try #require(first.takeMessage(for: 2))))
-        #expect(heard.withLockedValue { $0 } == [1])
+        expectEqual(heard.withLockedValue { $0 }, [1])
     }
 
     @Test func lostAndReorderedMessagesConverge() throws {
@@ -120,13 +120,13 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         try report(2)
         first.sendAgain(try #require(first.takeMessage(for: 2)), to: 2)
         #expect(second.merge(try #require(first.takeMessage(for: 2))) && second.merge(delayed))
-        #expect(second.position(of: ada)?.point.latitude == 2)
-        #expect(first.takeMessage(for: 2) == nil)
+        expectEqual(second.position(of: ada)?.point.latitude, 2)
+        expectNil(first.takeMessage(for: 2))
 
         let restarted = Positions(Database(backend))
         second.sendAll(to: 1)
         #expect(restarted.merge(try #require(second.takeMessage(for: 1))))
-        #expect(restarted.position(of: ada) == first.position(of: ada))
+        expectEqual(restarted.position(of: ada), first.position(of: ada))
     }
 
     @Test func anErasedPositionDoesNotComeBack() throws {
@@ -149,7 +149,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
             var bytes = message
             bytes[Int(generator.next() % UInt64(bytes.count))] = UInt8(truncatingIfNeeded: generator.next())
             if generator.next() % 4 == 0 { bytes.removeLast(Int(generator.next() % 122)) }
-            if let updates = PositionUpdate.decode(bytes) { #expect(PositionUpdate.encode(updates) == bytes) }
+            if let updates = PositionUpdate.decode(bytes) { expectEqual(PositionUpdate.encode(updates), bytes) }
             if !second.merge(bytes) { refused += 1 }
         }
         #expect((100..<500).contains(refused))
@@ -180,7 +180,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
                 let search = first.nearest(to: center, withinMeters: meters)
                 // A later change must not affect a search that has begun.
                 if meters > 10_000 { try first.report(center, accuracyMeters: 1, at: first.now, of: ada) }
-                #expect(Array(search) == expected, "\(meters) m around \(center)")
+                expectEqual(Array(search), expected, "\(meters) m around \(center)")
             }
         }
     }

@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import DomainQueries
@@ -20,9 +21,9 @@ import Testing
     ]
 
     @Test func csvHasDecimalsAndLocalTimes() {
-        #expect(
-            encode([values, [.null]], as: .csv)
-                == "\u{FEFF}sum(amount)\r\n-0.05,1250,-9223372036854775.808,-3,,true,1969-12-31 19:00:01\r\n\"\"\r\n"
+        expectEqual(
+            encode([values, [.null]], as: .csv),
+            "\u{FEFF}sum(amount)\r\n-0.05,1250,-9223372036854775.808,-3,,true,1969-12-31 19:00:01\r\n\"\"\r\n"
         )
     }
 
@@ -32,13 +33,13 @@ import Testing
         ("=\u{301}1", "'=\u{301}1"), ("a,b", "\"a,b\""), ("a;=1", "\"a;=1\""), (#"=A("x")"#, #""'=A(""x"")""#),
     ])
     func csvQuotesTextAndDefusesFormulas(text: String, field: String) {
-        #expect(encode([[.text(text), .null]], as: .csv) == "\u{FEFF}sum(amount)\r\n\(field),\r\n")
+        expectEqual(encode([[.text(text), .null]], as: .csv), "\u{FEFF}sum(amount)\r\n\(field),\r\n")
     }
 
     @Test func jsonHasMinorUnitsAndUTC() {
-        #expect(
-            encode([values, [.text("=\"ü\"\\\n\t\u{1F}")]], as: .json)
-                == #"{"at":"7","columns":[{"name":"sum(amount)","type":"money"}],"rows":["#
+        expectEqual(
+            encode([values, [.text("=\"ü\"\\\n\t\u{1F}")]], as: .json),
+            #"{"at":"7","columns":[{"name":"sum(amount)","type":"money"}],"rows":["#
                 + #"[-5,1250,-9223372036854775808,-3,null,true,"1970-01-01T00:00:01.009Z"],["=\"ü\"\\\n\u0009\u001f"]]}"#
         )
     }

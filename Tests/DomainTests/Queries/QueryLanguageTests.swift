@@ -84,9 +84,9 @@ import Testing
             let parts = line.split(separator: " | ").map(String.init)
             let column = parts[1].unicodeScalars.prefix { $0 != "^" }.count + 1
             let found = try #require(error(in: parts[1].replacing("^", with: "")), "\(line)")
-            #expect(found.code.rawValue == parts[0], "\(line): \(found)")
-            #expect(found.line == 1, "\(line): \(found)")
-            #expect(found.column == column, "\(line): \(found)")
+            expectEqual(found.code.rawValue, parts[0], "\(line): \(found)")
+            expectEqual(found.line, 1, "\(line): \(found)")
+            expectEqual(found.column, column, "\(line): \(found)")
             #expect(found.detail.contains(parts[2]), "\(line): \(found)")
         }
     }
@@ -94,11 +94,11 @@ import Testing
     @Test(arguments: ["\n", "\r\n", "\r"])
     func linesAreCountedWithAnyLineBreak(lineBreak: String) throws {
         let found = try #require(error(in: ["select id", "", "\tfrom  presents"].joined(separator: lineBreak)))
-        #expect(found.line == 3)
-        #expect(found.column == 8)
+        expectEqual(found.line, 3)
+        expectEqual(found.column, 8)
         let early = try #require(error(in: "select id" + lineBreak))
-        #expect(early.line == 2)
-        #expect(early.column == 1)
+        expectEqual(early.line, 2)
+        expectEqual(early.column, 1)
     }
 
     @Test(arguments: [
@@ -128,8 +128,8 @@ import Testing
         let plan = try QueryPlan(
             "select month(at) as month, currency, SUM( amount ), count(*), max(at) from gifts group by month(at), currency"
         )
-        #expect(plan.columns.map(\.name) == ["month", "currency", "SUM( amount )", "count(*)", "max(at)"])
-        #expect(plan.columns.map(\.type) == [.text, .text, .money, .integer, .time])
+        expectEqual(plan.columns.map(\.name), ["month", "currency", "SUM( amount )", "count(*)", "max(at)"])
+        expectEqual(plan.columns.map(\.type), [.text, .text, .money, .integer, .time])
     }
 
     @Test func theSizeOfAQueryIsLimited() {
@@ -137,17 +137,17 @@ import Testing
         func tests(_ count: Int) -> String {
             start + Array(repeating: "id = ''", count: count).joined(separator: " or ")
         }
-        #expect(error(in: tests(50)) == nil)
-        #expect(error(in: tests(51))?.column == tests(50).count + 5)
+        expectNil(error(in: tests(50)))
+        expectEqual(error(in: tests(51))?.column, tests(50).count + 5)
         func long(_ count: Int) -> String { start + "id = '" + String(repeating: "ü", count: count - 34) + "'" }
-        #expect(error(in: long(4_000)) == nil)
-        #expect(error(in: long(4_001))?.column == 4_001)
-        #expect(error(in: start + String(repeating: "(", count: 3_900))?.column == start.count + 101)
-        #expect(error(in: "select id" + String(repeating: ",id", count: 100) + " from gifts")?.column == 308)
+        expectNil(error(in: long(4_000)))
+        expectEqual(error(in: long(4_001))?.column, 4_001)
+        expectEqual(error(in: start + String(repeating: "(", count: 3_900))?.column, start.count + 101)
+        expectEqual(error(in: "select id" + String(repeating: ",id", count: 100) + " from gifts")?.column, 308)
         func sum(_ count: Int) -> String { "select 1" + String(repeating: "+1", count: count) + " from gifts" }
-        #expect(error(in: sum(100)) == nil)
-        #expect(error(in: sum(101))?.column == 209)
-        #expect(error(in: "select " + String(repeating: "max(", count: 900))?.code == .syntax)
+        expectNil(error(in: sum(100)))
+        expectEqual(error(in: sum(101))?.column, 209)
+        expectEqual(error(in: "select " + String(repeating: "max(", count: 900))?.code, .syntax)
     }
 
     /// Mutates valid and invalid queries. None may trap, and each error must point into its text.

@@ -20,7 +20,7 @@ import Testing
             let query = RandomQuery(seed: seed, samples: tables)
             let limits = seed % 4 == 0 ? QueryLimits.small(entries: 3, refunds: 1) : .report
             let rows = try await world.batches(query.text, in: snapshot, limits: limits).flatMap(\.rows)
-            #expect(rows == query.evaluate(tables[query.table] ?? []), "seed \(seed): \(query.text)")
+            expectEqual(rows, query.evaluate(tables[query.table] ?? []), "seed \(seed): \(query.text)")
             if !rows.isEmpty { nonEmpty += 1 }
         }
         #expect(nonEmpty > 180)
@@ -35,7 +35,7 @@ import Testing
             world.lines("select event from gifts order by event"),
             ["de Vries", "Émile", "Eva", "Zoe"]
         )
-        #expect(QueryCursor(at: 6).encoded == QueryCursor().encoded)
+        expectEqual(QueryCursor(at: 6).encoded, QueryCursor().encoded)
     }
 
     @Test func noQueryDependsOnAnotherOrganization() async throws {
@@ -95,15 +95,15 @@ import Testing
                 (try await world.batches(text, in: snapshot).flatMap(\.rows)),
                 "\(text)"
             )
-            #expect(batches.map(\.percent) == batches.map(\.percent).sorted(), "\(text)")
+            expectEqual(batches.map(\.percent), batches.map(\.percent).sorted(), "\(text)")
             #expect(batches.count > 3, "\(text)")
-            #expect(batches.filter { $0.isLast || $0.percent == 100 }.count == 1, "\(text)")
+            expectEqual(batches.filter { $0.isLast || $0.percent == 100 }.count, 1, "\(text)")
             var seen: Set<QueryCursor> = []
             for (index, batch) in batches.enumerated() where seen.insert(batch.cursor).inserted {
                 let cursor = try QueryCursor(encoded: batch.cursor.encoded)
                 let rest = try await world.batches(text, in: snapshot, limits: .small(entries: 8), after: cursor)
-                #expect(rest.flatMap(\.rows) == batches[(index + 1)...].flatMap(\.rows), "\(text) after \(index)")
-                #expect(rest.last?.cursor.rows == batches.last?.cursor.rows)
+                expectEqual(rest.flatMap(\.rows), batches[(index + 1)...].flatMap(\.rows), "\(text) after \(index)")
+                expectEqual(rest.last?.cursor.rows, batches.last?.cursor.rows)
             }
         }
     }
@@ -128,7 +128,7 @@ import Testing
                     try #require(failures < 100_000, "\(text) makes no progress")
                 }
             }
-            #expect(rows == expected, "\(text)")
+            expectEqual(rows, expected, "\(text)")
         }
         #expect(failures > 0)
     }
@@ -217,7 +217,7 @@ import Testing
         var scan = OldestFirstScan(lists, after: 0, entries: 50)
         var found: [[UInt8]] = []
         while !scan.isAtEnd { found += try await scan.next(in: snapshot).map(\.key) }
-        #expect(found == keys)
+        expectEqual(found, keys)
         #expect(backend.entries.withLockedValue { $0 } < 3 * keys.count / 2)
     }
 }

@@ -31,7 +31,7 @@ import Testing
                 tables.append("\"\(table.rawValue)\":" + String(decoding: json, as: UTF8.self))
             }
             let cases = try Self.askOracle("{\(tables.joined(separator: ","))}", zone: zone)
-            #expect(cases.count == Self.seeds)
+            expectEqual(cases.count, Self.seeds)
             for (query, rows) in cases {
                 await #expect(throws: Never.self, "\(query)") {
                     let result = try await world.queries.run(query, scope, by: world.owner)
@@ -42,7 +42,7 @@ import Testing
             }
         }
         #expect(withRows.count > 3 * Self.seeds / 2)
-        #expect(Self.syntax.filter { word in !withRows.contains { $0.contains(word) } } == [])
+        expectEqual(Self.syntax.filter { word in !withRows.contains { $0.contains(word) } }, [])
     }
 
     /// Adds gifts around the start of each month, where time zones disagree, and further rows in each quarter.

@@ -20,8 +20,8 @@ import Testing
                 world.scope,
                 by: world.owner
             )
-            #expect(result.rows == [[.integer(count)]], "\(test)")
-            #expect(result.warnings == [], "\(test)")
+            expectEqual(result.rows, [[.integer(count)]], "\(test)")
+            expectEqual(result.warnings, [], "\(test)")
         }
     }
 
@@ -37,7 +37,7 @@ import Testing
     @Test(arguments: ["<=", "=", ">", "between '2026-12-01' and"])
     func aDateThatCutsOffItsDayGetsAWarning(comparison: String) throws {
         let plan = try QueryPlan("select id from gifts where at \(comparison) '2026-12-28'")
-        #expect(plan.warnings.map(\.code) == [.dateIsMidnight])
+        expectEqual(plan.warnings.map(\.code), [.dateIsMidnight])
     }
 
     @Test func noStoredValueGetsAWarning() async throws {

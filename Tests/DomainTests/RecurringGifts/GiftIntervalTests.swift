@@ -50,15 +50,15 @@ import Testing
         var next = interval.dates(until: date, from: date, day: 31).next
         while next <= now { (date, next) = (next, interval.dates(until: next, from: next, day: 31).next) }
         let found = interval.dates(until: now, from: first, day: 31)
-        #expect(found.last == date)
-        #expect(found.next == next)
+        expectEqual(found.last, date)
+        expectEqual(found.next, next)
         #expect(found.last <= now)
         #expect(now < found.next)
     }
 
     @Test func datesSaturateAtTheEndOfTheCalendar() throws {
         let last = try Self.moment("9999-12-15T00:00:00Z")
-        #expect(GiftInterval.monthly.dates(until: last, from: last, day: 15).next == .latest)
-        #expect(GiftInterval.yearly.dates(until: .latest, from: last, day: 15).last == last)
+        expectEqual(GiftInterval.monthly.dates(until: last, from: last, day: 15).next, .latest)
+        expectEqual(GiftInterval.yearly.dates(until: .latest, from: last, day: 15).last, last)
     }
 }

@@ -23,7 +23,7 @@ import Testing
         let (a, b) = (try await cause(), try await cause())
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(a, 60), (b, 40)])
-        #expect(made.status == 201)
+        expectEqual(made.status, 201)
         expect(try await platform.make([(a, 60), (b, 40)]).isReplay)
         try await expectEqual(platform.cards.raised(by: a), 60)
         let next = try #require(try await platform.gift(made).next)
@@ -46,12 +46,12 @@ import Testing
     @Test func aSavedCardIsChargedOffSession() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_ok")
-        #expect(made.status == 201)
+        expectEqual(made.status, 201)
         try await platform.passDays(62)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded, .succeeded])
         try await expectEqual(platform.cards.raised(by: event), 3_000)
         let payments = try await platform.cards.payments.history(of: TestPlatform.donor, PageRequest()).items
-        #expect(payments.map(\.record.isUnattended) == [true, true, false])
+        expectEqual(payments.map(\.record.isUnattended), [true, true, false])
         try await expectEqual(platform.cards.breaches(), [])
     }
 
@@ -86,7 +86,7 @@ import Testing
     func anUndecidedFirstPaymentSetsTheStatusLater(card: String, end: RecurringGift.Status) async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: card)
-        #expect(made.status == 202)
+        expectEqual(made.status, 202)
         try await expectEqual(platform.gift(made).status, .processing)
         await #expect(throws: DomainError.self) { try await platform.change(made, .init(isActive: false)) }
         try await expectEqual(platform.money.breaches(), [])
@@ -105,7 +105,7 @@ import Testing
     @Test func onlyTheFirstPaymentNeedsBankAuthentication() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_action", returnURL: "https://a.example")
-        #expect(made.status == 202)
+        expectEqual(made.status, 202)
         let id = DonationID(made.ids[1])
         let seen = try await platform.cards.donations.donation(id, for: TestPlatform.donor, isPrivileged: false).record
         let intent = try #require(seen.nextAction?.split(separator: "/").last).description
@@ -141,12 +141,12 @@ import Testing
             model.advance(by: .seconds(3_600))
         }
         // The clock advances slightly with each call, which moves each retry into the next hour.
-        #expect(tries.count == 4, "\(tries)")
+        expectEqual(tries.count, 4, "\(tries)")
         #expect(zip(tries, [0, 24, 72, 168]).allSatisfy { (0...3).contains($0 - $1) }, "\(tries)")
         let gift = try await platform.gift(made)
-        #expect(gift.status == .paused)
-        #expect(gift.pauseReason == .notPaid)
-        #expect(gift.next == nil)
+        expectEqual(gift.status, .paused)
+        expectEqual(gift.pauseReason, .notPaid)
+        expectNil(gift.next)
         let failed = ["recurring-gift-failed", "recurring-gift-failed", "recurring-gift-failed"]
         try await expectEqual(platform.notices(), failed + ["recurring-gift-paused"])
         try await expectEqual(platform.cards.raised(by: event), 500)
@@ -164,8 +164,8 @@ import Testing
         try await platform.passDays(3)
         try await expectEqual(platform.outcomes().count, 2)
         let gift = try await platform.gift(made)
-        #expect(gift.failures == 0)
-        #expect(gift.next?.description.hasPrefix("2025-08-15") == true)
+        expectEqual(gift.failures, 0)
+        expectEqual(gift.next?.description.hasPrefix("2025-08-15"), true)
         try await expectEqual(platform.cards.breaches(), [])
     }
 
@@ -190,8 +190,8 @@ import Testing
         try await platform.money.bring(b, to: end)
         try await platform.workers.drain()
         let gift = try await platform.gift(made)
-        #expect(gift.status == .paused)
-        #expect(gift.pauseReason == .eventClosed)
+        expectEqual(gift.status, .paused)
+        expectEqual(gift.pauseReason, .eventClosed)
         try await expectEqual(platform.notices(), ["recurring-gift-stopped"])
         await #expect(throws: DomainError.self) { try await platform.change(made, .init(isActive: true)) }
         try await platform.passDays(40)
@@ -205,8 +205,8 @@ import Testing
         try await platform.money.bring(event, to: .closed)
         try await platform.pass(10, steps: 5)
         let gift = try await platform.gift(made)
-        #expect(gift.status == .paused)
-        #expect(gift.pauseReason == .eventClosed)
+        expectEqual(gift.status, .paused)
+        expectEqual(gift.pauseReason, .eventClosed)
         try await expectEqual(platform.cards.raised(by: event), 500)
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -229,7 +229,7 @@ import Testing
         try await expectEqual(platform.outcomes().count, 1)
         // It resumes on its original schedule.
         let resumed = try await platform.change(made, .init(isActive: true))
-        #expect(resumed.next?.description.hasPrefix("2025-08-15") == true)
+        expectEqual(resumed.next?.description.hasPrefix("2025-08-15"), true)
         let chosen = try #require(Instant(rfc3339: "2025-08-31T20:00:00+02:00"))
         try await expectEqual(platform.change(made, .init(next: chosen)).next, chosen)
         try await platform.passDays(30)

@@ -26,7 +26,7 @@ import Testing
         try await platform.pass(100 * RecurringPlatform.day)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         let next = try #require(try await platform.gift(made).next)
-        #expect(next.duration(since: first) == .seconds(91 * RecurringPlatform.day + 7 * RecurringPlatform.day))
+        expectEqual(next.duration(since: first), .seconds(91 * RecurringPlatform.day + 7 * RecurringPlatform.day))
         try await expectEqual(platform.cards.breaches(), [])
     }
 
@@ -43,7 +43,7 @@ import Testing
         let gifts = try await MoneyNode.everything {
             try await platform.cards.donations.history(of: TestPlatform.donor, $0)
         }
-        #expect(gifts.count == 2)
+        expectEqual(gifts.count, 2)
         for gift in gifts {
             let date = try #require(gift.record.date)
             #expect((gift.record.made ?? gift.version.instant) >= date)

@@ -18,17 +18,17 @@ import Testing
         let id = try await world.request(query)
         try await world.pass()
         let running = try await world.report(id)
-        #expect(running.status == .running)
+        expectEqual(running.status, .running)
         #expect((1..<11).contains(running.progress.rows))
         await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "not-ready" }
 
         try await world.give([(events[2], 999)])
         try await world.pass(steps: 15)
         let ready = try await world.report(id)
-        #expect(ready.status == .ready)
-        #expect(ready.at == running.at)
-        #expect(ready.progress.rows == 11)
-        #expect(ready.progress.percent == 100)
+        expectEqual(ready.status, .ready)
+        expectEqual(ready.at, running.at)
+        expectEqual(ready.progress.rows, 11)
+        expectEqual(ready.progress.percent, 100)
         #expect(ready.progress.parts > 3)
         try await expectEqual(world.file(id), expected)
         try await expectEqual(world.notified(world.owner), [id])
@@ -111,7 +111,7 @@ import Testing
         try await expectEqual(statuses(), [.running, .running, .queued])
         try await world.pass(steps: 6)
         try await expectEqual(statuses(), [.ready, .ready, .ready])
-        #expect(world.count(.reportQueues) == 0)
+        expectEqual(world.count(.reportQueues), 0)
         try await expectEqual(world.notified(world.owner), Array(ids[1...]))
     }
 
@@ -150,8 +150,8 @@ import Testing
         expectEqual(world.count(.reportParts), 0)
         await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "expired" }
         try await world.pass(.seconds(366 * 86_400))
-        #expect(world.count(.reports) == 0)
-        #expect(world.count(.reportsOfOrganizations) == 0)
+        expectEqual(world.count(.reports), 0)
+        expectEqual(world.count(.reportsOfOrganizations), 0)
         try await expectEqual(world.breaches(), [])
     }
 
@@ -184,9 +184,9 @@ import Testing
         let slow = world.stallingNode(before: .reports) { world.model.advance(by: .seconds(31 * 60)) }
         try await world.pass(steps: 2, on: slow)
         let report = try await world.report(id)
-        #expect(report.status == .failed)
-        #expect(report.reason == "too-slow")
-        #expect(world.count(.reportParts) == 0)
+        expectEqual(report.status, .failed)
+        expectEqual(report.reason, "too-slow")
+        expectEqual(world.count(.reportParts), 0)
         try await expectEqual(world.notified(world.owner, Notices.reportFailed), [id])
     }
 

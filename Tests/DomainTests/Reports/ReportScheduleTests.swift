@@ -96,12 +96,12 @@ import Testing
         try await scene.passDays(2)
 
         let reports = try await scene.reports(id)
-        #expect(reports.map { $0.slot?.description } == ["2027-03-28T02:30", "2027-03-29T02:30", "2027-03-30T02:30"])
+        expectEqual(reports.map { $0.slot?.description }, ["2027-03-28T02:30", "2027-03-29T02:30", "2027-03-30T02:30"])
         #expect(reports.allSatisfy { $0.status == .ready })
         // The day of the change has 23 hours.
         let midnights = ["26T23", "27T23", "28T22", "29T22"].map { Instant(rfc3339: "2027-03-\($0):00:00Z") }
-        #expect(reports.map(\.from) == Array(midnights.dropLast()))
-        #expect(reports.map(\.to) == Array(midnights.dropFirst()))
+        expectEqual(reports.map(\.from), Array(midnights.dropLast()))
+        expectEqual(reports.map(\.to), Array(midnights.dropFirst()))
         for user in scene.members { try await expectEqual(world.notified(user), reports.map(\.id)) }
         try await expectEqual(world.notified(scene.manager), [])
         try await expectEqual(world.breaches(), [])
@@ -114,8 +114,8 @@ import Testing
         try await scene.passDays(2)
         let times = ["26T21", "27T21", "28T20"].map { Instant(rfc3339: "2027-03-\($0):26:00Z") }
         let reports = try await scene.reports(closing)
-        #expect(reports.map(\.from) == Array(times.dropLast()))
-        #expect(reports.map(\.to) == Array(times.dropFirst()))
+        expectEqual(reports.map(\.from), Array(times.dropLast()))
+        expectEqual(reports.map(\.to), Array(times.dropFirst()))
         try await expectEqual(scene.reports(today).last?.periodText, "2027-03-28 00:00 to 2027-03-28 22:26")
     }
 
@@ -177,10 +177,10 @@ import Testing
         let id = try await scene.create()
         try await scene.world.pass(.seconds(40 * 86_400))
         let reports = try await scene.reports(id)
-        #expect(reports.count == 31)
+        expectEqual(reports.count, 31)
         #expect(reports.allSatisfy { $0.status == .ready })
-        #expect(reports.first?.slot?.description == "2027-04-06T02:30")
-        #expect(reports.last?.slot?.description == "2027-05-06T02:30")
+        expectEqual(reports.first?.slot?.description, "2027-04-06T02:30")
+        expectEqual(reports.last?.slot?.description, "2027-05-06T02:30")
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-05-07T00:30:00Z"))
     }
 
@@ -225,7 +225,7 @@ import Testing
         }
         try await world.node.workers.drain()
         let mails = world.outside.mails.filter { MailPart($0.message[...]).value("Gala-Notice") == "report-ready" }
-        #expect(mails.map(\.recipient) == ["user4@example.org"])
+        expectEqual(mails.map(\.recipient), ["user4@example.org"])
         await #expect(throws: DomainError.notFound) { try await world.reports.file(of: report, for: former) }
     }
 
@@ -248,8 +248,8 @@ import Testing
         _ = try await scene.organizations.setRole(.member, of: scene.manager, in: scene.organization, scene.founder)
         try await scene.passDays(2)
         let paused = try await scene.schedule(id)
-        #expect(paused.pauseReason == .ownerLeft)
-        #expect(paused.nextAt == nil)
+        expectEqual(paused.pauseReason, .ownerLeft)
+        expectNil(paused.nextAt)
         await #expect(throws: DomainError.notFound) { try await world.reports.report(first, for: scene.manager) }
 
         try await scene.setActive(true, id)
@@ -266,11 +266,11 @@ import Testing
         try await world.node.workers.drain()
         for id in ids {
             let schedule = try await scene.schedule(id)
-            #expect(schedule.pauseReason == .ownerLeft)
-            #expect(schedule.owner == world.owner)
+            expectEqual(schedule.pauseReason, .ownerLeft)
+            expectEqual(schedule.owner, world.owner)
         }
         let notices = world.outside.mails.map { MailPart($0.message[...]).value("Gala-Notice") }
-        #expect(notices.count { $0 == "report-schedules-paused" } == 1)
+        expectEqual(notices.count { $0 == "report-schedules-paused" }, 1)
 
         var change = ReportSchedules.Change()
         change.isActive = true
@@ -311,7 +311,7 @@ import Testing
     func aPeriodIsTheLastWholeOneBeforeTheSlot(period: ReportPeriod, from: String, to: String) throws {
         let slot = try #require(LocalDateTime("2027-04-01T00:00"))
         let bounds = period.bounds(at: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"))
-        #expect(bounds.from == Instant(rfc3339: from))
-        #expect(bounds.to == Instant(rfc3339: to))
+        expectEqual(bounds.from, Instant(rfc3339: from))
+        expectEqual(bounds.to, Instant(rfc3339: to))
     }
 }

@@ -7,7 +7,7 @@ import Testing
     private static func due(_ hours: SettingValue, from start: String, minutes: UInt64) throws -> String {
         let (hours, start) = (try #require(SupportHours(hours)), try #require(Instant(rfc3339: start)))
         let due = hours.instant(after: minutes * 60_000, from: start)
-        #expect(hours.workingTime(from: start, to: due) == minutes * 60_000)
+        expectEqual(hours.workingTime(from: start, to: due), minutes * 60_000)
         return String(due.description.prefix(16))
     }
 
@@ -32,10 +32,10 @@ import Testing
             "9-5", ["zone": "UTC"], ["timeZone": "Mars"], ["days": ""], ["days": "MO-"], ["days": "MO-WE-FR"],
             ["from": "17:00"], ["to": "24:01"], ["from": "-1:00"], ["to": 17],
         ]
-        for value in hours { #expect(SupportHours(value) == nil, "\(value)") }
+        for value in hours { expectNil(SupportHours(value), "\(value)") }
         let targets: [SettingValue] = [5, ["soon": [1, 2]], ["low": [1]], ["low": [0, 1]], ["low": [1, "2"]]]
-        for value in targets { #expect(SupportTargets(value) == nil, "\(value)") }
-        #expect(SupportTargets(["low": [1, 2]])?[.urgent] == SupportTargets.standard[.urgent])
+        for value in targets { expectNil(SupportTargets(value), "\(value)") }
+        expectEqual(SupportTargets(["low": [1, 2]])?[.urgent], SupportTargets.standard[.urgent])
     }
 
     @Test func anyAcceptedHoursSurviveEncoding() {
@@ -48,7 +48,7 @@ import Testing
                 continue
             }
             accepted += 1
-            #expect(SupportHours(hours.encoded) == hours)
+            expectEqual(SupportHours(hours.encoded), hours)
         }
         #expect(accepted > 20)
     }

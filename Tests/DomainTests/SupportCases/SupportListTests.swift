@@ -44,7 +44,7 @@ import Testing
             }
             costs.append(cost)
         }
-        #expect(costs[0] == costs[1])
+        expectEqual(costs[0], costs[1])
     }
 
     @Test func allOrganizationsOfAUserCount() async throws {

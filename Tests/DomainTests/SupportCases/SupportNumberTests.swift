@@ -15,7 +15,7 @@ import Testing
             numbers.append(try await world.open("A", in: txn).number)
             if numbers.count == 1 { numbers.append(try await world.open("B").number) }
         }
-        #expect(numbers == [1_001, 1_002])
+        expectEqual(numbers, [1_001, 1_002])
     }
 
     @Test func concurrentCasesGetConsecutiveNumbers() async throws {
@@ -24,7 +24,7 @@ import Testing
             for _ in 0..<20 { group.addTask { try await world.open("A").number } }
             return try await group.reduce(into: []) { $0.append($1) }
         }
-        #expect(numbers.sorted() == Array(1_001...1_020))
+        expectEqual(numbers.sorted(), Array(1_001...1_020))
     }
 
     @Test func aCaseThatOverlapsTheSwitchToTheCounterTakesAnotherNumber() async throws {
@@ -40,7 +40,7 @@ import Testing
             }
             return found
         }
-        #expect(late.value.number == 1_003)
+        expectEqual(late.value.number, 1_003)
         try await expectEqual(world.breaches(), [])
     }
 

@@ -21,7 +21,7 @@ import Testing
                 try await expectEqual(world.search(words), ["Benefizkonzert"], "\(words)")
             }
             let inside = try await world.list(as: nil) { ($0.words, $0.matchesSubstrings) = ("raud rt", true) }
-            #expect(inside == ["Benefizkonzert"])
+            expectEqual(inside, ["Benefizkonzert"])
             try await expectEqual(world.search("receipt"), ["Other", "Benefizkonzert"])
             try await expectEqual(world.search("zoe@example.org"), ["Other"])
             for words in ["payouts", "zoe café"] { try await expectEqual(world.search(words), []) }
@@ -44,8 +44,8 @@ import Testing
             for: Actor(user: world.jo.user, roles: .agent),
             PageRequest(limit: 1)
         )
-        #expect(page.items.map(\.record.subject) == ["fraud"])
-        #expect(page.next == nil)
+        expectEqual(page.items.map(\.record.subject), ["fraud"])
+        expectNil(page.next)
     }
 
     @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isIndexed: Bool) async throws {
@@ -91,12 +91,12 @@ import Testing
             }
             return words.filter { word in rows.contains { $0.firstRange(of: Array(word.utf8)) != nil } }
         }
-        #expect(stored() == words)
+        expectEqual(stored(), words)
         let personalData = world.registry[PersonalData.self]
         _ = try await personalData.beginErasure(of: world.jo.user, by: world.jo.user)
         while try await !personalData.continueErasure(of: world.jo.user) {}
         try await world.runJobs()
-        #expect(stored() == [])
+        expectEqual(stored(), [])
         try await expectEqual(world.breaches(), [])
     }
 

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -112,7 +113,7 @@ struct SupportWorld: Sendable {
         select(&filter)
         backend.rows.withLockedValue { $0 = 0 }
         let page = try await cases.list(filter, for: gil, PageRequest(limit: 20))
-        #expect(page.items.count == results)
+        expectEqual(page.items.count, results)
         #expect((page.next != nil) == (results == 20))
         return backend.rows.withLockedValue { $0 }
     }

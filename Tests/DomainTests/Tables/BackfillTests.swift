@@ -12,7 +12,7 @@ import Testing
         store.model.level = 3
         try await store.add([Parcel(1, shelf: 1, label: "box")])
         try await store.backfills.complete()
-        #expect(store.model.contents.map(\.key) == [Parcel.key(1).bytes])
+        expectEqual(store.model.contents.map(\.key), [Parcel.key(1).bytes])
         try await expectEqual(store.backfills.statuses().map(\.state), [.disabled, .disabled])
     }
 
@@ -26,8 +26,8 @@ import Testing
             try await expectEqual(store.breaches(), [])
         }
         #expect(percents.count > 3)
-        #expect(percents == Set(percents).sorted())
-        #expect(percents.last == 100)
+        expectEqual(percents, Set(percents).sorted())
+        expectEqual(percents.last, 100)
         try await expectEqual(store.ids(onShelf: 1), Array(1...450))
     }
 
@@ -38,7 +38,7 @@ import Testing
             try await txn.insert(Parcel(1, shelf: 1))
             try await store.backfills.complete()
         }
-        #expect(attempts == 2)
+        expectEqual(attempts, 2)
         try await expectEqual(store.ids(onShelf: 1), [1])
     }
 
@@ -54,14 +54,14 @@ import Testing
         try await store.add([Parcel(1, shelf: 1)])
         let reads = store.model.reads
         try await store.add([Parcel(2, shelf: 1)])
-        #expect(store.model.reads == reads)
+        expectEqual(store.model.reads, reads)
     }
 
     @Test func recordsWithManyEntriesAreSplitIntoTransactions() async throws {
         let label = (0..<400).map { "w\($0)" }.joined(separator: " ")
         try await store.add((1...4).map { Parcel($0, label: label) })
         try await store.backfills.complete()
-        #expect(store.rows(in: Parcel.words.table).count == 1_600)
+        expectEqual(store.rows(in: Parcel.words.table).count, 1_600)
     }
 
     @Test func aFailingBackfillDoesNotSlowTheOthers() async throws {

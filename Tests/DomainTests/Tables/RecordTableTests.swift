@@ -12,9 +12,9 @@ import Testing
 
     @Test func extendedTableNumbersFollowTheEscape() throws {
         let key = DomainKey(.extended(0x0102), in: Bucket(7)).appending(byte: 9)
-        #expect(key.bytes == [0x10, 0, 7, 0xFF, 1, 2, 9])
+        expectEqual(key.bytes, [0x10, 0, 7, 0xFF, 1, 2, 9])
         var reader = try KeyReader(key.bytes)
-        #expect(reader.table == .extended(0x0102))
+        expectEqual(reader.table, .extended(0x0102))
         #expect(reader.table != .extended(0x0103))
         try expectEqual(reader.byte(), 9)
     }
@@ -25,10 +25,10 @@ import Testing
         let words = store.rows(in: Parcel.words.table)
         try await store.change(1) { $0 = Parcel(1, shelf: 4, label: "box") }
         try await expectEqual([store.ids(onShelf: 3), store.ids(onShelf: 4)], [[2], [1]])
-        #expect(store.rows(in: Parcel.words.table) == [words[0]])
+        expectEqual(store.rows(in: Parcel.words.table), [words[0]])
         try await store.change(2) { $0?.weight = 7 }
         try await store.change(1) { $0 = nil }
-        #expect(store.rows(in: Parcel.shelf(3).table).map(\.entry.content) == [.bytes([7])])
+        expectEqual(store.rows(in: Parcel.shelf(3).table).map(\.entry.content), [.bytes([7])])
         try await expectEqual(store.breaches(), [])
     }
 
@@ -47,7 +47,7 @@ import Testing
         try await expectEqual(store.ids(onShelf: 1), Array(1...1_100))
         let all = try await store.database.snapshot().all(Parcel.byShelf, under: Parcel.shelf(1))
         let limited = try await all.collect(limit: 2) { $0.record.id > 1_097 }
-        #expect(limited.items.map(\.record.id) == [1_098, 1_099])
+        expectEqual(limited.items.map(\.record.id), [1_098, 1_099])
         #expect(limited.next != nil)
         try await expectNil(all.collect(limit: 3) { $0.record.id > 1_097 }.next)
     }
@@ -76,7 +76,7 @@ import Testing
         let handler = Parcel.expiry.handler(key: Parcel.key, fire: { parcel, _, txn in try await txn.remove(parcel) })
         let workers = JobWorkers(services, JobHandlers([handler]), .init(sleep: { _ in }))
         try await workers.drain()
-        #expect(store.rows(in: Parcel.key(1).table).count == 1)
+        expectEqual(store.rows(in: Parcel.key(1).table).count, 1)
         store.model.advance(by: .seconds(60))
         try await workers.drain()
         #expect(store.model.contents.isEmpty)

@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -60,7 +61,7 @@ import Testing
         try await rows.step { try await fixture.accounts.refresh(token) }
         fixture.backend.advance(by: .seconds(11))
         let reused = try await rows.step { try? await fixture.accounts.refresh(token) }
-        #expect(reused == nil)
+        expectNil(reused)
         try rows.expect(matches: "accounts")
     }
 

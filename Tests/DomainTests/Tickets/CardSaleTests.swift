@@ -36,17 +36,17 @@ import Testing
     func everyCardReachesAFinalStatusWithoutPolling(card: String, first: Int, end: Reservation.Status) async throws {
         let (event, _, held) = try await sale()
         let paid = try await platform.pay(held, from: card, key: "p")
-        #expect(paid.status == first)
+        expectEqual(paid.status, first)
         #expect(paid.codes.count == (first == 200 ? 1 : 0))
         try await expectEqual(platform.breaches().filter { !$0.hasPrefix("the gateway") }, [])
         try await platform.pass(seconds: 6)
         let seen = try await shown(held)
-        #expect(seen.status == end)
+        expectEqual(seen.status, end)
         #expect(seen.tickets?.count == (end == .paid ? 1 : 0))
         #expect(seen.payment?.status == (end == .paid ? .succeeded : .declined))
         let again = try await platform.pay(held, from: card, key: "p")
         #expect(again.isReplay)
-        #expect(again.conclusion == paid.conclusion)
+        expectEqual(again.conclusion, paid.conclusion)
         #expect(platform.charged() == (end == .paid ? 99 : 0))
         // Only an unpaid hold expires.
         try await platform.pass(seconds: 8)
@@ -63,7 +63,7 @@ import Testing
         expect(try await platform.pay(held, from: "tok_declined", key: "a").isReplay)
         try await expectEqual(platform.pay(held, from: "tok_ok", key: "b").status, 200)
         try await expectEqual(platform.pay(held, from: "tok_ok", key: "c").refusal, "already-paid")
-        #expect(platform.charged() == 99)
+        expectEqual(platform.charged(), 99)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -83,8 +83,8 @@ import Testing
         try await expectEqual(platform.pay(held, from: "tok_action", key: "a").status, 202)
         expect(try await shown(held).payment?.nextAction != nil)
         let seen = try await shown(held, to: TicketPlatform.organizer).payment
-        #expect(seen?.status == .processing)
-        #expect(seen?.nextAction == nil)
+        expectEqual(seen?.status, .processing)
+        expectNil(seen?.nextAction)
         try await platform.fund()
         try await expectEqual(platform.pay(held, key: "b").refusal, "payment-in-progress")
         try await expectEqual(platform.pay(held, from: "tok_ok", key: "c").refusal, "payment-in-progress")
@@ -99,7 +99,7 @@ import Testing
         try await expectEqual(platform.status(of: held), .expired)
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "y").status, 201)
         try await expectEqual(shown(held).payment?.status, .declined)
-        #expect(platform.charged() == 0)
+        expectEqual(platform.charged(), 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -122,7 +122,7 @@ import Testing
         try await platform.pass(seconds: 8)
         let seen = try await shown(held)
         #expect(seen.status == (isSoldToOthers ? .expired : .paid))
-        #expect(seen.payment?.status == .succeeded)
+        expectEqual(seen.payment?.status, .succeeded)
         #expect(seen.payment?.refunded == (isSoldToOthers ? 100 : 0))
         try await expectEqual(platform.available(), isSoldToOthers && card == "tok_refund_fails" ? 100 : 0)
         try await expectEqual(platform.breaches(), [])
@@ -150,11 +150,11 @@ import Testing
         }
         let report = try await Verification(platform.services.database).run()
         #expect(report.holds)
-        #expect(report.counts.holds == 0)
+        expectEqual(report.counts.holds, 0)
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.sold == 0)
-        #expect(places.held == 0)
-        #expect(places.available == 12)
+        expectEqual(places.sold, 0)
+        expectEqual(places.held, 0)
+        expectEqual(places.available, 12)
         try await expectEqual(platform.available(UserID(14)), 100)
         try await expectEqual(platform.breaches(), [])
     }
@@ -184,25 +184,25 @@ import Testing
         _ = try await platform.pay(bought, from: "tok_ok", key: "p")
         let ticket = try await shown(bought).reservation.tickets[0]
         let one = try await refund(bought, RefundDraft(tickets: [ticket]), key: "a")
-        #expect(one.money?.target == .card)
-        #expect(one.money?.status == .succeeded)
-        #expect(one.part.tickets == [ticket])
+        expectEqual(one.money?.target, .card)
+        expectEqual(one.money?.status, .succeeded)
+        expectEqual(one.part.tickets, [ticket])
         let part = try await refund(bought, RefundDraft(amount: 50), key: "b")
-        #expect(part.money?.target == .card)
-        #expect(part.part.tickets == [])
+        expectEqual(part.money?.target, .card)
+        expectEqual(part.part.tickets, [])
         // Only the payer may redirect a refund to the wallet.
         await #expect(throws: DomainError.self) { try await refund(bought, RefundDraft(isForWallet: true), key: "c") }
         let rest = try await refund(bought, key: "d")
-        #expect(rest.part.amount == 150)
-        #expect(rest.part.tickets.count == 2)
+        expectEqual(rest.part.amount, 150)
+        expectEqual(rest.part.tickets.count, 2)
         try await expectEqual(platform.status(of: bought), .refunded)
         try await expectEqual(platform.available(), 0)
-        #expect(platform.charged() == -3)
+        expectEqual(platform.charged(), -3)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 3)
         let funds = try await platform.refunds.balance(of: event, for: TicketPlatform.organizer, isPrivileged: false)
-        #expect(funds.sales.received == 300)
-        #expect(funds.sales.refunded == 300)
-        #expect(funds.openRefunds == 0)
+        expectEqual(funds.sales.received, 300)
+        expectEqual(funds.sales.refunded, 300)
+        expectEqual(funds.openRefunds, 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -212,7 +212,7 @@ import Testing
         let bought = try await platform.reserve([(type, 1)], at: event, key: "r")
         _ = try await platform.pay(bought, from: "tok_ok", key: "p")
         let back = try await refund(bought, RefundDraft(isForWallet: true), by: buyer)
-        #expect(back.money?.target == .wallet)
+        expectEqual(back.money?.target, .wallet)
         try await expectEqual(platform.available(), 100)
         try await expectEqual(platform.breaches(), [])
     }
@@ -222,11 +222,11 @@ import Testing
         _ = try await platform.pay(bought, from: "tok_refund_late", key: "p")
         platform.behaviors.set([.responseLost])
         let first = try await refund(bought)
-        #expect(first.money?.status == .processing)
-        #expect(first.part.tickets.count == 1)
+        expectEqual(first.money?.status, .processing)
+        expectEqual(first.part.tickets.count, 1)
         try await expectEqual(platform.status(of: bought), .refunded)
         try await platform.pass(seconds: 10)
-        #expect(platform.charged() == -1)
+        expectEqual(platform.charged(), -1)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -252,9 +252,9 @@ import Testing
             }
             told = answer?.ids ?? []
         }
-        #expect(told.count == 2)
-        #expect(told.first == told.last)
-        #expect(platform.charged() == 99 - 10)
+        expectEqual(told.count, 2)
+        expectEqual(told.first, told.last)
+        expectEqual(platform.charged(), 99 - 10)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -277,7 +277,7 @@ import Testing
         let refused = try await platform.tickets.reservations.refund(id, RefundDraft(), once: key) { _ in
             RecordedResponse(status: 201, content: [])
         }
-        #expect(refused.refusal == "disputed")
+        expectEqual(refused.refusal, "disputed")
         try await expectEqual(platform.breaches(), [])
         try await platform.pass(seconds: 3)
         let isWon = card == "tok_dispute_won"
@@ -302,7 +302,7 @@ import Testing
         try await platform.bring(event, to: .cancelled)
         try await platform.pass(seconds: 8)
         let seen = try await shown(bought)
-        #expect(seen.status == .refunded)
+        expectEqual(seen.status, .refunded)
         // The money of a won dispute belongs to the payer, and is refunded to their card.
         #expect(seen.payment?.refunded == (card == "tok_dispute_won" ? 100 : 0))
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.sold, 0)

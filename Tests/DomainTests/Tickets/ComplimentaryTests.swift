@@ -38,14 +38,14 @@ import Testing
             details.saleEnds = Instant(milliseconds: 1)
         }
         let given = try await give([(type, 3)], at: event, key: "a")
-        #expect(given.status == 201)
-        #expect(given.codes.count == 3)
+        expectEqual(given.status, 201)
+        expectEqual(given.codes.count, 3)
         expect(try await give([(type, 3)], at: event, key: "a").isReplay)
         let places = try await platform.tickets.types.availability(of: event).types[0].places
-        #expect(places.sold == 3)
-        #expect(places.blocked == 0)
-        #expect(places.available == 2)
-        #expect(places.held == 0)
+        expectEqual(places.sold, 3)
+        expectEqual(places.blocked, 0)
+        expectEqual(places.available, 2)
+        expectEqual(places.held, 0)
         try await expectEqual(give([(type, 3)], at: event, key: "b").refusal, "sold-out")
         try await expectEqual(platform.scan(given.codes[0], nonce: "a").brief, "valid")
         try await expectEqual(platform.breaches(), [])
@@ -62,9 +62,9 @@ import Testing
         let live = TicketPlatform()
         for row in try carryOver.finish(newSigningKey: { ([1], [2]) }) { live.model.damage(row.key, row.entry.content) }
         let places = try await live.tickets.types.availability(of: event).types[0].places
-        #expect(places.blocked == changed ?? 2)
-        #expect(places.available == 5 - places.blocked)
-        #expect(places.held == 0)
+        expectEqual(places.blocked, changed ?? 2)
+        expectEqual(places.available, 5 - places.blocked)
+        expectEqual(places.held, 0)
     }
 
     /// They can also be revoked by a refund.
@@ -74,13 +74,13 @@ import Testing
         let given = try await give([(type, 2)], at: event, key: "a")
         try await platform.fund(organizer)
         let bought = try await platform.buy([(type, 1)], at: event, by: organizer)
-        #expect(bought.status == 200)
+        expectEqual(bought.status, 200)
         let id = ReservationID(given.ids[0])
         let key = TestPlatform.key("back", organizer)
         let back = try await platform.tickets.reservations.refund(id, RefundDraft(), once: key) { refund in
             RecordedResponse(status: 201, content: Array("\(refund.part.amount)".utf8))
         }
-        #expect(back.ids == [0])
+        expectEqual(back.ids, [0])
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 5)
         try await expectEqual(platform.breaches(), [])
         try await platform.workers.drain()
@@ -93,11 +93,11 @@ import Testing
         let refused = await #expect(throws: DomainError.self) {
             try await give([(type, 1)], at: event, by: guest, key: "a")
         }
-        #expect(refused?.code == "forbidden")
+        expectEqual(refused?.code, "forbidden")
         let unknown = await #expect(throws: DomainError.self) {
             try await give([(type, 1)], at: event, to: guest, key: "b")
         }
-        #expect(unknown?.faults.first?.code == "unknown-user")
+        expectEqual(unknown?.faults.first?.code, "unknown-user")
         let name = try #require(Username("guest"))
         let profile = Profile(name: "A guest", email: "guest@example.org")
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
@@ -106,7 +106,7 @@ import Testing
         try await expectEqual(give([(type, 1)], at: event, to: ada, key: "d").codes, [])
         expect(try await platform.tickets.holders.list(of: ada, PageRequest()).items.first?.code != nil)
         let other = await #expect(throws: DomainError.self) { try await give([(type, 1)], at: EventID(5), key: "c") }
-        #expect(other?.faults.first?.code == "unknown-event")
+        expectEqual(other?.faults.first?.code, "unknown-event")
         try await expectEqual(platform.breaches(), [])
     }
 }

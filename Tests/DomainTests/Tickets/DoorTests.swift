@@ -27,10 +27,10 @@ import Testing
             }
             return try await group.reduce(into: [String]()) { $0.append($1) }
         }
-        #expect(results.filter { $0 == "valid" }.count == 1)
+        expectEqual(results.filter { $0 == "valid" }.count, 1)
         let others = Set(results.filter { $0 != "valid" })
-        #expect(others.count == 1)
-        #expect(others.first?.hasPrefix("already-redeemed at Gate") == true)
+        expectEqual(others.count, 1)
+        expectEqual(others.first?.hasPrefix("already-redeemed at Gate"), true)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -40,7 +40,7 @@ import Testing
             for _ in 0..<20 { group.addTask { try await platform.scan(code, nonce: "a") } }
             return try await group.reduce(into: Set<ScanResult>()) { $0.insert($1) }
         }
-        #expect(results.map(\.brief) == ["valid"])
+        expectEqual(results.map(\.brief), ["valid"])
         try await expectEqual(platform.scan(code, nonce: "b").brief, "already-redeemed at North")
         try await expectEqual(platform.scan(code, nonce: "a").brief, "valid")
         try await expectEqual(platform.scan(" \(code)\n", nonce: "a").brief, "valid")
@@ -95,7 +95,7 @@ import Testing
                 to: try #require(Username("grace")),
                 once: TestPlatform.key("give", buyer)
             ) { shown in RecordedResponse(status: 200, content: Array((shown.code ?? "no code").utf8)) }
-            #expect(given.conclusion == .answered(RecordedResponse(status: 200, content: Array("no code".utf8))))
+            expectEqual(given.conclusion, .answered(RecordedResponse(status: 200, content: Array("no code".utf8))))
         }
         expect(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.isEmpty)
         let new = try #require(try await platform.tickets.holders.ticket(ticket, for: grace).code)
@@ -103,13 +103,13 @@ import Testing
         try await expectEqual(platform.scan(new, nonce: "b").brief, "valid")
         try await platform.workers.drain()
         let notices = try await platform.notifications.inbox.list(of: grace, PageRequest()).items
-        #expect(notices.first?.kind == "ticket-transferred")
+        expectEqual(notices.first?.kind, "ticket-transferred")
         let again = try await platform.tickets.holders.give(
             ticket,
             to: try #require(Username("grace")),
             once: TestPlatform.key("back", grace)
         ) { _ in RecordedResponse(status: 200, content: []) }
-        #expect(again.refusal == "not-transferable")
+        expectEqual(again.refusal, "not-transferable")
         try await expectEqual(
             platform.tickets.doors.list(of: event, for: TicketPlatform.organizer, PageRequest()).tickets
                 .items[0].revision,
@@ -128,14 +128,14 @@ import Testing
         let earlier = Instant(milliseconds: 1_000)
         try await expectEqual(platform.scan(code, gate: "North", nonce: "n") { $0.scannedAt = earlier }.brief, "valid")
         let second = try await platform.scan(code, gate: "South", nonce: "s") { $0.scannedAt = earlier }
-        #expect(second.brief == "already-redeemed at North")
+        expectEqual(second.brief, "already-redeemed at North")
         // An online scan is rejected immediately, so it is not flagged.
         _ = try await platform.scan(code, gate: "West", nonce: "w")
         let staff = TicketPlatform.organizer
         let all = try await platform.tickets.doors.checkIns(at: event, isFlagged: false, for: staff, PageRequest())
         let flagged = try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: staff, PageRequest())
-        #expect(all.items.map(\.gate) == ["West", "South", "North"])
-        #expect(flagged.items.map(\.gate) == ["South"])
+        expectEqual(all.items.map(\.gate), ["West", "South", "North"])
+        expectEqual(flagged.items.map(\.gate), ["South"])
         await #expect(throws: DomainError.notFound) {
             try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: buyer, PageRequest())
         }
@@ -147,6 +147,6 @@ import Testing
         try await platform.bring(event, to: .cancelled)
         try await expectEqual(platform.scan(code, nonce: "a").brief, "cancelled: event-cancelled")
         let own = try await platform.tickets.holders.list(of: buyer, PageRequest()).items
-        #expect(own.map(\.ticket.status) == [.cancelled])
+        expectEqual(own.map(\.ticket.status), [.cancelled])
     }
 }

@@ -68,7 +68,7 @@ import Testing
         let first = try await snapshot.ticketHolders(of: event, after: nil)
         try #require(first.next != nil)
         let second = try await snapshot.ticketHolders(of: event, after: first.next)
-        #expect(first.holders + second.holders == [UserID(7), UserID(8), UserID(9)])
-        #expect(second.next == nil)
+        expectEqual(first.holders + second.holders, [UserID(7), UserID(8), UserID(9)])
+        expectNil(second.next)
     }
 }

@@ -71,7 +71,7 @@ import Testing
         let snapshot = try await platform.services.database.snapshot()
         try await expectEqual(snapshot.tickets(of: user, for: event).map(\.id), sold)
         let first = try await snapshot.ticketHolders(of: event, after: nil)
-        #expect(first.holders == [user])
+        expectEqual(first.holders, [user])
         try await expectEqual(snapshot.ticketHolders(of: event, after: first.next).holders, [])
     }
 

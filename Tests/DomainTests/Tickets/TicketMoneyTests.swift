@@ -211,7 +211,7 @@ import Testing
         let later = try await buy(sale.type, at: sale.event, key: "later")
         let type = try await platform.tickets.types.type(sale.type, of: sale.event).record
         let tickets = try await platform.tickets.holders.list(of: buyer, PageRequest()).items
-        #expect(tickets.map { type.terms(of: $0.ticket).isTransferable } == [false, false, true, true])
+        expectEqual(tickets.map { type.terms(of: $0.ticket).isTransferable }, [false, false, true, true])
         try await expectEqual(refund(later).refusal, "not-refundable")
         try await expectEqual(refund(sale.bought).status, 201)
         try await expectEqual(platform.breaches(), [])

@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCore
@@ -39,6 +40,6 @@ extension TicketPlatform {
         let result = try await tickets.holders.give(ticket, to: #require(Username(username)), once: key) { _ in
             RecordedResponse(status: 200, content: [])
         }
-        #expect(result.refusal == nil)
+        expectNil(result.refusal)
     }
 }

@@ -68,7 +68,7 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes == ["refunded": 1, "not-refundable": 19])
+        expectEqual(outcomes, ["refunded": 1, "not-refundable": 19])
         try await expectEqual(platform.available(), 1_000)
         try await expectEqual(platform.breaches(), [])
     }
@@ -132,11 +132,11 @@ import Testing
             let user = UserID(1_000 + number)
             try await expectEqual(platform.available(user), 25)
             let own = try await platform.tickets.reservations.list(of: user, PageRequest()).items
-            #expect(own.map(\.status) == [number % 5 == 0 ? .cancelled : .refunded])
+            expectEqual(own.map(\.status), [number % 5 == 0 ? .cancelled : .refunded])
         }
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0)
-        #expect(places.sold == 0)
+        expectEqual(places.held, 0)
+        expectEqual(places.sold, 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -152,8 +152,8 @@ import Testing
         platform.model.advance(by: .seconds(61))
         try await platform.workers.drain()
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0)
-        #expect(places.available == 100)
+        expectEqual(places.held, 0)
+        expectEqual(places.available, 100)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -183,7 +183,7 @@ import Testing
         let made = try await platform.tickets.promoCodes.make(code, by: organizer, once: nil) { _ in
             RecordedResponse(status: 201, content: [])
         }
-        #expect(made.status == 201)
+        expectEqual(made.status, 201)
     }
 
     @Test func aPromoCodeIsLimitedByItsBudget() async throws {
@@ -204,8 +204,8 @@ import Testing
         try await platform.pass(.seconds(700))
         try await expectEqual(reserve(1, "e").status, 201)
         let used = try await platform.tickets.promoCodes.list(of: event, for: organizer, PageRequest()).items[0]
-        #expect(used.discount == 99)
-        #expect(used.tickets == 3)
+        expectEqual(used.discount, 99)
+        expectEqual(used.tickets, 3)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -217,11 +217,11 @@ import Testing
             let error = await #expect(throws: DomainError.self) {
                 try await platform.reserve([(type, 1)], at: event, key: "a") { $0.promoCode = code }
             }
-            #expect(error?.faults.first?.code == "unknown-promo-code")
+            expectEqual(error?.faults.first?.code, "unknown-promo-code")
         }
         // A discount is at most the price: the places are free, and sold at once.
         let free = try await platform.reserve([(type, 2)], at: event, key: "a") { $0.promoCode = "summer" }
-        #expect(free.codes.count == 2)
+        expectEqual(free.codes.count, 2)
         try await expectEqual(platform.breaches(), [])
     }
 }

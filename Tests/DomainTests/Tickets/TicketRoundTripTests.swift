@@ -26,7 +26,7 @@ import Testing
         let reserved = try await hold()
         let before = platform.model.reads
         try await expectEqual(platform.pay(reserved, key: "a").codes.count, 1)
-        #expect(platform.model.reads == before)
+        expectEqual(platform.model.reads, before)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -34,7 +34,7 @@ import Testing
         let reserved = try await hold()
         try await platform.tickets.reservations.release(ReservationID(try #require(reserved.ids.first)), by: buyer)
         let error = await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "a") }
-        #expect(error?.code == "hold-expired")
+        expectEqual(error?.code, "hold-expired")
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
     }
@@ -101,11 +101,11 @@ import Testing
             )
             counts.append(platform.model.reads - before)
         }
-        #expect(counts[0] == counts[1])
+        expectEqual(counts[0], counts[1])
         try await platform.workers.drain()
         let notices = try await platform.notifications.inbox.list(of: user, PageRequest()).items
             .filter { $0.subject.type == "reservation" }
-        #expect(Set(notices.map(\.subject)).count == 8)
-        for name in ["Walker", "Runner"] { #expect(notices.count { $0.text.contains("1 × \(name)") } == 4) }
+        expectEqual(Set(notices.map(\.subject)).count, 8)
+        for name in ["Walker", "Runner"] { expectEqual(notices.count { $0.text.contains("1 × \(name)") }, 4) }
     }
 }

@@ -23,22 +23,22 @@ import Testing
         try await expectEqual(platform.status(of: reserved), .held)
         expect(reserved.codes.isEmpty)
         let held = try await platform.tickets.types.availability(of: event)
-        #expect(held.capacity.held == 3)
-        #expect(held.capacity.available == 7)
-        #expect(held.capacity.sold == 0)
+        expectEqual(held.capacity.held, 3)
+        expectEqual(held.capacity.available, 7)
+        expectEqual(held.capacity.sold, 0)
         let paid = try await platform.pay(reserved, key: "a")
-        #expect(paid.status == 200)
-        #expect(paid.codes.count == 3)
+        expectEqual(paid.status, 200)
+        expectEqual(paid.codes.count, 3)
         try await expectEqual(platform.available(), 100_000 - 2_900)
         let sold = try await platform.tickets.types.availability(of: event)
-        #expect(sold.capacity.sold == 3)
-        #expect(sold.capacity.held == 0)
-        #expect(sold.capacity.available == 7)
-        #expect(sold.types.map(\.places.sold) == [2, 1])
-        #expect(sold.types.map(\.places.available) == [7, 3])
+        expectEqual(sold.capacity.sold, 3)
+        expectEqual(sold.capacity.held, 0)
+        expectEqual(sold.capacity.available, 7)
+        expectEqual(sold.types.map(\.places.sold), [2, 1])
+        expectEqual(sold.types.map(\.places.available), [7, 3])
         let own = try await platform.tickets.holders.list(of: buyer, PageRequest()).items
-        #expect(Set(own.compactMap(\.code)) == Set(paid.codes))
-        #expect(own.map(\.ticket.price.amount).sorted() == [500, 1_200, 1_200])
+        expectEqual(Set(own.compactMap(\.code)), Set(paid.codes))
+        expectEqual(own.map(\.ticket.price.amount).sorted(), [500, 1_200, 1_200])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -57,7 +57,7 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes == ["paid": 50, "sold-out": 150])
+        expectEqual(outcomes, ["paid": 50, "sold-out": 150])
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -67,8 +67,8 @@ import Testing
         let (many, few) = (try await platform.type(of: event), try await platform.type(of: event, quantity: 1))
         try await expectEqual(platform.reserve([(many, 2), (few, 2)], at: event, key: "a").refusal, "sold-out")
         let left = try await platform.tickets.types.availability(of: event)
-        #expect(left.types.map(\.places.available) == [nil, 1])
-        #expect(left.capacity.size == nil)
+        expectEqual(left.types.map(\.places.available), [nil, 1])
+        expectNil(left.capacity.size)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -79,8 +79,8 @@ import Testing
             for _ in 0..<30 { group.addTask { try await platform.reserve([(type, 3)], at: event, key: "a") } }
             return try await group.reduce(into: [IdempotentResult]()) { $0.append($1) }
         }
-        #expect(Set(concluded.map(\.conclusion)).count == 1)
-        #expect(concluded.filter { !$0.isReplay }.count == 1)
+        expectEqual(Set(concluded.map(\.conclusion)).count, 1)
+        expectEqual(concluded.filter { !$0.isReplay }.count, 1)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.held, 3)
         try await expectEqual(
             platform.reserve([(type, 97)], at: event, by: UserID(8), key: "b").refusal,
@@ -114,8 +114,8 @@ import Testing
         try await platform.pass(.seconds(3))
         try await expectEqual(platform.status(of: reserved), .expired)
         let late = await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "late") }
-        #expect(late?.code == "hold-expired")
-        #expect(late?.kind == .gone)
+        expectEqual(late?.code, "hold-expired")
+        expectEqual(late?.kind, .gone)
         try await expectEqual(platform.reserve([(type, 2)], at: event, by: UserID(8), key: "c").status, 201)
         try await expectEqual(platform.available(), 100_000)
         try await expectEqual(platform.breaches(), [])
@@ -152,8 +152,8 @@ import Testing
         }
         try await platform.pass(.seconds(2))
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0)
-        #expect(places.available == 40 - places.sold)
+        expectEqual(places.held, 0)
+        expectEqual(places.available, 40 - places.sold)
         try await expectEqual(platform.available(), 100_000 - 5 * places.sold)
         try await expectEqual(platform.breaches(), [])
     }
@@ -199,7 +199,7 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes == ["paid": 1, "already-paid": 19])
+        expectEqual(outcomes, ["paid": 1, "already-paid": 19])
         try await expectEqual(platform.available(), 99_000)
         try await expectEqual(platform.breaches(), [])
     }
@@ -208,7 +208,7 @@ import Testing
         let event = try await platform.event(capacity: 3)
         let type = try await platform.type(of: event)
         let reserved = try await platform.reserve([(type, 3)], at: event, key: "a")
-        #expect(reserved.codes.count == 3)
+        expectEqual(reserved.codes.count, 3)
         try await expectEqual(platform.status(of: reserved), .paid)
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "a").refusal, "sold-out")
         try await expectEqual(platform.breaches(), [])
@@ -300,9 +300,9 @@ import Testing
             let error = await #expect(throws: DomainError.self) {
                 try await platform.reserve(items, at: event, key: "a")
             }
-            #expect(error?.faults.first?.pointer == pointer)
+            expectEqual(error?.faults.first?.pointer, pointer)
         }
-        #expect(platform.model.contents == before)
+        expectEqual(platform.model.contents, before)
     }
 
     // MARK: Failures
@@ -344,9 +344,9 @@ import Testing
         platform.model.settle()
         try await platform.pass(.seconds(700))
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.sold == paid)
-        #expect(places.held == 0)
-        #expect(places.available == 12 - paid)
+        expectEqual(places.sold, paid)
+        expectEqual(places.held, 0)
+        expectEqual(places.available, 12 - paid)
         try await expectEqual(platform.breaches(), [])
     }
 }

@@ -61,7 +61,7 @@ import Testing
                 let expected = all.items.filter {
                     TextSearch(text).matches($0.name, $0.buyerName, $0.email, $0.typeName)
                 }
-                #expect(expected.isEmpty == ["nobody", "?"].contains(text))
+                expectEqual(expected.isEmpty, ["nobody", "?"].contains(text))
                 try await expectEqual(search(text), expected.map(\.ticket.id), "\(text)")
             }
             try await expectEqual(platform.breaches(), [])

@@ -42,13 +42,13 @@ import Testing
             for _ in 0..<50 { group.addTask { try await platform.pay(held, from: "tok_ok", key: "p") } }
             return try await group.reduce(into: [IdempotentResult]()) { $0.append($1) }
         }
-        #expect(Set(concluded.map(\.conclusion)).count == 1)
+        expectEqual(Set(concluded.map(\.conclusion)).count, 1)
         // A copy that finds another's confirmation in flight records 202 as the response of all.
         #expect(concluded[0].status == 202 || concluded[0].codes.count == 2)
         try await platform.pass(seconds: 4)
         try await expectEqual(platform.status(of: held), .paid)
         try await expectEqual(platform.tickets.holders.list(of: buyer, PageRequest()).items.count, 2)
-        #expect(platform.charged() == 198)
+        expectEqual(platform.charged(), 198)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -67,7 +67,7 @@ import Testing
             }
             return try await group.reduce(into: [String: Int]()) { $0[$1, default: 0] += 1 }
         }
-        #expect(outcomes == ["reserved": 2, "promo-exhausted": 28])
+        expectEqual(outcomes, ["reserved": 2, "promo-exhausted": 28])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -98,10 +98,10 @@ import Testing
         let other = try await platform.reserve([(type, 1)], at: event, by: UserID(8), key: "r") {
             $0.promoCode = "half"
         }
-        #expect(other.status == 201)
+        expectEqual(other.status, 201)
         try await platform.pass(seconds: 8)
         try await expectEqual(platform.status(of: held), .expired)
-        #expect(platform.charged() == 0)
+        expectEqual(platform.charged(), 0)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -113,12 +113,12 @@ import Testing
         try await payTooLate(first)
         let second = try await platform.reserve([(type, 1)], at: event, key: "b")
         let paid = try await platform.pay(second, from: "tok_ok", key: "p")
-        #expect(paid.status == 200)
+        expectEqual(paid.status, 200)
         try await platform.pass(seconds: 8)
         try await expectEqual(platform.status(of: first), .expired)
         try await expectEqual(platform.status(of: second), .paid)
         try await expectEqual(platform.scan(paid.codes[0], nonce: "a").brief, "valid")
-        #expect(platform.charged() == 98)
+        expectEqual(platform.charged(), 98)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -147,8 +147,8 @@ import Testing
             }
             return try await group.reduce(0, +)
         }
-        #expect(refunded == 900)
-        #expect(platform.charged() == 1_000 - 10 - 900)
+        expectEqual(refunded, 900)
+        expectEqual(platform.charged(), 1_000 - 10 - 900)
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -102,7 +102,7 @@ import Testing
         try await expectEqual(pay().refusal, "event-closed")
         try await setGift(nil)
         try await pay()
-        #expect(platform.world.charges().map(\.amount) == [15_000])
+        expectEqual(platform.world.charges().map(\.amount), [15_000])
     }
 
     @Test func theSumHasALimitAndNeedsLevelFour() async throws {
@@ -144,8 +144,8 @@ import Testing
         try await expectEqual(both(\.disputed), [6_000, 2_000])
         let (snapshot, gift) = (try await platform.services.database.snapshot(), try await gift())
         let part = try await snapshot.money(of: [gift])[gift.legs[0].transfer]
-        #expect(part?.chargedBack == 2_000)
-        #expect(part?.fee == 425)
+        expectEqual(part?.chargedBack, 2_000)
+        expectEqual(part?.fee, 425)
         try await expectEqual(snapshot.returns(of: reservation()).chargedBack, 6_000)
         try await expectEqual(snapshot.returns(of: gift).chargedBack, 2_000)
         expectEqual(gift.disputed, 2_000)

@@ -54,7 +54,7 @@ import Testing
         try await expectEqual(statuses(second), [.offered])
         try await expectEqual(statuses(third), [.offered])
         let offer = try #require(try await platform.tickets.reservations.list(of: second, PageRequest()).items.first)
-        #expect(offer.reservation.expires.duration(since: offer.reservation.made) == .seconds(86_400))
+        expectEqual(offer.reservation.expires.duration(since: offer.reservation.made), .seconds(86_400))
         try await platform.fund(second)
         let key = TestPlatform.key("pay", second)
         _ = try await platform.tickets.reservations.pay(offer.reservation.id, fromWallet: true, once: key) { _ in
@@ -66,9 +66,9 @@ import Testing
         try await platform.pass(.seconds(86_401))
         try await expectEqual(statuses(third), [.ended])
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.available == 1)
-        #expect(places.returned == 0)
-        #expect(places.sold == 1)
+        expectEqual(places.available, 1)
+        expectEqual(places.returned, 0)
+        expectEqual(places.sold, 1)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -102,11 +102,11 @@ import Testing
         let paying = try await platform.tickets.reservations.pay(id, fromCard: "tok_late", once: key) { _ in
             RecordedResponse(status: 202, content: [])
         }
-        #expect(paying.status == 202)
+        expectEqual(paying.status, 202)
         let refused = await #expect(throws: DomainError.self) {
             try await platform.tickets.waitlist.leave(entry, by: user)
         }
-        #expect(refused?.code == "payment-in-progress")
+        expectEqual(refused?.code, "payment-in-progress")
         try await expectEqual(statuses(user), [.offered])
         try await platform.pass(seconds: 6)
         try await expectEqual(statuses(user), [.accepted])
@@ -154,13 +154,13 @@ import Testing
         let offer = try #require(
             try await platform.tickets.reservations.list(of: UserID(11), PageRequest()).items.first
         )
-        #expect(offer.status == .held)
+        expectEqual(offer.status, .held)
         let key = TestPlatform.key("take", UserID(11))
         let taken = try await platform.tickets.reservations.pay(offer.reservation.id, fromWallet: false, once: key) {
             shown in
             RecordedResponse(status: 200, content: Array("\(shown.tickets?.count ?? 0)".utf8))
         }
-        #expect(taken.ids == [1])
+        expectEqual(taken.ids, [1])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -213,7 +213,7 @@ import Testing
         for _ in 0..<20 { try await platform.pass(.seconds(30)) }
         try await expectEqual(platform.breaches(), [])
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.held == 0)
-        #expect(places.returned == 0)
+        expectEqual(places.held, 0)
+        expectEqual(places.returned, 0)
     }
 }

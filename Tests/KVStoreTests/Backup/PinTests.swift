@@ -13,24 +13,24 @@ import Testing
     @Test func theSafePointStaysAtTheOldestPinInForce() {
         let pins = [(100, 999), (200, 1_500), (300, 1_500)].map { PinRecord(Self.time($0), expiry: Self.time($1)) }
         let view = PinView(pins: pins, date: Self.time(1_003))
-        #expect(view.safePoint(at: Self.time(1_000), retention: .seconds(60)) == Self.time(200))
-        #expect(view.safePoint(at: Self.time(1_000), retention: .seconds(900)) == Self.time(100))
+        expectEqual(view.safePoint(at: Self.time(1_000), retention: .seconds(60)), Self.time(200))
+        expectEqual(view.safePoint(at: Self.time(1_000), retention: .seconds(900)), Self.time(100))
     }
 
     @Test func aStaleViewLimitsGarbageCollectionToItsOwnTimestamp() {
         let date = Self.time(1_000)
         let empty = PinView(pins: [], date: date)
-        #expect(empty.safePoint(at: Self.time(1_500), retention: .seconds(60)) == Self.time(940))
-        #expect(empty.safePoint(at: Self.time(1_601), retention: .seconds(60)) == nil)
+        expectEqual(empty.safePoint(at: Self.time(1_500), retention: .seconds(60)), Self.time(940))
+        expectNil(empty.safePoint(at: Self.time(1_601), retention: .seconds(60)))
         // The pin may have been renewed.
         let view = PinView(pins: [PinRecord(Self.time(500), expiry: Self.time(1_100))], date: date)
-        #expect(view.safePoint(at: Self.time(1_500), retention: .seconds(60)) == Self.time(500))
+        expectEqual(view.safePoint(at: Self.time(1_500), retention: .seconds(60)), Self.time(500))
     }
 
     @Test func nothingIsCollectedJustAfterARecovery() {
         let view = PinView(pins: [], date: Self.time(1_003), resumes: Self.time(1_000))
-        #expect(view.safePoint(at: Self.time(999), retention: .seconds(60)) == nil)
-        #expect(view.safePoint(at: Self.time(1_000), retention: .seconds(60)) == Self.time(940))
+        expectNil(view.safePoint(at: Self.time(999), retention: .seconds(60)))
+        expectEqual(view.safePoint(at: Self.time(1_000), retention: .seconds(60)), Self.time(940))
     }
 
     @Test func aPinKeepsItsTimestampReadableUntilItIsReleased() throws {
@@ -48,7 +48,7 @@ import Testing
         try expectEqual(started.read([Self.key], at: timestamp), [StoredEntry(.bytes([1]), version: version)])
         started.cluster.loop(3).unpin(timestamp) { if case .success = $0 { changes += 1 } }
         started.cluster.run(milliseconds: 3_000)
-        #expect(changes == 2)
+        expectEqual(changes, 2)
         #expect(throws: TransactionError.snapshotTooOld) { try started.read([Self.key], at: timestamp) }
     }
 }

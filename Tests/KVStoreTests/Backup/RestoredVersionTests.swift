@@ -25,19 +25,22 @@ import Testing
             _ = try #require(started.commit(Self.draft(), at: node)).get()
             try expectEqual(started.read([Self.value, Self.counter], at: Self.origin), expected)
         }
-        #expect(started.commit(Self.draft(versions: [10, 21])) == .failure(.refused(.checkFailed, key: Self.counter)))
+        expectEqual(
+            started.commit(Self.draft(versions: [10, 21])),
+            .failure(.refused(.checkFailed, key: Self.counter))
+        )
         #expect(throws: TransactionError.snapshotTooOld) { try started.read([Self.counter], at: Timestamp(19)) }
 
         let later = try started.committed([.init(key: Self.value, .delete), .init(key: Self.counter, .add(.init(7)))])
         try expectEqual(started.latest(Self.counter), StoredEntry(.counter(2), version: later))
         try expectEqual(started.read([Self.value, Self.counter], at: Self.origin), expected)
-        #expect(started.commit(Self.draft()) == .failure(.refused(.checkFailed, key: Self.value)))
+        expectEqual(started.commit(Self.draft()), .failure(.refused(.checkFailed, key: Self.value)))
     }
 
     @Test func aBackupFromTheFutureIsRefused() throws {
         let started = try StartedCluster(partitions: 2)
         let future = try started.timestamp().advanced(by: .seconds(60))
-        #expect(started.commit(Self.draft(origin: future)) == .failure(.refused(.checkFailed, key: Self.value)))
+        expectEqual(started.commit(Self.draft(origin: future)), .failure(.refused(.checkFailed, key: Self.value)))
         try expectNil(started.latest(Self.value))
     }
 

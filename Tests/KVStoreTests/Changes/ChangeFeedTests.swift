@@ -1,3 +1,4 @@
+import TestAssertions
 import TestTier
 import Testing
 
@@ -20,14 +21,17 @@ struct ChangeFeedTests {
     @Test("A watcher is woken only by the next write in its range")
     func watching() {
         var feed = ChangeFeed()
-        #expect(feed.watch(1, range, after: 10, until: 100).wakes == [1])
+        expectEqual(feed.watch(1, range, after: 10, until: 100).wakes, [1])
         _ = feed.handleRequest(2, in: range, after: 10, through: 20, safePoint: .zero, at: 0)
         _ = feed.scanned(range, ChangeList(writes: [], through: .max), safePoint: .zero)
-        #expect(feed.watch(3, range, after: 20, until: 100).wakes == [])
-        #expect(feed.take([.init(timestamp: 21, key: bytes("c"))]).wakes == [])
-        #expect(feed.take([.init(timestamp: 22, key: bytes("b")), .init(timestamp: 22, key: bytes("d"))]).wakes == [3])
-        #expect(feed.watch(4, range, after: 20, until: 100).wakes == [4])
-        #expect(feed.watch(5, range, after: 22, until: 100).wakes == [])
+        expectEqual(feed.watch(3, range, after: 20, until: 100).wakes, [])
+        expectEqual(feed.take([.init(timestamp: 21, key: bytes("c"))]).wakes, [])
+        expectEqual(
+            feed.take([.init(timestamp: 22, key: bytes("b")), .init(timestamp: 22, key: bytes("d"))]).wakes,
+            [3]
+        )
+        expectEqual(feed.watch(4, range, after: 20, until: 100).wakes, [4])
+        expectEqual(feed.watch(5, range, after: 22, until: 100).wakes, [])
         #expect(feed.tidy(at: 99).isEmpty)
         guard case .release(5)? = feed.tidy(at: 100).only else {
             Issue.record("an expired watch was not released")
@@ -44,7 +48,7 @@ struct ChangeFeedTests {
         }
         _ = feed.watch(2, polled[7], after: 20, until: 100)
         _ = feed.tidy(at: 20)
-        #expect(Set(feed.ranges) == [range, polled[7]])
+        expectEqual(Set(feed.ranges), [range, polled[7]])
     }
 
     @Test func followersAtDifferentCursorsKeepTheirScans() {
@@ -96,8 +100,8 @@ struct ChangeRecorderTests {
             let keys = (0..<20).map { _ in key() }
             for key in keys { recorder.note(key[...], 1) }
             let expected = keys.filter { key in followed.contains { $0.contains(key) } }
-            #expect(recorder.isEmpty == expected.isEmpty)
-            #expect(recorder.take().map(\.key) == expected)
+            expectEqual(recorder.isEmpty, expected.isEmpty)
+            expectEqual(recorder.take().map(\.key), expected)
         }
     }
 }

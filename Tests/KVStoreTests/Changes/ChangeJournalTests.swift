@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,8 +28,8 @@ import Testing
             journal.note([key], Timestamp(timestamp), in: partition)
         }
         journal.note([3], Timestamp(16), in: PartitionID(3))
-        #expect(writes(journal, after: 11) == [13, 12])
-        #expect(writes(journal, after: 9) == nil)
+        expectEqual(writes(journal, after: 11), [13, 12])
+        expectNil(writes(journal, after: 9))
     }
 
     @Test func aTimestampThatWasRequestedBeforeAResetIsNoFloor() {
@@ -36,10 +37,10 @@ import Testing
         let earlier = journal.resets
         journal.reset(partition)
         journal.setFloors(Timestamp(20), requestedAfter: earlier)
-        #expect(writes(journal, after: 99) == nil)
+        expectNil(writes(journal, after: 99))
         journal.setFloors(Timestamp(30), requestedAfter: journal.resets)
-        #expect(writes(journal, after: 29) == nil)
-        #expect(writes(journal, after: 30) == [])
+        expectNil(writes(journal, after: 29))
+        expectEqual(writes(journal, after: 30), [])
     }
 
     @Test(arguments: [0, 100, 1_000])
@@ -50,9 +51,9 @@ import Testing
         for timestamp in timestamps { journal.note([3], Timestamp(timestamp), in: partition) }
         for after in 0...230 as ClosedRange<UInt64> {
             guard let found = writes(journal, after: after) else { continue }
-            #expect(found == timestamps.filter { $0 > after })
+            expectEqual(found, timestamps.filter { $0 > after })
             #expect(found.count * 21 <= max(21, limitBytes))
         }
-        #expect(writes(journal, after: 230) == [])
+        expectEqual(writes(journal, after: 230), [])
     }
 }

@@ -28,13 +28,13 @@ struct ChangeListTests {
         ]
     )
     func commits(limit: Int, expected: String) {
-        #expect(page("a21 b21 a30 c41 d41 e41", limit: limit) == expected)
+        expectEqual(page("a21 b21 a30 c41 d41 e41", limit: limit), expected)
     }
 
     @Test("Writes to one key count once against the limit")
     func oneKey() {
-        #expect(page("a1 a2 a3 a4", limit: 1) == "a4 up to 50")
-        #expect(page("", limit: 1) == "up to 50")
+        expectEqual(page("a1 a2 a3 a4", limit: 1), "a4 up to 50")
+        expectEqual(page("", limit: 1), "up to 50")
     }
 }
 
@@ -72,15 +72,15 @@ struct ChangeScanTests {
         try machine.step(once(at: 20, draft(.put("b", "later"))))
         var request = request(after: 0, limit: ScanLimit(bytes: 150))
         let first = try machine.changes(request)
-        #expect(first.entries.map(\.key) == [bytes("a"), bytes("b")])
+        expectEqual(first.entries.map(\.key), [bytes("a"), bytes("b")])
         #expect(!first.isWhole)
-        #expect(first.through == 10)
+        expectEqual(first.through, 10)
         request.through = first.through
         request.from = .init(timestamp: 10, key: bytes("b"))
         let second = try machine.changes(request)
-        #expect(reported(second) == ["c=\(value)@10"])
+        expectEqual(reported(second), ["c=\(value)@10"])
         #expect(second.isWhole)
-        #expect(second.through == 10)
+        expectEqual(second.through, 10)
         expectEqual(reported(try machine.changes(self.request(after: 10))), ["b=later@20"])
     }
 
@@ -95,8 +95,8 @@ struct ChangeScanTests {
         var scan = try machine.scanChanges(in: KeyRange(bytes("a"), bytes("z")), after: 10, maxWrites: most)
         let list = try scan.run()
         let commits = UInt64(most + 1) / 2
-        #expect(list.through == Timestamp(10 + commits))
-        #expect(list.writes.map(\.timestamp.rawValue) == (11...10 + commits).flatMap { [$0, $0] })
+        expectEqual(list.through, Timestamp(10 + commits))
+        expectEqual(list.writes.map(\.timestamp.rawValue), (11...10 + commits).flatMap { [$0, $0] })
     }
 
     @Test("The range's keys, possibly a million timers, bypass the cache")

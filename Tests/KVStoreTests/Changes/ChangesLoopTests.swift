@@ -38,9 +38,9 @@ import Testing
         let third = try started.committed([.init(key: Self.a, .delete)], at: 3)
         for node in 1...3 as ClosedRange<UInt64> {
             let all = try changes(started, after: start, at: node).get()
-            #expect(all.entries.map(\.key) == [Self.c, Self.b, Self.a])
-            #expect(all.entries.map(\.timestamp) == [first, second, third])
-            #expect(all.entries.map(\.entry?.content) == [.bytes([1]), .counter(5), nil])
+            expectEqual(all.entries.map(\.key), [Self.c, Self.b, Self.a])
+            expectEqual(all.entries.map(\.timestamp), [first, second, third])
+            expectEqual(all.entries.map(\.entry?.content), [.bytes([1]), .counter(5), nil])
             #expect(all.isComplete)
             #expect(all.next > third)
             try expectEqual(changes(started, after: all.next, at: node).get().entries, [])
@@ -53,7 +53,7 @@ import Testing
             reported.append(part.entries.map(\.entry?.content))
             cursor = part.next
         }
-        #expect(reported == [[.bytes([1]), .bytes([1])], [.counter(5)], [nil]])
+        expectEqual(reported, [[.bytes([1]), .bytes([1])], [.counter(5)], [nil]])
         started.cluster.end()
     }
 
@@ -65,15 +65,15 @@ import Testing
         let first = try started.committed([.init(key: Self.c, .put([1])), .init(key: Self.a, .put([1]))])
         let second = try started.committed([.init(key: Self.a, .put([2]))])
         let all = try changes(started, after: start, in: ranges).get()
-        #expect(all.entries.map(\.key) == [Self.c, Self.a])
-        #expect(all.entries.map(\.timestamp) == [first, second])
+        expectEqual(all.entries.map(\.key), [Self.c, Self.a])
+        expectEqual(all.entries.map(\.timestamp), [first, second])
         // Only a write in one of the ranges wakes the consumer.
         let change = try changes(started, after: all.next, wait: .seconds(20), in: ranges) {
             _ = try started.committed([.init(key: Self.b, .put([2]))])
             started.cluster.run(milliseconds: 500)
             _ = try started.committed([.init(key: Self.c, .put([2]))])
         }.get()
-        #expect(change.entries.map(\.key) == [Self.c])
+        expectEqual(change.entries.map(\.key), [Self.c])
         started.cluster.end()
     }
 
@@ -82,7 +82,7 @@ import Testing
         let start = try started.timestamp()
         let before = started.cluster.nanoseconds
         let nothing = try changes(started, after: start, wait: .seconds(3)).get()
-        #expect(nothing.entries == [])
+        expectEqual(nothing.entries, [])
         #expect(nothing.next > start)
         #expect((2_900...3_500).contains((started.cluster.nanoseconds - before) / 1_000_000))
         var version: Timestamp?
@@ -105,7 +105,7 @@ import Testing
             started.cluster.node(leader.rawValue).kill()
             try started.cluster.node(leader.rawValue).start(TransactionLoopTests.options)
             let reported = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
-            #expect(reported.entries.map(\.timestamp) == [version])
+            expectEqual(reported.entries.map(\.timestamp), [version])
             cursor = reported.next
         }
         started.cluster.end()
@@ -121,7 +121,7 @@ import Testing
         for round in 0..<40 as Range<UInt8> {
             let version = try started.committed([.init(key: Self.c, .put([round])), .init(key: Self.a, .add(.init(1)))])
             let reported = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
-            #expect(reported.entries.map(\.timestamp) == [version, version])
+            expectEqual(reported.entries.map(\.timestamp), [version, version])
             cursor = reported.next
         }
         let scans = started.cluster.ids.reduce(0) {
@@ -162,7 +162,7 @@ import Testing
         #expect(requests <= 3 * 2 * cluster.loop(1).routing.descriptors.count)
         let version = try started.committed([.init(key: Self.c, .put([1]))])
         cluster.run(milliseconds: 200)
-        #expect(reported == Array(repeating: version, count: 90))
+        expectEqual(reported, Array(repeating: version, count: 90))
         cluster.end()
     }
 
@@ -191,7 +191,7 @@ import Testing
             commits += 1
         }
         cluster.run(milliseconds: 300)
-        #expect(entries == commits)
+        expectEqual(entries, commits)
         #expect((20...34).contains(responses))
         cluster.end()
     }
@@ -222,7 +222,7 @@ import Testing
         let started = try StartedCluster()
         let now = try started.timestamp()
         let future = try changes(started, after: now.advanced(by: .seconds(60)))
-        #expect(future == .failure(.invalid(FieldError("cursor", "must not lie in the future"))))
+        expectEqual(future, .failure(.invalid(FieldError("cursor", "must not lie in the future"))))
         started.cluster.end()
     }
 

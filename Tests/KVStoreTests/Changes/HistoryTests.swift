@@ -72,7 +72,7 @@ struct HistoryTests {
         try machine.step(once(at: 101, draft(.add("n", 9))))
         for limit in [1, 2, 100] {
             let writes = try pages(of: machine, limit: ScanLimit(entries: limit)).joined(separator: " ")
-            #expect(writes == "n=5@1 n=5@2 n=-2@3 n=gone@4 n=x@5 n=gone@6 n=1@7 n=2@8")
+            expectEqual(writes, "n=5@1 n=5@2 n=-2@3 n=gone@4 n=x@5 n=gone@6 n=1@7 n=2@8")
         }
         withExtendedLifetime(fixture) {}
     }
@@ -90,7 +90,7 @@ struct HistoryTests {
             while let last = pages.last, !last.isComplete {
                 pages.append(try history(started, after: last.next, limit: limit, at: node))
             }
-            #expect(pages.flatMap(\.entries) == expected)
+            expectEqual(pages.flatMap(\.entries), expected)
         }
         started.cluster.end()
     }
@@ -105,7 +105,7 @@ struct HistoryTests {
                 _ = try started.committed([.init(key: Self.a, .put([round]))])
                 committedAt = started.cluster.nanoseconds
             }
-            #expect(changes.entries.count == 1)
+            expectEqual(changes.entries.count, 1)
             #expect(started.cluster.nanoseconds - committedAt < 30_000_000)
             cursor = changes.next
         }

@@ -65,7 +65,7 @@ import Testing
             do {
                 try cacheOnly(read)
             } catch {
-                #expect(error as? EngineError == .notCached)
+                expectEqual(error as? EngineError, .notCached)
                 misses += 1
                 try read()
                 try cacheOnly(read)

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -26,13 +27,13 @@ struct DisjointRangesTests {
             }
             let wanted = key()
             let place = wanted.withUnsafeBytes { ranges.index(containing: $0) }
-            #expect(place.map { ranges[$0] } == model.first { $0.contains(wanted) })
+            expectEqual(place.map { ranges[$0] }, model.first { $0.contains(wanted) })
             if let place {
                 foundCount += 1
                 ranges.remove(at: place)
                 model.removeAll { $0.contains(wanted) }
             }
-            #expect(ranges.count == model.count)
+            expectEqual(ranges.count, model.count)
         }
         #expect(foundCount > 100)
     }

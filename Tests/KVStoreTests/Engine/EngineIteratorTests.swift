@@ -49,9 +49,9 @@ struct EngineIteratorTests {
     func seeks(kind: EngineKind, seek: (key: String, after: String?, before: String?)) throws {
         let iterator = try makeEngine(kind).iterator(over: range("c", "h"))
         try requireComparison(iterator.seek(atOrAfter: bytes(seek.key)), ==, (seek.after != nil))
-        if let after = seek.after { #expect(iterator.key == bytes(after)) }
+        if let after = seek.after { expectEqual(iterator.key, bytes(after)) }
         try requireComparison(iterator.seek(atOrBefore: bytes(seek.key)), ==, (seek.before != nil))
-        if let before = seek.before { #expect(iterator.value == bytes(before)) }
+        if let before = seek.before { expectEqual(iterator.value, bytes(before)) }
     }
 
     @Test("An iterator can reverse at every entry", arguments: EngineKind.allCases)
@@ -59,16 +59,16 @@ struct EngineIteratorTests {
         let iterator = try makeEngine(kind).iterator()
         try #require(try iterator.seekToFirst())
         try #require(try iterator.next())
-        #expect(iterator.key == bytes("d"))
+        expectEqual(iterator.key, bytes("d"))
         try #require(try iterator.previous())
-        #expect(iterator.key == bytes("b"))
+        expectEqual(iterator.key, bytes("b"))
         #expect(try !iterator.previous())
         try #require(try iterator.seekToLast())
-        #expect(iterator.key == bytes("h"))
+        expectEqual(iterator.key, bytes("h"))
         #expect(try !iterator.next())
         try #require(try iterator.seek(atOrBefore: bytes("e")))
         try #require(try iterator.next())
-        #expect(iterator.key == bytes("f"))
+        expectEqual(iterator.key, bytes("f"))
     }
 
     @Test("An iterator does not see later writes", arguments: EngineKind.allCases)
@@ -83,7 +83,7 @@ struct EngineIteratorTests {
         try engine.flush()
         var seen: [Pair] = []
         repeat { seen.append(Pair(iterator.key, iterator.value)) } while try iterator.next()
-        #expect(seen == letters("bdfh"))
+        expectEqual(seen, letters("bdfh"))
         try expectEqual(
             engine.contents(),
             [Pair("b", "replaced"), Pair("c", "c"), Pair("d", "changed"), Pair("e", "e")]

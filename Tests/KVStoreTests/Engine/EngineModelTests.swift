@@ -135,7 +135,7 @@ private struct ModelRun {
                 seen.append(Pair(iterator.key, iterator.value))
                 found = try iterator.next()
             }
-            #expect(seen == model.contents(range))
+            expectEqual(seen, model.contents(range))
         }
         let range = Bool.random(using: &random) ? history.range() : nil
         iterator = (try fixture.engine.iterator(over: range), range, current)
@@ -156,9 +156,9 @@ private struct ModelRun {
             let after = expected.first { !$0.key.lexicographicallyPrecedes(key) }
             let before = expected.last { !key.lexicographicallyPrecedes($0.key) }
             try requireComparison(iterator.seek(atOrAfter: key), ==, (after != nil))
-            if let after { #expect(Pair(iterator.key, iterator.value) == after) }
+            if let after { expectEqual(Pair(iterator.key, iterator.value), after) }
             try requireComparison(iterator.seek(atOrBefore: key), ==, (before != nil))
-            if let before { #expect(Pair(iterator.key, iterator.value) == before) }
+            if let before { expectEqual(Pair(iterator.key, iterator.value), before) }
         }
     }
 
@@ -168,7 +168,7 @@ private struct ModelRun {
         let value = try fixture.engine.persistedValue(of: key)
         let again = RandomHistory.number(in: try fixture.engine.persistedValue(of: RandomHistory.indexKey))
         let model = try #require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
-        if number == again { #expect(value == model.entries[key]) }
+        if number == again { expectEqual(value, model.entries[key]) }
         promise(upTo: number)
     }
 

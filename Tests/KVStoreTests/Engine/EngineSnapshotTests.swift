@@ -36,9 +36,9 @@ struct EngineSnapshotTests {
         try engine.delete(range("a", "z"))
         try engine.flush()
         try #require(try iterator.seekToLast())
-        #expect(iterator.key == bytes("b"))
+        expectEqual(iterator.key, bytes("b"))
         try #require(try iterator.previous())
-        #expect(iterator.value == bytes("a"))
+        expectEqual(iterator.value, bytes("a"))
     }
 
     @Test("Readers on many threads never see half a batch", arguments: EngineKind.allCases)
@@ -58,8 +58,8 @@ struct EngineSnapshotTests {
                         let snapshot = try engine.snapshot()
                         try expectEqual(snapshot.text("left"), snapshot.text("right"))
                         let values = try engine.contents().map(\.value)
-                        #expect(values.count == 2)
-                        #expect(values.first == values.last)
+                        expectEqual(values.count, 2)
+                        expectEqual(values.first, values.last)
                     }
                 }
             }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -12,7 +13,7 @@ struct KeyRangeTests {
         ]
         for (i, a) in ascending.enumerated() {
             for (j, b) in ascending.enumerated() {
-                #expect(KeyOrder.compare(a, b).signum() == (i - j).signum(), "\(a) and \(b)")
+                expectEqual(KeyOrder.compare(a, b).signum(), (i - j).signum(), "\(a) and \(b)")
             }
         }
     }

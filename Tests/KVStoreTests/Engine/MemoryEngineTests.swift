@@ -11,18 +11,18 @@ struct MemoryEngineTests {
         let disk = MemoryDisk()
         let engine = try MemoryEngine(disk, directory: "data")
         for letter in letters("abcd") { try engine.put([letter]) }
-        #expect(engine.writeNumber == 4)
-        #expect(engine.durableWriteNumber == 0)
+        expectEqual(engine.writeNumber, 4)
+        expectEqual(engine.durableWriteNumber, 0)
         try engine.flush(through: number)
-        #expect(engine.durableWriteNumber == number)
+        expectEqual(engine.durableWriteNumber, number)
         try engine.flush(through: number / 2)
-        #expect(engine.durableWriteNumber == number)
+        expectEqual(engine.durableWriteNumber, number)
         try expectEqual(engine.contents(), letters("abcd"))
         try expectEqual(engine.persistedText("a"), (number >= 1 ? "a" : nil))
         engine.crash()
         let next = try MemoryEngine(disk, directory: "data")
         try expectEqual(next.contents(), Array(letters("abcd").prefix(Int(number))))
-        #expect(next.writeNumber == 0)
+        expectEqual(next.writeNumber, 0)
     }
 
     @Test("A crashed engine does nothing any more, and does not disturb its successor")
@@ -58,10 +58,10 @@ struct MemoryEngineTests {
     func numbering() throws {
         let engine = try MemoryEngine(MemoryDisk(), directory: "data")
         try engine.write(WriteBatch())
-        #expect(engine.writeNumber == 0)
+        expectEqual(engine.writeNumber, 0)
         try engine.put(letters("ab"))
         try engine.replace(range("a", "b"), by: [])
-        #expect(engine.writeNumber == 2)
-        #expect(engine.durableWriteNumber == 2)
+        expectEqual(engine.writeNumber, 2)
+        expectEqual(engine.durableWriteNumber, 2)
     }
 }

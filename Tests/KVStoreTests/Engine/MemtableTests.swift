@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -88,12 +89,12 @@ struct MemtableTests {
 
     private func check(_ table: Memtable, _ keys: [[UInt8]], _ model: [Known]) {
         let found = keys.map { key in key.withUnsafeBytes { Known(table.find($0, RowIndex.hash(of: $0))) } }
-        #expect(found == model)
+        expectEqual(found, model)
         check(table.rows, keys, model)
     }
 
     private func check(_ rows: MemtableSnapshot, _ keys: [[UInt8]], _ model: [Known]) {
-        #expect(keys.map { key in key.withUnsafeBytes { Known(rows.find($0)) } } == model)
+        expectEqual(keys.map { key in key.withUnsafeBytes { Known(rows.find($0)) } }, model)
     }
 
     @Test("The number of runs stays small under frequent reads", arguments: [20, 500, 10_000])
@@ -107,7 +108,7 @@ struct MemtableTests {
             guard Int.random(in: 0..<writesPerReader, using: &random) == 0 else { continue }
             if table.rows.runs.count > 12 { Issue.record("\(table.rows.runs.map(\.count))") }
         }
-        #expect(table.rows.runs.reduce(0) { $0 + $1.count } == 100_000)
+        expectEqual(table.rows.runs.reduce(0) { $0 + $1.count }, 100_000)
         #expect(table.rows.runs.allSatisfy { $0.count <= RowOrder.longestRun })
     }
 
@@ -170,7 +171,7 @@ struct MemtableTests {
         #expect(isFresh())
         let next = table(8)
         let key: [UInt8] = [1]
-        #expect(key.withUnsafeBytes { key in read.map { Known($0.find(key)) } } == .value([7]))
+        expectEqual(key.withUnsafeBytes { key in read.map { Known($0.find(key)) } }, .value([7]))
         read = nil
         #expect(!isFresh())
         pages.trim()

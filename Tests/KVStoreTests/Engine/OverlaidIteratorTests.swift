@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -73,7 +74,7 @@ struct OverlaidIteratorTests {
             }
             place = place.flatMap { expected.indices.contains($0) ? $0 : nil }
             try #require(isFound == (place != nil))
-            if let place { #expect(Pair(iterator.key, iterator.value) == expected[place]) }
+            if let place { expectEqual(Pair(iterator.key, iterator.value), expected[place]) }
         }
     }
 }

@@ -26,7 +26,7 @@ struct PacerTests {
         pacer.isUrgent = true
         pacer.count(rows: 1, bytes: Pacer.stepBytes)
         let count = pauses.load(ordering: .relaxed)
-        #expect(count == 4)
+        expectEqual(count, 4)
     }
 
     @Test("A flush is paced only if no caller waits for it and no other memtable is full")

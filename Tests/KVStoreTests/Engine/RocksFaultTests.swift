@@ -73,9 +73,9 @@ struct RocksFaultTests {
         try file.finish()
         try fixture.crash()
         let left = try FileManager.default.contentsOfDirectory(atPath: fixture.path("data-1/sorted-files"))
-        #expect(left == [])
+        expectEqual(left, [])
         let original = try FileManager.default.contentsOfDirectory(atPath: fixture.path("data/sorted-files"))
-        #expect(original == ["1.sst"])
+        expectEqual(original, ["1.sst"])
         withExtendedLifetime(file) {}
     }
 
@@ -89,7 +89,7 @@ struct RocksFaultTests {
         ]
     )
     func outOfSpace(text: String) {
-        #expect(EngineError(rocksDB: text) == .noSpace(text))
+        expectEqual(EngineError(rocksDB: text), .noSpace(text))
     }
 
     private func expectCorruption(_ body: () throws -> Void) {

@@ -42,7 +42,7 @@ struct RocksLargeFileTests {
                     rocksdb_get_pinned(database.pointer, database.reads.pointer, $0, $1, error)
                 }
             }
-            #expect(found == nil)
+            expectNil(found)
         }
         return Int(rocksdb_perfcontext_metric(counts.pointer, Int32(rocksdb_block_read_byte)))
     }

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -28,7 +29,7 @@ struct RocksOptionsTests {
             Issue.record("refused with \(error)")
             return
         }
-        #expect(named == field)
+        expectEqual(named, field)
         #expect(rule.hasPrefix("must "))
     }
 

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -30,9 +31,9 @@ struct SortedTreeTests {
                 tree.put(key(number), [UInt8(truncatingIfNeeded: step)])
                 model[key(number)] = [UInt8(truncatingIfNeeded: step)]
             }
-            if step % 50 == 0 { expectEqual(tree, model) }
+            if step % 50 == 0 { expectContents(tree, model) }
         }
-        expectEqual(tree, model)
+        expectContents(tree, model)
     }
 
     @Test("Ascending and descending insertion stay balanced")
@@ -45,11 +46,11 @@ struct SortedTreeTests {
             descending.put([UInt8(mirrored >> 8), UInt8(mirrored & 255)], [])
         }
         #expect(ascending.isBalanced && descending.isBalanced)
-        #expect(ascending.count == 10_000)
-        #expect(descending.count == 10_000)
+        expectEqual(ascending.count, 10_000)
+        expectEqual(descending.count, 10_000)
         ascending.delete(KeyRange([0], [38]))
         #expect(ascending.isBalanced)
-        #expect(ascending.count == 10_000 - 38 * 256)
+        expectEqual(ascending.count, 10_000 - 38 * 256)
     }
 
     @Test("A copy does not see later changes")
@@ -59,16 +60,16 @@ struct SortedTreeTests {
         let copy = tree
         tree.delete(KeyRange([10], [90]))
         tree.put([5], [1])
-        #expect(copy.count == 100)
-        #expect(copy.value(of: [5]) == [0])
-        #expect(tree.count == 20)
+        expectEqual(copy.count, 100)
+        expectEqual(copy.value(of: [5]), [0])
+        expectEqual(tree.count, 20)
     }
 
-    private func expectEqual(_ tree: SortedTree, _ model: [[UInt8]: [UInt8]]) {
+    private func expectContents(_ tree: SortedTree, _ model: [[UInt8]: [UInt8]]) {
         #expect(tree.isBalanced)
-        #expect(tree.count == model.count)
+        expectEqual(tree.count, model.count)
         let keys = model.keys.sorted { $0.lexicographicallyPrecedes($1) }
-        #expect((0..<tree.count).map { tree[rank: $0].key } == keys)
+        expectEqual((0..<tree.count).map { tree[rank: $0].key }, keys)
         #expect(keys.allSatisfy { tree.value(of: $0) == model[$0] })
         #expect(keys.enumerated().allSatisfy { tree.rank(of: $1) == $0 })
     }

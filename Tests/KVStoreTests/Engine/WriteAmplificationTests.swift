@@ -23,7 +23,7 @@ import Testing
             try withExtendedLifetime(file) { try database.ingest(path: file.takePath()) }
         }
         database.compact(KeyRange([], [0xFF]))
-        #expect(database.tables.count == 3)
+        expectEqual(database.tables.count, 3)
     }
 
     @Test func theLogWritesFewZerosBetweenLargeBatches() throws {

@@ -17,12 +17,12 @@ import Testing
             if steps.last != engine.writeBacklog { steps.append(engine.writeBacklog) }
         }
         gate.open()
-        #expect(steps.map(\.buffers) == [.available, .available, .available, .reserved, .full])
+        expectEqual(steps.map(\.buffers), [.available, .available, .available, .reserved, .full])
         let rates: [Int?] = steps.prefix(3).map { $0.maxBytesPerSecond.map { $0 >> 20 } }
-        #expect(rates == [nil, 16, 2])
-        #expect(steps.map(\.isLastBuffer) == [false, false, true, true, true])
+        expectEqual(rates, [nil, 16, 2])
+        expectEqual(steps.map(\.isLastBuffer), [false, false, true, true, true])
         try engine.flush()
-        #expect(engine.writeBacklog == WriteBacklog())
+        expectEqual(engine.writeBacklog, WriteBacklog())
     }
 
     @Test func aFollowerKeepsItsUnappliedEntriesOnDisk() throws {
@@ -44,15 +44,15 @@ import Testing
         expectComparison(core.cachedBytes, <=, 4_000)
         follower.engine?.writeBacklog = WriteBacklog()
         try trio.live(20)
-        #expect(trio.applied(follower) == trio.applied(leader))
+        expectEqual(trio.applied(follower), trio.applied(leader))
     }
 
     @Test func theQueueOfWritesIsBounded() {
         var queue = WriteQueue<Int>()
         _ = queue.tick(bytesPerTick: 1)
         let verdicts = (0..<4).map { queue.offer($0, bytes: WriteQueue<Int>.maxBytes / 2, by: [1]) }
-        #expect(verdicts == [.admitted, .queued, .queued, .refused])
-        #expect(queue.offer(4, bytes: 1, by: [2]) == .admitted)
-        #expect(queue.tick(bytesPerTick: nil) == [1, 2])
+        expectEqual(verdicts, [.admitted, .queued, .queued, .refused])
+        expectEqual(queue.offer(4, bytes: 1, by: [2]), .admitted)
+        expectEqual(queue.tick(bytesPerTick: nil), [1, 2])
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -16,9 +17,9 @@ struct WriteBatchTests {
             batch.delete(KeyRange(string, string + [0]))
             expected += [.put(string, string + [1]), .delete(string), .deleteRange(KeyRange(string, string + [0]))]
         }
-        #expect(Array(batch.operations) == expected)
-        #expect(batch.count == expected.count)
-        #expect(batch.sizeBytes == batch.bytes.count)
+        expectEqual(Array(batch.operations), expected)
+        expectEqual(batch.count, expected.count)
+        expectEqual(batch.sizeBytes, batch.bytes.count)
     }
 
     @Test("The encoding matches the type's documentation")
@@ -28,7 +29,7 @@ struct WriteBatchTests {
         batch.delete([])
         batch.delete(KeyRange([1], [2]))
         batch.delete(KeyRange([1], [1]))
-        #expect(batch.bytes == [1, 1, 7, 2, 8, 9, 0, 0, 15, 1, 1, 1, 2])
+        expectEqual(batch.bytes, [1, 1, 7, 2, 8, 9, 0, 0, 15, 1, 1, 1, 2])
     }
 
     @Test("An emptied batch is as good as a new one")
@@ -39,6 +40,6 @@ struct WriteBatchTests {
         batch.removeAll()
         try batch.checkLimits()
         #expect(batch.isEmpty)
-        #expect(batch.bytes == WriteBatch().bytes)
+        expectEqual(batch.bytes, WriteBatch().bytes)
     }
 }

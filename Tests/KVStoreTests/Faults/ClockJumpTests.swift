@@ -23,12 +23,12 @@ import Testing
         let nodes = try FaultCluster()
         try nodes.restart(clockError: Self.day * 730)
         expectComparison(abs(try nodes.timeError), <, 30)
-        #expect(waiting(nodes) == [true, true, true])
+        expectEqual(waiting(nodes), [true, true, true])
         try expectNil(nodes.commit([.init(key: FaultCluster.keys[0], .put([1]))]))
         try expectEqual(confirm(nodes), .refused("the clocks of most nodes show another date; correct them first"))
         try nodes.restart()
         expectComparison(abs(try nodes.timeError), <, 30)
-        #expect(waiting(nodes) == [false, false, false])
+        expectEqual(waiting(nodes), [false, false, false])
     }
 
     @Test(arguments: [730, -730]) func aRunningClusterDoesNotDriftTowardsAJump(days: Int) throws {
@@ -44,7 +44,7 @@ import Testing
         let nodes = try FaultCluster()
         try nodes.restart(after: .seconds(14 * 3_600))
         expectComparison(abs(try nodes.timeError), <, 10)
-        #expect(waiting(nodes) == [false, false, false])
+        expectEqual(waiting(nodes), [false, false, false])
     }
 
     @Test func aClusterThatWasOffForAWeekServesAndCatchesUpWhenConfirmed() throws {
@@ -57,7 +57,7 @@ import Testing
         try expectEqual(confirm(nodes), .done)
         expectComparison(abs(try nodes.timeError), <, 10)
         nodes.run(seconds: 3)
-        #expect(changes == [true, false])
+        expectEqual(changes, [true, false])
         try expectEqual(confirm(nodes), .done)
         try expectNil(nodes.commit(FaultCluster.keys.map { .init(key: $0, .put([1])) }, at: 2))
         try nodes.restart()
@@ -89,7 +89,7 @@ import Testing
         nodes.setClocks(of: [2], wrongBy: Self.day * 730)
         nodes.run(seconds: 2)
         let report = try #require(nodes.loops[0].clockReport)
-        #expect(report.clocks.map { ($0.skew + 60_000) / 86_400_000 } == [0, 730, 0])
+        expectEqual(report.clocks.map { ($0.skew + 60_000) / 86_400_000 }, [0, 730, 0])
         #expect(!report.needsConfirmation)
     }
 

@@ -80,7 +80,7 @@ import Testing
         try expectEqual(nodes.commit(first + second), .diskFull)
         try expectNil(nodes.commit(first + second.prefix(4)))
         nodes.run(seconds: 1)
-        #expect(nodes.loops.map(\.transactions.copies.reservedBytes) == [0, 0, 0])
+        expectEqual(nodes.loops.map(\.transactions.copies.reservedBytes), [0, 0, 0])
     }
 
     @Test(arguments: [false, true])
@@ -95,7 +95,7 @@ import Testing
         let leaders = try deletes.map { nodes.loops[0].leader(of: try nodes.partition(of: $0.key)) }
         #expect(Set(leaders).count == (haveOneLeader ? 1 : 2))
         let errors = try commit([deletes[..<12], deletes[12...]].map { TransactionDraft(changes: Array($0)) })
-        #expect(Set(errors) == [nil, .diskFull])
+        expectEqual(Set(errors), [nil, .diskFull])
     }
 
     @Test func oneShortFollowerRefusesLargeDeletionsButNotBatchesOrTheDomains() throws {
@@ -113,8 +113,8 @@ import Testing
         let (loop, follower) = (nodes.loops[0], nodes.loops[2].node)
         let allowedBytes = try #require(loop.copySpace(of: follower)).allowedBytes
         loop.placement.note(nil, of: follower, at: loop.ticks)
-        #expect(loop.copySpace(of: follower)?.allowedBytes == allowedBytes)
-        #expect(loop.unmeasuredCopyShare == 0)
+        expectEqual(loop.copySpace(of: follower)?.allowedBytes, allowedBytes)
+        expectEqual(loop.unmeasuredCopyShare, 0)
     }
 
     @Test func aRestartedClusterMeasuresItsDisksFirst() throws {
@@ -141,7 +141,7 @@ import Testing
 
     @Test func ampleDisksMeasureNothing() throws {
         try expectNil(nodes.commit(fill(5)))
-        #expect(nodes.loops.map(\.transactions.copies.reservedBytes) == [0, 0, 0])
+        expectEqual(nodes.loops.map(\.transactions.copies.reservedBytes), [0, 0, 0])
     }
 
     /// The engine's files are not on the simulated disks, so the test takes the uncollected copies from their space.
@@ -159,7 +159,7 @@ import Testing
         if seed == 3 { batches = batches.joined().map { [$0] } }
         if seed == 2 { batches = [batches.joined().shuffled(using: &random)] }
         leave(kibibytes: start.kibibytes)
-        #expect(nodes.loops[0].store.diskLevel == start.level)
+        expectEqual(nodes.loops[0].store.diskLevel, start.level)
         var freeBytes = start.kibibytes << 10
         // At once, because a node that has flushed its copies expects to find them in its free space.
         func chargeCopies() {

@@ -36,7 +36,7 @@ import Testing
         let words = row.split(separator: "|")[2].split(separator: " ")
         let compactionBytes = 100 << 20
         let threshold = try #require(Int(words[1])) << 20 + (words.last == "*C*" ? compactionBytes : 0)
-        #expect(DiskLevel(freeBytes: threshold - 1, compactionBytes: compactionBytes, StoreLoopOptions()) == level)
+        expectEqual(DiskLevel(freeBytes: threshold - 1, compactionBytes: compactionBytes, StoreLoopOptions()), level)
         #expect(DiskLevel(freeBytes: threshold, compactionBytes: compactionBytes, StoreLoopOptions()) < level)
     }
 
@@ -56,8 +56,8 @@ import Testing
             )
             for node in [filling.rawValue, 1, 2, 3] { try expectNil(nodes.commit(put, at: node)) }
             nodes.run(seconds: 1)
-            #expect(nodes.loops.map { $0.diskLevel(of: filling) } == [step.level, step.level, step.level])
-            #expect(isTight(nodes) == [false, false, false])
+            expectEqual(nodes.loops.map { $0.diskLevel(of: filling) }, [step.level, step.level, step.level])
+            expectEqual(isTight(nodes), [false, false, false])
         }
     }
 
@@ -65,16 +65,16 @@ import Testing
         let nodes = try FaultCluster()
         nodes.leave(3 << 20, on: [2, 3])
         nodes.run(seconds: 3)
-        #expect(isTight(nodes) == [true, true, true])
+        expectEqual(isTight(nodes), [true, true, true])
         try expectNil(nodes.commit(put))
         nodes.leave(nil, on: [2])
         nodes.run(seconds: 3)
-        #expect(isTight(nodes) == [false, false, false])
+        expectEqual(isTight(nodes), [false, false, false])
     }
 
     @Test func aSpentNodeHandsOverStopsAppendingAndCatchesUp() throws {
         let nodes = try clusterWithFirstDiskSpent()
-        #expect(nodes.loops[0].leaderships[NodeID(1)] == nil)
+        expectNil(nodes.loops[0].leaderships[NodeID(1)])
         let before = try lastIndex(on: 1, nodes)
         for _ in 0..<100 { try expectNil(nodes.commit(put)) }
         try expectEqual(lastIndex(on: 1, nodes), before)
@@ -105,7 +105,7 @@ import Testing
         nodes.run(seconds: 4)
         try expectEqual(lastIndex(on: 1, nodes), lastIndex(on: 5 - lost, nodes))
         let entry = try nodes.ask { nodes.loops[0].latest(of: key, patience: .seconds(5), reply: $0) }.get()
-        #expect(entry?.content == .bytes([1]))
+        expectEqual(entry?.content, .bytes([1]))
     }
 
     @Test func aNodeThatIsFarBehindStillServesWrites() throws {
@@ -122,6 +122,6 @@ import Testing
             }
             try #require(nodes.cluster.run(milliseconds: 10_000) { finished == goal })
         }
-        #expect(committed == finished)
+        expectEqual(committed, finished)
     }
 }

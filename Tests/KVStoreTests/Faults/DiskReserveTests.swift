@@ -56,7 +56,7 @@ import Testing
             refusals.append(try nodes.commit([.init(key: large(number), .delete)]))
             nodes.cluster.run(milliseconds: 100)
         }
-        #expect(refusals == [nil, nil, nil, nil, .diskFull])
+        expectEqual(refusals, [nil, nil, nil, nil, .diskFull])
         nodes.run(seconds: 1)
         #expect(nodes.loops.allSatisfy { $0.diskLevel(of: NodeID(1)) == .collecting })
         // A lease's renewal does not wait with them.
@@ -88,12 +88,12 @@ import Testing
         let engines = nodes.cluster.ids.compactMap { nodes.cluster.node($0.rawValue).failing }
         try writeLarge(3, nodes)
         nodes.run(seconds: 2)
-        #expect(engines.map(\.reclaimed) == [[], [], []])
+        expectEqual(engines.map(\.reclaimed), [[], [], []])
         try expectNil(nodes.commit((0..<3).map { .init(key: large($0), .delete) }))
         nodes.run(seconds: 12)
         // Once for the overwritten values, and once for their copies in the history.
         let range = PartitionKeys(partition).range
-        #expect(engines.map(\.reclaimed) == Array(repeating: [range, range], count: 3))
+        expectEqual(engines.map(\.reclaimed), Array(repeating: [range, range], count: 3))
         try expectEqual(nodes.rows(PartitionKeys.Space.current, near: keys[0]), 0)
         for loop in nodes.loops { expect(try #require(loop.store.status(of: partition)).base.index > LogIndex(4)) }
     }
@@ -112,7 +112,7 @@ import Testing
         let history = PartitionKeys(try nodes.partition(of: keys[0])).all(PartitionKeys.Space.history)
         for id in nodes.cluster.ids {
             let ranges = try #require(nodes.cluster.node(id.rawValue).failing).reclaimed
-            #expect(ranges.count == compactions)
+            expectEqual(ranges.count, compactions)
             expect(ranges.allSatisfy { history.contains($0.lower) && history.contains($0.upper) })
         }
     }

@@ -31,7 +31,7 @@ import Testing
         #expect(backlogs.allSatisfy { $0 < 900 } && backlogs.contains { $0 > 100 }, "\(backlogs)")
         try expectEqual(nodes.rows(PartitionKeys.Space.records, near: Self.key), 300)
         nodes.run(seconds: 20)
-        #expect(nodes.loops.map(\.collectionBacklog) == [0, 0, 0])
+        expectEqual(nodes.loops.map(\.collectionBacklog), [0, 0, 0])
         try expectEqual(nodes.rows(PartitionKeys.Space.history, near: Self.key), 5)
     }
 
@@ -80,7 +80,7 @@ import Testing
         try expectEqual([rows(5, fixture), rows(6, fixture)], [1, 16])
         try machine.step(collect(40, from: cursor(.versions), limit: 5))
         try expectEqual([rows(5, fixture), rows(6, fixture)], [0, 16])
-        #expect(machine.facts.sweep == nil)
+        expectNil(machine.facts.sweep)
         let stored = try #require(try open(fixture.engine).facts.recordSweep)
         try machine.step(collect(40, from: stored))
         try expectEqual(rows(6, fixture), 0)
@@ -104,7 +104,7 @@ import Testing
             try add(2)
             batches += 1
         } while machine.facts.sweep != nil && batches < 20
-        #expect(batches == 5)
+        expectEqual(batches, 5)
         try expectEqual(machine.at(now - 1, "hot"), "19@\(now - 1)")
     }
 
@@ -130,7 +130,7 @@ import Testing
             let key: [UInt8] = Bool.random(using: &random) ? [] : [7]
             let rest = (0..<Int.random(in: 0...18, using: &random)).map { _ in UInt8.random(in: 0...3, using: &random) }
             guard let cursor = try? GarbageCollectionCursor(key + [0, 1] + rest) else { continue }
-            #expect(cursor.encoded == key + [0, 1] + rest)
+            expectEqual(cursor.encoded, key + [0, 1] + rest)
             accepted += 1
         }
         #expect(accepted > 100)

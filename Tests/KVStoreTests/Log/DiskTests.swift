@@ -59,7 +59,7 @@ import Testing
                 let lock = try directory.lock()
                 copies = try withExtendedLifetime(lock) { try descriptors(of: path).map { dup($0) } }
             }
-            #expect(copies.count == 2, "the directory's and the lock's")
+            expectEqual(copies.count, 2, "the directory's and the lock's")
             _ = try directory.lock()
         }
     }
@@ -92,8 +92,8 @@ import Testing
         try file.write([2, 2], at: 0)
         _ = try disk.directory("d").create("lost")
         disk.losePower(.nothing)
-        #expect(disk.fileNames("d") == ["kept"])
-        #expect(disk.contents("d", "kept") == [1, 1])
+        expectEqual(disk.fileNames("d"), ["kept"])
+        expectEqual(disk.contents("d", "kept"), [1, 1])
         #expect(throws: DiskError.poweredOff) { try file.size() }
     }
 
@@ -109,7 +109,7 @@ import Testing
         try file.synchronize()
         try expectEqual(file.read(1, at: 0), [7])
         disk.losePower(.nothing)
-        #expect(disk.contents("d", "file")?.first == 0)
+        expectEqual(disk.contents("d", "file")?.first, 0)
     }
 
     /// The open descriptors of a directory.

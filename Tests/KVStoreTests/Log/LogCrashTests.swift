@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -56,7 +57,7 @@ import Testing
                 try harness.start()
                 try work(harness, &records, steps: 90)
             }
-            #expect(error == .disk(.poweredOff))
+            expectEqual(error, .disk(.poweredOff))
             harness.losePower(survival)
             try harness.start()
             // The recovered state must persist even if no later write becomes durable.

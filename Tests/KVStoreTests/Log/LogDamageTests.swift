@@ -109,14 +109,14 @@ import Testing
                 if verdict == .reportedUnknown {
                     // The only offset that may have held a whole one-sector batch, unless the log was closed there.
                     #expect(!closed)
-                    #expect(name == sample.newest)
-                    #expect(offset / 512 == sample.end / 512)
+                    expectEqual(name, sample.newest)
+                    expectEqual(offset / 512, sample.end / 512)
                 }
                 verdicts.append(verdict)
             }
         }
-        #expect(silent(verdicts) == [])
-        #expect(count(verdicts, .refused) == 0)
+        expectEqual(silent(verdicts), [])
+        expectEqual(count(verdicts, .refused), 0)
         #expect(count(verdicts, .reportedExactly) > verdicts.count / 10)
     }
 
@@ -178,7 +178,7 @@ import Testing
         let opened = try WriteAheadLog.open(in: sample.disk.directory(LogHarness.path), options: .tiny)
         let damage = opened.recovery.damage
         #expect(!damage.isEmpty)
-        #expect(Set(damage).count == damage.count, "\(damage.map(\.description))")
+        expectEqual(Set(damage).count, damage.count, "\(damage.map(\.description))")
     }
 
     @Test func truncationAtAnyOffsetIsReported() throws {
@@ -192,9 +192,9 @@ import Testing
                     verdicts.append(try examine(disk, sample.truth))
                 }
             }
-            #expect(silent(verdicts) == [])
-            #expect(count(verdicts, .refused) == 0)
-            if closed { #expect(count(verdicts, .reportedUnknown) == 0) }
+            expectEqual(silent(verdicts), [])
+            expectEqual(count(verdicts, .refused), 0)
+            if closed { expectEqual(count(verdicts, .reportedUnknown), 0) }
         }
     }
 
@@ -206,7 +206,7 @@ import Testing
                 disk.corrupt(LogHarness.path, "catalog", at: offset + 20, mask: 1)
             }
             let found = Catalog.find(in: try #require(disk.contents(LogHarness.path, "catalog")))
-            #expect(found.identity == 77)
+            expectEqual(found.identity, 77)
             #expect(!found.isIntact)
             try expectEqual(examine(disk, sample.truth), .reportedHarmless)
         }
@@ -221,7 +221,7 @@ import Testing
                 let verdict = try examine(disk, sample.truth)
                 #expect(verdict != .unharmed)
                 #expect(verdict != .refused)
-                if !name.hasSuffix(".segment") { #expect(verdict == .reportedHarmless) }
+                if !name.hasSuffix(".segment") { expectEqual(verdict, .reportedHarmless) }
                 if name == sample.newest { #expect(verdict == (closed ? .reportedExactly : .reportedUnknown)) }
                 if case .silentLoss(let detail) = verdict { Issue.record("\(name): \(detail)") }
                 if closed { #expect(verdict != .reportedUnknown) }
@@ -260,7 +260,7 @@ import Testing
             let verdict = try examine(disk, sample.truth)
             // Foreign bytes at the next batch's offset may have overwritten one, so they are reported but never
             // trusted.
-            #expect(verdict == .reportedUnknown)
+            expectEqual(verdict, .reportedUnknown)
             let behind = sample.disk.copy(seed: 1)
             behind.overwrite(
                 LogHarness.path,
@@ -325,9 +325,9 @@ import Testing
         let (again, second) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
         for group in hurt {
             let found = try #require(second.groups.first { $0.group == group.group })
-            #expect(found.floor == group.floor)
-            #expect(found.last == LogPosition(term: Term(1 << 20), index: group.last.index.next))
-            #expect(found.hardState == group.hardState)
+            expectEqual(found.floor, group.floor)
+            expectEqual(found.last, LogPosition(term: Term(1 << 20), index: group.last.index.next))
+            expectEqual(found.hardState, group.hardState)
             try again.append(.repaired(group.group))
         }
         #expect(second.groups.contains { $0.group == other && $0.floor == nil })
@@ -366,9 +366,9 @@ import Testing
         harness.disk.shorten(LogHarness.path, names[0], to: 512)
         let (log, recovery) = try WriteAheadLog.open(in: harness.disk.directory(LogHarness.path), options: .tiny)
         let found = try #require(recovery.groups.first)
-        #expect(found.floor == .position(LogPosition(term: Term(2), index: LogIndex(12))))
+        expectEqual(found.floor, .position(LogPosition(term: Term(2), index: LogIndex(12))))
         // It is unknown whether the remaining entries were replaced.
-        #expect(found.last == LogPosition(term: Term(1), index: LogIndex(4)))
+        expectEqual(found.last, LogPosition(term: Term(1), index: LogIndex(4)))
         expect(try log.read(group, from: LogIndex(1), maxBytes: 1000).allSatisfy { $0.term == Term(1) })
     }
 

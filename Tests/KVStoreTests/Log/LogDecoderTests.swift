@@ -1,5 +1,6 @@
 import CStoreChecksum
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -29,7 +30,7 @@ import Testing
         _ = FileHeader.decode(bytes, kind: .segment)
         if let packed = Compression.compress(bytes) {
             let whole = try? packed.withUnsafeBytes { try Compression.decompress($0, to: bytes.count) }
-            #expect(whole == bytes)
+            expectEqual(whole, bytes)
         }
         _ = try? bytes.withUnsafeBytes { try Compression.decompress($0, to: 4096) }
     }
@@ -59,7 +60,7 @@ import Testing
                     _ = try reader.byte()
                     return try EntriesRecord(from: &reader).entries()
                 }
-                #expect(decoded == entries)
+                expectEqual(decoded, entries)
             } else {
                 let position = LogPosition(term: Term(3), index: LogIndex(300))
                 StoredRecord.compacted(record.group, position).encodeSmall(into: &bytes)
@@ -99,7 +100,7 @@ import Testing
                 var reader = ByteReader(raw)
                 return try Attestation.list(from: &reader)
             }
-            #expect(decoded == list)
+            expectEqual(decoded, list)
         }
     }
 
@@ -119,11 +120,11 @@ import Testing
                 var reader = ByteReader(raw)
                 return ManifestRecord.next(&reader, seed: 0)
             }
-            #expect(decoded == nil)
+            expectNil(decoded)
             let segment = FileHeader(kind: .segment, identity: 1, first: 1, second: 8192, third: sequence)
-            #expect(FileHeader.decode(segment.encoded(), kind: .segment) == .damaged)
+            expectEqual(FileHeader.decode(segment.encoded(), kind: .segment), .damaged)
             let catalog = FileHeader(kind: .catalog, identity: 1, first: 1, second: sequence, third: 1)
-            #expect(FileHeader.decode(catalog.encoded(), kind: .catalog) == .damaged)
+            expectEqual(FileHeader.decode(catalog.encoded(), kind: .catalog), .damaged)
         }
     }
 
@@ -136,13 +137,13 @@ import Testing
 
     @Test func bothChecksumImplementationsAreCRC32C() {
         let digits = Array("123456789".utf8)
-        #expect(digits.withUnsafeBytes { Checksum.of($0) } == 0xE306_9283)
+        expectEqual(digits.withUnsafeBytes { Checksum.of($0) }, 0xE306_9283)
         var random = SeededGenerator(seed: 1)
         for count in 0..<300 {
             let bytes = (0..<count).map { _ in UInt8.random(in: 0...255, using: &random) }
             bytes.withUnsafeBytes { raw in
                 guard let address = raw.baseAddress else { return }
-                #expect(Checksum.of(raw, after: 7) == gala_crc32c_portable(7, address, count))
+                expectEqual(Checksum.of(raw, after: 7), gala_crc32c_portable(7, address, count))
             }
         }
     }

@@ -44,7 +44,7 @@ struct LogLevelTests {
     @Test func aNewLogHasTheNewestLevelOfItsProgram() throws {
         let harness = LogHarness(seed: 1)
         try harness.start()
-        #expect(harness.log?.level == .newest)
+        expectEqual(harness.log?.level, .newest)
         harness.kill()
         #expect(throws: LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
         try expectEqual(open(harness, knowing: .newest).level, .newest)
@@ -55,7 +55,7 @@ struct LogLevelTests {
         harness.kill()
         harness.options.newestLevel = .newest
         try harness.start()
-        #expect(harness.log?.level == .first)
+        expectEqual(harness.log?.level, .first)
         // Enough for several new segments.
         for index in 2...200 {
             try harness.append(.entries(PartitionID(1), [entry(UInt64(index))]))
@@ -64,7 +64,7 @@ struct LogLevelTests {
         harness.kill()
         harness.options.newestLevel = .first
         try harness.start()
-        #expect(harness.log?.level == .first)
+        expectEqual(harness.log?.level, .first)
     }
 
     @Test func anUpgradedLogRejectsOlderProgramsAndKeepsItsEntries() throws {
@@ -80,7 +80,7 @@ struct LogLevelTests {
         harness.losePower(.nothing)
         #expect(throws: LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
         try harness.start()
-        #expect(harness.log?.level == .newest)
+        expectEqual(harness.log?.level, .newest)
     }
 
     @Test func theLevelSurvivesLossOfTheCatalog() throws {
@@ -115,6 +115,6 @@ struct LogLevelTests {
             #expect(level == (isOpenToOld ? .first : .newest), "operation \(operation)")
             levels.insert(level)
         }
-        #expect(levels == [.first, .newest])
+        expectEqual(levels, [.first, .newest])
     }
 }

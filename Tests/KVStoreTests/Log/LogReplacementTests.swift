@@ -44,15 +44,15 @@ import Testing
         let replaced = lastSector(harness.disk, 1)
         try harness.append(.create(PartitionID(2)))
         try harness.sync()
-        #expect(harness.log?.segmentCount == 2)
+        expectEqual(harness.log?.segmentCount, 2)
         harness.kill()
         damage(harness.disk, 1, sectors: replaced...replaced)
         let (log, recovery) = try WriteAheadLog.open(in: harness.disk.directory(path), options: .tiny)
         let found = try #require(recovery.groups.first)
-        #expect(found.floor == .position(LogPosition(term: Term(2), index: LogIndex(10))))
-        #expect(found.last == LogPosition(term: Term(1), index: LogIndex(4)))
-        #expect(found.hardState.commit == LogIndex(4))
-        #expect(found.writtenCommit == LogIndex(10))
+        expectEqual(found.floor, .position(LogPosition(term: Term(2), index: LogIndex(10))))
+        expectEqual(found.last, LogPosition(term: Term(1), index: LogIndex(4)))
+        expectEqual(found.hardState.commit, LogIndex(4))
+        expectEqual(found.writtenCommit, LogIndex(10))
         try expectEqual(log.read(group, from: LogIndex(1), maxBytes: 1000).count, 4)
     }
 
@@ -78,8 +78,8 @@ import Testing
         harness.disk.shorten(path, harness.disk.fileNames(path)[0], to: 512)
         let (_, recovery) = try WriteAheadLog.open(in: harness.disk.directory(path), options: .tiny)
         let found = try #require(recovery.groups.first)
-        #expect(found.floor == .position(LogPosition(term: Term(2), index: LogIndex(10))))
-        #expect(found.last == LogPosition(term: Term(1), index: LogIndex(4)))
+        expectEqual(found.floor, .position(LogPosition(term: Term(2), index: LogIndex(10))))
+        expectEqual(found.last, LogPosition(term: Term(1), index: LogIndex(4)))
     }
 
     /// A log after several power losses, with its final contents.
@@ -113,7 +113,7 @@ import Testing
             let truly = try #require(truth.groups[found.group])
             let group = try LogModel.Group(found, log)
             guard let floor = found.floor else {
-                #expect(group == truly, "\(fault), group \(found.group)")
+                expectEqual(group, truly, "\(fault), group \(found.group)")
                 continue
             }
             hurt += 1
@@ -124,8 +124,8 @@ import Testing
                 return entry.index > truly.last.index
                     || truly.entries[entry.index.distance(from: truly.base.index) - 1] != entry
             }
-            #expect(strange == nil, "\(fault), group \(found.group)")
-            if case .position(let position) = floor { #expect(position == truly.last) }
+            expectNil(strange, "\(fault), group \(found.group)")
+            if case .position(let position) = floor { expectEqual(position, truly.last) }
         }
         return hurt
     }

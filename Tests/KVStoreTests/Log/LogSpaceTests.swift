@@ -60,7 +60,7 @@ import Testing
         let harness = try mostlyDead()
         let log = try #require(harness.log)
         let idle = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes)
-        #expect(idle.copiedBytes == 0)
+        expectEqual(idle.copiedBytes, 0)
         #expect(!idle.hasMore)
         let busy = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes - 1)
         #expect(busy.copiedBytes > 0)
@@ -112,7 +112,7 @@ import Testing
 
     @Test func reclaimingDeadSegmentsFreesAFullDisk() throws {
         let (harness, refusal) = try full(freeBytes: 100, dead: true)
-        #expect(refusal == .noSpace)
+        expectEqual(refusal, .noSpace)
         let progress = try harness.log?.reclaim(maxBytes: 4096)
         #expect(progress?.segments ?? 0 >= 4)
         try harness.sync()
@@ -122,7 +122,7 @@ import Testing
 
     @Test func deadSegmentsAreReclaimedWithoutCopying() throws {
         let (harness, refusal) = try full(freeBytes: 100, dead: true)
-        #expect(refusal == .noSpace)
+        expectEqual(refusal, .noSpace)
         try expectComparison(#require(harness.log).giveUpDead(), >=, 4)
         try harness.sync()
         harness.losePower(.nothing)
@@ -131,7 +131,7 @@ import Testing
 
     @Test func smallerSegmentsUseTheLastFreeSpace() throws {
         let (harness, refusal) = try full(freeBytes: 7 << 10, dead: false)
-        #expect(refusal == .noSpace)
+        expectEqual(refusal, .noSpace)
         // A full-size segment did not fit, but two with one commit each did.
         #expect(harness.log?.segmentCount ?? 0 >= 7)
         harness.disk.capacityBytes = nil
@@ -146,11 +146,11 @@ import Testing
         try harness.append(.create(PartitionID(1)))
         try harness.sync()
         try harness.log?.settle()
-        #expect(harness.log?.head?.isManifestSynced == true)
+        expectEqual(harness.log?.head?.isManifestSynced, true)
         harness.disk.capacityBytes = harness.disk.usedBytes
         try harness.append(.create(PartitionID(2)))
         try harness.sync()
-        #expect(harness.log?.head?.isManifestSynced == false)
+        expectEqual(harness.log?.head?.isManifestSynced, false)
         try harness.log?.settle()
         harness.losePower(.nothing)
         try harness.start()

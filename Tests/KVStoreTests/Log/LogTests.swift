@@ -35,13 +35,13 @@ import Testing
         let log = try WriteAheadLog.create(in: disk.directory("log"), identity: 1, options: .small)
         let names = disk.fileNames("log")
         #expect(throws: LogError.locked) { try WriteAheadLog.open(in: disk.directory("log"), options: .small) }
-        #expect(disk.fileNames("log") == names)
+        expectEqual(disk.fileNames("log"), names)
         try log.close()
         let again = try WriteAheadLog.open(in: disk.directory("log"), options: .small).log
         #expect(throws: LogError.locked) { try WriteAheadLog.open(in: disk.directory("log"), options: .small) }
         disk.kill()
         _ = try WriteAheadLog.open(in: disk.directory("log"), options: .small)
-        #expect(again.isPending == false)
+        expectEqual(again.isPending, false)
     }
 
     @Test func nothingIsDurableOrReadableBeforeSync() throws {
@@ -50,7 +50,7 @@ import Testing
         try expectEqual(harness.log?.read(group, from: LogIndex(1), maxBytes: 10), [])
         try harness.sync()
         try expectEqual(harness.log?.read(group, from: LogIndex(1), maxBytes: 10), [entry(1, 1)])
-        #expect(harness.log?.last(of: group) == LogPosition(term: Term(1), index: LogIndex(1)))
+        expectEqual(harness.log?.last(of: group), LogPosition(term: Term(1), index: LogIndex(1)))
     }
 
     @Test func manyGroupsShareOneWriteAndOneSynchronization() throws {
@@ -72,8 +72,8 @@ import Testing
         try harness.sync()
         let expected = [entry(1, 1), entry(2, 1), entry(3, 2, [9])]
         try expectEqual(harness.log?.read(group, from: LogIndex(1), maxBytes: 1000), expected)
-        #expect(harness.log?.term(of: group, at: LogIndex(2)) == Term(1))
-        #expect(harness.log?.term(of: group, at: LogIndex(4)) == nil)
+        expectEqual(harness.log?.term(of: group, at: LogIndex(2)), Term(1))
+        expectNil(harness.log?.term(of: group, at: LogIndex(4)))
         harness.losePower(.nothing)
         try harness.start()
     }
@@ -128,9 +128,9 @@ import Testing
         harness.losePower(.nothing)
         let (_, recovery) = try WriteAheadLog.open(in: harness.disk.directory("log"), options: .small)
         let found = try #require(recovery.groups.first)
-        #expect(found.lifecycle == .destroyed)
-        #expect(found.hardState == hardState)
-        #expect(found.last == .origin)
+        expectEqual(found.lifecycle, .destroyed)
+        expectEqual(found.hardState, hardState)
+        expectEqual(found.last, .origin)
     }
 
     @Test func anInstalledSnapshotIsRememberedUntilItsEndIsCompacted() throws {
@@ -145,12 +145,12 @@ import Testing
         try harness.sync()
         harness.kill()
         try harness.start()
-        #expect(harness.model.groups[group]?.installed == metadata)
+        expectEqual(harness.model.groups[group]?.installed, metadata)
         try harness.append(.compact(group, through: LogIndex(51)))
         try harness.sync()
         harness.kill()
         try harness.start()
-        #expect(harness.model.groups[group]?.installed == nil)
+        expectNil(harness.model.groups[group]?.installed)
     }
 
     @Test func oversizedRecordsAreRejectedAndLargeAppendsAreSplit() throws {
@@ -255,17 +255,17 @@ import Testing
         pending.append([entry(4, 2), entry(5, 2)])
         pending.append([entry(6, 2), entry(7, 3)])
         let runs = [(1, 1), (4, 2), (7, 3)].map { TermRun(first: LogIndex($0.0), term: Term($0.1)) }
-        #expect(pending.runs == runs)
-        #expect(pending.term(at: LogIndex(6), durable: nil) == Term(2))
+        expectEqual(pending.runs, runs)
+        expectEqual(pending.term(at: LogIndex(6), durable: nil), Term(2))
     }
 
     @Test func termsOfCompactedEntriesAreDiscarded() {
         var pending = PendingGroup(nil, id: group)
         pending.append([entry(1, 1), entry(2, 1), entry(3, 2), entry(4, 3)])
         pending.compact(through: LogPosition(term: Term(1), index: LogIndex(2)))
-        #expect(pending.runs.map(\.term) == [Term(2), Term(3)])
+        expectEqual(pending.runs.map(\.term), [Term(2), Term(3)])
         let terms = (1...5 as ClosedRange<UInt64>).map { pending.term(at: LogIndex($0), durable: nil) }
-        #expect(terms == [nil, Term(1), Term(2), Term(3), nil])
+        expectEqual(terms, [nil, Term(1), Term(2), Term(3), nil])
     }
 
     @Test func aFullDiskIsReportedAndLosesNoData() throws {

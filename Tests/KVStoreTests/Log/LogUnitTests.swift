@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -61,7 +62,7 @@ import Testing
                 disk.losePower(survival)
                 let (_, recovery) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
                 let found = try #require(recovery.groups.first)
-                #expect(found.floor == nil)
+                expectNil(found.floor)
                 #expect(recovery.damage.isEmpty)
                 #expect(found.hardState.commit <= found.last.index, "the power failed at operation \(operation)")
                 #expect(found.hardState.term >= found.last.term, "the power failed at operation \(operation)")
@@ -76,12 +77,12 @@ import Testing
     func oneRequestIsNotTornByTheEndOfABatch(installs: Bool) throws {
         let ends = try cutEverywhere(request(3, 300, installs: installs))
         let end = LogPosition(term: Term(3), index: LogIndex(installs ? 53 : 5))
-        #expect(ends == [LogPosition(term: Term(1), index: LogIndex(4)), end])
+        expectEqual(ends, [LogPosition(term: Term(1), index: LogIndex(4)), end])
     }
 
     @Test(arguments: [false, true])
     func aRequestLargerThanABatchIsSplitAtValidStates(installs: Bool) throws {
         let ends = try cutEverywhere(request(12, 900, installs: installs))
-        #expect(ends.count == 4)
+        expectEqual(ends.count, 4)
     }
 }

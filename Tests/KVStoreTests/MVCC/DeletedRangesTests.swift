@@ -119,8 +119,8 @@ import Testing
         try expectEqual(queue.head(isReversed: isReversed).interruption, .tooManySkipped)
         try queue.survey(isReversed: isReversed)
         let page = try queue.head(isReversed: isReversed)
-        #expect(page.interruption == nil)
-        #expect(page.entries.map(\.key) == [Queue.key(job)])
+        expectNil(page.interruption)
+        expectEqual(page.entries.map(\.key), [Queue.key(job)])
         withExtendedLifetime(fixture) {}
     }
 
@@ -138,7 +138,7 @@ import Testing
         let queue = try Queue(engine)
         try queue.putAndDelete(0..<100)
         try queue.survey { try queue.write(.put([2]), [50]) }
-        #expect(queue.machine.emptyRanges.deleted.gaps.count == 2)
+        expectEqual(queue.machine.emptyRanges.deleted.gaps.count, 2)
         try expectEqual(queue.head().entries.map(\.key), [Queue.key(50)])
     }
 
@@ -192,7 +192,7 @@ import Testing
         try queue.putAndDelete(0..<200)
         _ = try queue.head()
         try queue.write(.put([2]), 0..<100)
-        #expect(queue.machine.emptyRanges.deleted.gaps.map(\.range.lower) == [Queue.key(99) + [0]])
+        expectEqual(queue.machine.emptyRanges.deleted.gaps.map(\.range.lower), [Queue.key(99) + [0]])
     }
 
     @Test func theLeastRecentlyUsedGapIsEvicted() {
@@ -201,7 +201,7 @@ import Testing
         }
         var known = DeletedRanges()
         for gap in gaps.dropLast() + [gaps[0], gaps[DeletedRanges.limit]] { known.insert(gap) }
-        #expect(known.gaps == [gaps[0]] + gaps[2...])
+        expectEqual(known.gaps, [gaps[0]] + gaps[2...])
     }
 
     @Test(arguments: [false, true])

@@ -75,8 +75,8 @@ struct EmptyRangesTests {
         var known = EmptyRanges()
         let ranges = (0...EmptyRanges.limit).map { KeyRange(bytes("\($0)a"), bytes("\($0)b")) }
         for range in ranges.dropLast() { known.insert(range) }
-        #expect(ranges.filter(known.covers).count == EmptyRanges.limit)
+        expectEqual(ranges.filter(known.covers).count, EmptyRanges.limit)
         known.insert(ranges[EmptyRanges.limit])
-        #expect(ranges.filter(known.covers) == [ranges[EmptyRanges.limit]])
+        expectEqual(ranges.filter(known.covers), [ranges[EmptyRanges.limit]])
     }
 }

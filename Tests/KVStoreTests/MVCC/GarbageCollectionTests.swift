@@ -69,8 +69,8 @@ struct GarbageCollectionTests {
             position = page.next
             pages += 1
         }
-        #expect(found == [commit])
-        #expect(pages == 4)
+        expectEqual(found, [commit])
+        expectEqual(pages, 4)
         try machine.step(settle(70, primary: "a"))
         try expectEqual(machine.reader.unsettled(from: whole, before: 31, limit: 100).found, [])
     }
@@ -100,7 +100,7 @@ struct GarbageCollectionTests {
         try machine.step(once(at: 20, draft(.put("a", "2"))))
         try machine.step(collect(15))
         try machine.step(collect(12))
-        #expect(machine.facts.safePoint == Timestamp(15))
+        expectEqual(machine.facts.safePoint, Timestamp(15))
         let error = StateMachineError.belowSafePoint(Timestamp(15))
         #expect(throws: error) { try machine.at(14, "a") }
         #expect(throws: error) { try machine.at(14, "b") }

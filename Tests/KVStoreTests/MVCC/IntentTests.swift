@@ -37,9 +37,9 @@ struct IntentTests {
         let shared = ["read", "check", "range"]
         let isFree = (shared.contains(mode) && shared.contains(other)) || (mode == "add" && other == "add")
         if isFree {
-            #expect(outcome == .prepared)
+            expectEqual(outcome, .prepared)
         } else {
-            #expect(outcome?.blocker == "a by 1", "\(mode), then \(other)")
+            expectEqual(outcome?.blocker, "a by 1", "\(mode), then \(other)")
         }
     }
 
@@ -171,7 +171,7 @@ struct IntentTests {
         try machine.step(prepare(9, primary: "q", draft(.put("q", "1"))))
         try machine.step(prepare(1, primary: "a", floor: 3, expires: 50, draft(start: .max, reads: ["a"])))
         try expectEqual(machine.step(prepare(1, step: 1, primary: "a", draft(.put("q", "2"))))?.blocker, "q by 9")
-        #expect(machine.intents.parts(of: TransactionID(1)).count == 1)
+        expectEqual(machine.intents.parts(of: TransactionID(1)).count, 1)
         // No other transaction shares the key, so it may be changed.
         try expectEqual(machine.step(prepare(1, step: 2, primary: "a", expires: 80, draft(.put("a", "1")))), .prepared)
         try expectEqual(machine.step(once(at: 9, draft(checks: [.exists("a")])))?.blocker, "a by 1")
@@ -197,21 +197,22 @@ struct IntentTests {
         let reopened = try open(fixture.engine)
         for machine in [machine, reopened] {
             let intents = machine.intents
-            #expect(intents.intents(on: bytes("n")).map { "\($0.holder.id) \($0.floor)" } == ["4 8", "5 7"])
-            #expect(intents.intents(on: bytes("n")).map { $0.addition?.delta } == [-1, 1])
-            #expect(intents.conflict(on: bytes("n"), .shared, except: nil)?.id == TransactionID(4))
-            #expect(intents.conflict(on: bytes("n"), .shared, except: TransactionID(4))?.id == TransactionID(5))
-            #expect(intents.conflict(on: bytes("n"), .additive, except: nil) == nil)
-            #expect(intents.conflict(on: bytes("e"), .shared, except: nil) == nil)
-            #expect(intents.conflict(on: bytes("e"), .additive, except: nil)?.id == TransactionID(6))
-            #expect(intents.conflict(in: KeyRange(bytes("a"), bytes("z")), except: nil)?.key == bytes("b"))
+            expectEqual(intents.intents(on: bytes("n")).map { "\($0.holder.id) \($0.floor)" }, ["4 8", "5 7"])
+            expectEqual(intents.intents(on: bytes("n")).map { $0.addition?.delta }, [-1, 1])
+            expectEqual(intents.conflict(on: bytes("n"), .shared, except: nil)?.id, TransactionID(4))
+            expectEqual(intents.conflict(on: bytes("n"), .shared, except: TransactionID(4))?.id, TransactionID(5))
+            expectNil(intents.conflict(on: bytes("n"), .additive, except: nil))
+            expectNil(intents.conflict(on: bytes("e"), .shared, except: nil))
+            expectEqual(intents.conflict(on: bytes("e"), .additive, except: nil)?.id, TransactionID(6))
+            expectEqual(intents.conflict(in: KeyRange(bytes("a"), bytes("z")), except: nil)?.key, bytes("b"))
             let changing = intents.intents(changing: KeyRange(bytes("c"), bytes("z")))
-            #expect(
-                changing.map { "\(String(decoding: $0.key, as: UTF8.self)) \($0.holder.id)" } == ["n 4", "n 5", "x 6"]
+            expectEqual(
+                changing.map { "\(String(decoding: $0.key, as: UTF8.self)) \($0.holder.id)" },
+                ["n 4", "n 5", "x 6"]
             )
-            #expect(intents.holders(expiredBefore: Timestamp(30)).map(\.id.rawValue) == [6, 4])
-            #expect(intents.anchor(of: TransactionID(5)) == bytes("b"))
-            #expect(intents.anchor(of: TransactionID(7)) == nil)
+            expectEqual(intents.holders(expiredBefore: Timestamp(30)).map(\.id.rawValue), [6, 4])
+            expectEqual(intents.anchor(of: TransactionID(5)), bytes("b"))
+            expectNil(intents.anchor(of: TransactionID(7)))
         }
     }
 
@@ -222,7 +223,7 @@ struct IntentTests {
         let target = try open(EngineFixture(.memory).engine)
         try target.install(try transfer(from: source, to: target, chunkBytes: 64))
         try expectEqual(target.checksum(), source.checksum())
-        #expect(target.facts == source.facts)
+        expectEqual(target.facts, source.facts)
         for machine in [source, target] {
             try expectEqual(machine.step(once(at: 9, draft(.put("b", "2"))))?.blocker, "b by 1")
             try expectEqual(machine.step(once(at: 9, draft(.put("e", "2"))))?.blocker, "e by 1")

@@ -97,6 +97,6 @@ import Testing
     @Test func applyingStopsAtTheBudgetOfReplacedBytes() throws {
         let (machine, _) = try filled()
         try expectEqual(machine.apply(entries(Self.singleDeletes), maxReplacedBytes: 2 << 20).count, 3)
-        #expect(machine.state.position.index == LogIndex(19))
+        expectEqual(machine.state.position.index, LogIndex(19))
     }
 }

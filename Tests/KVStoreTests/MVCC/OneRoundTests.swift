@@ -39,7 +39,7 @@ struct OneRoundTests {
                 once(at: 20, draft(.insert("a", "3"))),
                 once(at: 30, draft(checks: [.version("a", 10)], .put("a", "4")))
             )
-            #expect(outcomes == [committed(10), refused(.checkFailed, "a"), committed(30)])
+            expectEqual(outcomes, [committed(10), refused(.checkFailed, "a"), committed(30)])
             try expectEqual(machine.step(once(at: 40, draft(.put("a", "5")))), committed(40))
             try expectEqual(machine.at(10, "a"), "1@10")
             try expectEqual(machine.at(30, "a"), "4@30")
@@ -67,7 +67,7 @@ struct OneRoundTests {
             once(at: 70, draft(start: 45, reads: ["c"], .put("d", "3"))),
             once(at: 80, draft(start: 50, reads: ["c"], .put("d", "4")))
         )
-        #expect(both == [committed(50), outdated("c"), outdated("c"), committed(80)])
+        expectEqual(both, [committed(50), outdated("c"), outdated("c"), committed(80)])
     }
 
     @Test("Checks are evaluated at the commit timestamp")
@@ -193,7 +193,7 @@ struct OneRoundTests {
         try expectEqual(machine.step(once(at: 20, epoch: 3, draft(start: 15, ranges: [("c", "m")]))), committed(20))
         try expectEqual(machine.step(describe("b", "f", epoch: 4)), .done)
         try expectEqual(machine.step(once(at: 30, epoch: 3, draft(.put("b", "1")))), .wrongPartition(epoch: 4))
-        #expect(machine.facts.descriptor?.range == KeyRange(bytes("b"), bytes("f")))
+        expectEqual(machine.facts.descriptor?.range, KeyRange(bytes("b"), bytes("f")))
     }
 
     @Test("A rejection for a future epoch stays final once the partition reaches that epoch")
@@ -210,7 +210,7 @@ struct OneRoundTests {
     func reservation() throws {
         try expectEqual(machine.step(.reserveTimestamps(below: Timestamp(100))), .done)
         try expectEqual(machine.step(.reserveTimestamps(below: Timestamp(50))), .done)
-        #expect(machine.facts.reserved == Timestamp(100))
+        expectEqual(machine.facts.reserved, Timestamp(100))
         try expectEqual(machine.reader.facts(), machine.facts)
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -41,7 +42,7 @@ struct ReverseScanTests {
                 let forward = try machine.reader.entries(in: range, at: timestamp, limit: ScanLimit(entries: 1_000))
                 for scan in scans {
                     let found = try all(in: range, entries: entries) { try scan($0, timestamp, $1) }
-                    #expect(found == forward.entries.reversed())
+                    expectEqual(found, forward.entries.reversed())
                 }
             }
         }
@@ -60,7 +61,7 @@ struct ReverseScanTests {
                 started.cluster.run(milliseconds: 20_000) { page != nil }
                 return try #require(page).get()
             }
-            #expect(found.map(\.key) == keys.reversed())
+            expectEqual(found.map(\.key), keys.reversed())
         }
         started.cluster.end()
     }

@@ -44,8 +44,8 @@ struct RowTests {
             (CurrentVersion(.counter(counter), Timestamp(5)), [2] + time(5) + minusTwo + time(3) + time(4)),
         ]
         for (version, row) in rows {
-            #expect(bytes { $0.append(upTo: version.rowBytes) { version.append(to: &$0) } } == row)
-            #expect(version.rowBytes == row.count)
+            expectEqual(bytes { $0.append(upTo: version.rowBytes) { version.append(to: &$0) } }, row)
+            expectEqual(version.rowBytes, row.count)
             try expectEqual(CurrentVersion(row: row[...]), version)
             try expectEqual(CurrentVersion(row: row.span), version)
             for other in [row.dropLast(), row + [0]] {
@@ -53,7 +53,7 @@ struct RowTests {
             }
         }
         let value = CurrentVersion.row([1, 2], Timestamp(5))
-        #expect(value == [1] + time(5) + [1, 2])
+        expectEqual(value, [1] + time(5) + [1, 2])
         try expectEqual(CurrentVersion(row: value.span), CurrentVersion(.bytes, Timestamp(5)))
         forEachMutation(of: rows[1].1, seed: 1) { _ = try? CurrentVersion(row: $0[...]) }
     }
@@ -74,15 +74,15 @@ struct RowTests {
                 let (place, value) = try row(entry, of: user)
                 #expect(range.contains(place))
                 let (parsed, suffix) = try HistoryEntry.parse(place.dropFirst(keys.prefix.count))
-                #expect(parsed == user)
+                expectEqual(parsed, user)
                 try expectEqual(HistoryEntry(suffix: suffix, value: value[...]), entry)
                 places.append(place)
             }
         }
-        #expect(places == places.sorted { $0.lexicographicallyPrecedes($1) })
+        expectEqual(places, places.sorted { $0.lexicographicallyPrecedes($1) })
         let lower = keys.escaped(PartitionKeys.Space.history, [1])
         let rows = try entries.map { try row($0, of: [1]).key }
-        #expect(rows[2] == lower + [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xF7, 3])
+        expectEqual(rows[2], lower + [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xF7, 3])
         #expect(HistoryEntry.seekKey(lower, at: Timestamp(8)).lexicographicallyPrecedes(rows[1]))
         #expect(rows[0].lexicographicallyPrecedes(HistoryEntry.seekKey(lower, at: Timestamp(8))))
     }
@@ -95,14 +95,14 @@ struct RowTests {
         for a in alphabet { for b in alphabet { users.append([a, b]) } }
         users.sort { $0.lexicographicallyPrecedes($1) }
         let escaped = users.map { keys.escaped(PartitionKeys.Space.records, $0) }
-        #expect(escaped == escaped.sorted { $0.lexicographicallyPrecedes($1) })
+        expectEqual(escaped, escaped.sorted { $0.lexicographicallyPrecedes($1) })
         for (user, place) in zip(users, escaped) {
             var reader = FieldReader(place.dropFirst(keys.prefix.count + 1))
             try expectEqual(reader.escapedKey("key", upTo: 2), user)
-            #expect(reader.remaining == 0)
+            expectEqual(reader.remaining, 0)
             for (other, otherPlace) in zip(users, escaped) {
                 let cut = keys.escapedRange(PartitionKeys.Space.records, from: user)
-                #expect(cut.contains(otherPlace) == !other.lexicographicallyPrecedes(user))
+                expectEqual(cut.contains(otherPlace), !other.lexicographicallyPrecedes(user))
             }
         }
     }
@@ -126,29 +126,29 @@ struct RowTests {
         }
         let place = keys.record([7, 0], TransactionID(0x0102))
         let (key, id) = try PartitionKeys.recordKey(place.dropFirst(keys.prefix.count))
-        #expect(key == [7, 0])
-        #expect(id == TransactionID(0x0102))
+        expectEqual(key, [7, 0])
+        expectEqual(id, TransactionID(0x0102))
     }
 
     @Test("Intents")
     func intents() throws {
         let use = Footprint(TransactionDraft(changes: [.init(key: [7, 0], .put([8]))])).uses[0]
         let intent = KeyIntent(Self.held, use)
-        #expect(keys.intent(intent) == keys.prefix + [7, 7, 0, 0xFF, 0, 1] + Self.id + [0, 0, 0, 3])
-        #expect(intent.row == Self.heldBytes + [3, 1, 1, 1, 8])
+        expectEqual(keys.intent(intent), keys.prefix + [7, 7, 0, 0xFF, 0, 1] + Self.id + [0, 0, 0, 3])
+        expectEqual(intent.row, Self.heldBytes + [3, 1, 1, 1, 8])
         let read = try KeyIntent(key: keys.intent(intent).dropFirst(keys.prefix.count), row: intent.row[...])
-        #expect(read.row == intent.row)
-        #expect(keys.intent(read) == keys.intent(intent))
+        expectEqual(read.row, intent.row)
+        expectEqual(keys.intent(read), keys.intent(intent))
         forEachMutation(of: intent.row, seed: 6) { row in
             _ = try? KeyIntent(key: keys.intent(intent).dropFirst(keys.prefix.count), row: row[...])
         }
         let range = RangeIntent(Self.held, KeyRange([7], [7, 0]))
         let place = keys.prefix + [8, 7, 0, 1] + Self.id + [0, 0, 0, 3] + [7, 0, 0xFF, 0, 1]
-        #expect(keys.intent(range) == place)
-        #expect(range.row == Self.heldBytes)
+        expectEqual(keys.intent(range), place)
+        expectEqual(range.row, Self.heldBytes)
         let readRange = try RangeIntent(key: place.dropFirst(keys.prefix.count), row: range.row[...])
-        #expect(readRange.range == range.range)
-        #expect(readRange.row == range.row)
+        expectEqual(readRange.range, range.range)
+        expectEqual(readRange.row, range.row)
         forEachMutation(of: Array(place.dropFirst(keys.prefix.count)), seed: 7) { key in
             _ = try? RangeIntent(key: key[...], row: range.row[...])
         }

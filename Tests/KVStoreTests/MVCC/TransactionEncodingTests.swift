@@ -103,7 +103,7 @@ struct TransactionEncodingTests {
         forEachMutation(of: bytes, seed: UInt64(number)) { bytes in
             guard let command = try? Command(encoded: bytes) else { return }
             let written = try? command.encoded()
-            #expect(written.map { bytes.starts(with: $0) } == true, "\(bytes)")
+            expectEqual(written.map { bytes.starts(with: $0) }, true, "\(bytes)")
         }
     }
 
@@ -114,7 +114,7 @@ struct TransactionEncodingTests {
         ])
         var bytes: [UInt8] = []
         try draft.encode(into: &bytes)
-        #expect(bytes == [0, 0, 0, 0, 2, 1, 8, 5, 1, 7, 1, 9, 2, 0])
+        expectEqual(bytes, [0, 0, 0, 0, 2, 1, 8, 5, 1, 7, 1, 9, 2, 0])
         var reader = FieldReader(bytes)
         try expectEqual(TransactionDraft(from: &reader), draft)
     }
@@ -138,7 +138,7 @@ struct TransactionEncodingTests {
         let draft = try #require(try sent(Self.draft))
         let commit = OneRoundCommit(epoch: 300, term: Term(4), timestamp: Timestamp(5), deadline: Timestamp(6), draft)
         try expectEqual(Self.command(.commitOnce(commit)).encoded(), Self.head + Self.samples[0].bytes)
-        #expect(Claims(of: draft.parts) == Claims(of: Self.draft))
+        expectEqual(Claims(of: draft.parts), Claims(of: Self.draft))
         try expectEqual(sent(Self.draft), draft)
         expectEqual(
             field { try sent(TransactionDraft(changes: [.init(key: [1], .delete), .init(key: [1], .delete)])) },
@@ -194,13 +194,13 @@ struct TransactionEncodingTests {
         let (outcome, bytes) = Self.outcomes[number]
         var written: [UInt8] = []
         outcome.encode(into: &written)
-        #expect(written == bytes)
+        expectEqual(written, bytes)
         var reader = FieldReader(bytes)
         try expectEqual(TransactionOutcome(from: &reader), outcome)
-        #expect(reader.remaining == 0)
+        expectEqual(reader.remaining, 0)
         let remembered = RememberedCommand(id: CommandID(1), index: LogIndex(300), outcome: .transaction(outcome))
         try expectEqual(RememberedCommand(encoded: remembered.encoded[...]), remembered)
-        #expect(remembered.encoded.suffix(bytes.count + 2) == [0x81, 0x40] + bytes)
+        expectEqual(remembered.encoded.suffix(bytes.count + 2), [0x81, 0x40] + bytes)
         forEachMutation(of: remembered.encoded, seed: UInt64(number)) { bytes in
             guard let command = try? RememberedCommand(encoded: bytes[...]) else { return }
             expectEqual((try? RememberedCommand(encoded: command.encoded[...])), command)

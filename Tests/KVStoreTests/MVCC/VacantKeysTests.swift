@@ -23,13 +23,13 @@ struct VacantKeysTests {
     @Test("A replica checks keys written since, also in the same batch and after losing its in-memory state")
     func written() throws {
         let start = machine.vacancy(of: draft(.insert("a", "1")))
-        #expect(start == machine.state.position.index)
+        expectEqual(start, machine.state.position.index)
         let outcomes = try machine.steps(
             insert("a", "1", at: 10, vacantAt: start),
             insert("a", "2", at: 20, vacantAt: start),
             insert("b", "1", at: 30, vacantAt: start)
         )
-        #expect(outcomes == [committed(10), refused(.checkFailed, "a"), committed(30)])
+        expectEqual(outcomes, [committed(10), refused(.checkFailed, "a"), committed(30)])
         try expectEqual(machine.step(insert("b", "2", at: 40, vacantAt: start)), refused(.checkFailed, "b"))
         machine.releaseMemory()
         try expectEqual(machine.step(insert("b", "3", at: 50, vacantAt: start)), refused(.checkFailed, "b"))
@@ -40,13 +40,13 @@ struct VacantKeysTests {
     func vacancy() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("b", "1"))))
         try machine.step(once(at: 20, draft(.delete("b"))))
-        #expect(machine.vacancy(of: draft(.insert("a", "2"), .insert("c", "1"))) == nil)
-        #expect(machine.vacancy(of: draft(.insert("b", "2"))) == nil)
-        #expect(machine.vacancy(of: draft(.put("c", "1"), .add("n", 1))) == nil)
-        #expect(machine.vacancy(of: draft(.insert("c", "1"))) == machine.state.position.index)
+        expectNil(machine.vacancy(of: draft(.insert("a", "2"), .insert("c", "1"))))
+        expectNil(machine.vacancy(of: draft(.insert("b", "2"))))
+        expectNil(machine.vacancy(of: draft(.put("c", "1"), .add("n", 1))))
+        expectEqual(machine.vacancy(of: draft(.insert("c", "1"))), machine.state.position.index)
         // A key declared new that is also checked must be vacant too.
         let isNew = TransactionDraft.Change(key: bytes("a"), .insert(bytes("2")), isNew: true)
-        #expect(machine.vacancy(of: draft(checks: [.isAbsent("a")], isNew, .insert("c", "1"))) == nil)
+        expectNil(machine.vacancy(of: draft(checks: [.isAbsent("a")], isNew, .insert("c", "1"))))
     }
 
     @Test("Vacancy is an extension field that older programs skip")

@@ -23,19 +23,19 @@ struct VersionCacheTests {
     @Test("The latest recorded version is cached per partition")
     func notes() {
         let cache = VersionCache()
-        #expect(found(cache, 1) == nil)
+        expectNil(found(cache, 1))
         cache.set(row(1), of: [1], in: Self.partition)
         cache.set(row(2), of: [2], in: Self.partition)
         cache.forget([2], in: Self.partition)
-        #expect(found(cache, 1) == 1)
-        #expect(found(cache, 2) == nil)
-        #expect(found(cache, 1, in: PartitionID(4)) == nil)
+        expectEqual(found(cache, 1), 1)
+        expectNil(found(cache, 2))
+        expectNil(found(cache, 1, in: PartitionID(4)))
         cache.set(row(9), of: [1], in: Self.partition)
         cache.set(row(8), of: [2], in: Self.partition)
-        #expect(found(cache, 1) == 9)
-        #expect(found(cache, 2) == 8)
+        expectEqual(found(cache, 1), 9)
+        expectEqual(found(cache, 2), 8)
         cache.removeAll()
-        #expect(found(cache, 1) == nil)
+        expectNil(found(cache, 1))
     }
 
     @Test("Each of many keys has its own entry, even with a common prefix")
@@ -44,7 +44,7 @@ struct VersionCacheTests {
         let keys = (0..<2_000).map { [UInt8](repeating: UInt8($0 & 1), count: $0 / 2 + 1) }
         for (number, key) in keys.enumerated() { cache.set(row(UInt64(number)), of: key[...], in: Self.partition) }
         for (number, key) in keys.enumerated() {
-            #expect(cache.latest(of: key[...], in: Self.partition) == row(UInt64(number)))
+            expectEqual(cache.latest(of: key[...], in: Self.partition), row(UInt64(number)))
         }
     }
 
@@ -58,7 +58,7 @@ struct VersionCacheTests {
         batch.put(keys.current([1]), row(5).row)
         try fixture.engine.write(batch)
         try expectEqual(cache.read([1], keys, from: fixture.engine), row(5))
-        #expect(cache.latest(of: [1], in: Self.partition) == row(5))
+        expectEqual(cache.latest(of: [1], in: Self.partition), row(5))
     }
 
     @Test("If a long row's value is not needed, only its version is read and nothing is cached")
@@ -71,9 +71,9 @@ struct VersionCacheTests {
         batch.put(keys.current([1]), long.row)
         try fixture.engine.write(batch)
         try expectEqual(cache.read([1], whole: false, keys, from: fixture.engine), LatestVersion(long.version))
-        #expect(found(cache, 1) == nil)
+        expectNil(found(cache, 1))
         try expectEqual(cache.read([1], keys, from: fixture.engine), long)
-        #expect(found(cache, 1) == nil)
+        expectNil(found(cache, 1))
     }
 
     @Test("Entries in use stay, others are evicted, and stale ones never return")
@@ -83,9 +83,9 @@ struct VersionCacheTests {
         cache.set(row(2), of: [2], in: Self.partition)
         for round in 0..<1_000 {
             cache.set(row(3, bytes: 100), of: [3, UInt8(round & 255)], in: Self.partition)
-            if round % 10 == 0 { #expect(found(cache, 1) == 1) }
+            if round % 10 == 0 { expectEqual(found(cache, 1), 1) }
         }
-        #expect(found(cache, 2) == nil)
+        expectNil(found(cache, 2))
     }
 
     @Test("A large cache keeps the most recent keys in all its tables, within its limit")
@@ -143,6 +143,6 @@ struct VersionCacheTests {
         let cache = VersionCache()
         cache.set(row(1), of: [1], in: Self.partition)
         cache.set(row(2, bytes: VersionCache.maxRowBytes + 1), of: [1], in: Self.partition)
-        #expect(found(cache, 1) == nil)
+        expectNil(found(cache, 1))
     }
 }

@@ -119,9 +119,11 @@ import Testing
         let marks: [(run: UInt64, batch: UInt64, isIncluded: Bool)] = [
             (1, 300, true), (1, 301, false), (2, 500, true), (2, 501, false), (9, 2, true), (9, 3, false),
         ]
-        for mark in marks { #expect(history.includes(Watermark(run: mark.run, batch: mark.batch)) == mark.isIncluded) }
+        for mark in marks {
+            expectEqual(history.includes(Watermark(run: mark.run, batch: mark.batch)), mark.isIncluded)
+        }
         for run: UInt64 in 10..<60 { history.begin(Watermark(run: run, batch: 500 + run)) }
-        #expect(history.starts.count == 32)
+        expectEqual(history.starts.count, 32)
         #expect(history.includes(Watermark(run: 2, batch: 500)))
     }
 
@@ -129,7 +131,7 @@ import Testing
         let record = try ClusterRecord(encoded: [1, 7, 2, 0, 2, 1, 9]).declaringLost([NodeID(3)]).declaringLost([
             NodeID(5)
         ])
-        #expect(record.encoded == [1, 7, 2, 0, 1, 3, 2, 3, 5, 2, 1, 9])
-        #expect(record.raised(to: 3).lost == [NodeID(3), NodeID(5)])
+        expectEqual(record.encoded, [1, 7, 2, 0, 1, 3, 2, 3, 5, 2, 1, 9])
+        expectEqual(record.raised(to: 3).lost, [NodeID(3), NodeID(5)])
     }
 }

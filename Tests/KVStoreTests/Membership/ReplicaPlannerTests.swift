@@ -29,7 +29,7 @@ import Testing
         try cluster.join(27, zones: 3)
         cluster.settle(stepSeconds: 120)
         report("from 3 to 30 nodes")
-        #expect(cluster.loads.count == 30)
+        expectEqual(cluster.loads.count, 30)
         #expect(cluster.imbalance <= 5)
         #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
 
@@ -37,18 +37,18 @@ import Testing
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle(stepSeconds: 30)
         report("a node is lost")
-        #expect(cluster.loads[NodeID(4)] == nil)
+        expectNil(cluster.loads[NodeID(4)])
         #expect(cluster.copiedBytes < lostBytes * 11 / 10)
         #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 3 })
 
         let zone = cluster.topology.nodes.filter { $0.location.zone == "0" }.map(\.id)
         for id in zone { cluster.health[id] = NodeHealth() }
         cluster.settle()
-        #expect(cluster.copiedBytes == 0, "several silent nodes are replaced only by order")
+        expectEqual(cluster.copiedBytes, 0, "several silent nodes are replaced only by order")
         for id in zone { try cluster.order(.decommission(id)) }
         cluster.settle(stepSeconds: 60)
         report("a zone is lost")
-        #expect(cluster.loads.count == 20)
+        expectEqual(cluster.loads.count, 20)
         #expect(cluster.imbalance <= 5)
         #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 2 })
         #expect(zone.allSatisfy { cluster.topology.node($0)?.state == .gone })
@@ -65,7 +65,7 @@ import Testing
                 cluster.dataGroups.count { $0.member(on: NodeID(4)).map { $0.role != .voter } ?? false }
             )
         }
-        #expect(maximum == 2)
+        expectEqual(maximum, 2)
         #expect(cluster.imbalance < 5)
     }
 
@@ -74,7 +74,7 @@ import Testing
         try cluster.join(1)
         cluster.capacity[NodeID(4)] = 11 * Self.gibibyte
         cluster.settle()
-        #expect(cluster.loads[NodeID(4)] == 8 * Self.gibibyte)
+        expectEqual(cluster.loads[NodeID(4)], 8 * Self.gibibyte)
     }
 
     @Test func noMoveToAFullNodeBegins() throws {
@@ -82,7 +82,7 @@ import Testing
         try cluster.join(1)
         cluster.capacity[NodeID(4)] = Self.gibibyte
         for _ in 0..<20 { cluster.step() }
-        #expect(cluster.copiedBytes == 0)
+        expectEqual(cluster.copiedBytes, 0)
         cluster.capacity[NodeID(4)] = 20 * Self.gibibyte
         cluster.step()
         #expect(cluster.copiedBytes > 0)
@@ -96,8 +96,8 @@ import Testing
         let lostBytes = try #require(cluster.loads[NodeID(1)])
         cluster.health[NodeID(1)] = NodeHealth(isDead: true)
         cluster.settle()
-        #expect(cluster.copiedBytes == lostBytes)
-        #expect(Set(cluster.loads.keys) == [NodeID(2), NodeID(3), NodeID(5)])
+        expectEqual(cluster.copiedBytes, lostBytes)
+        expectEqual(Set(cluster.loads.keys), [NodeID(2), NodeID(3), NodeID(5)])
     }
 
     /// Zone 0 has two nodes and the others one each, so the zones and an even load are at odds.
@@ -106,7 +106,7 @@ import Testing
         try cluster.join(1, zones: 3)
         cluster.settle()
         #expect(cluster.dataGroups.allSatisfy { zones($0, cluster).count == 3 })
-        #expect(cluster.loads[NodeID(4)] == 6 * Self.gibibyte)
+        expectEqual(cluster.loads[NodeID(4)], 6 * Self.gibibyte)
     }
 
     @Test func theReplicasOfADeadNodeStayInItsZone() throws {
@@ -117,7 +117,7 @@ import Testing
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle()
         #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
-        #expect(cluster.copiedBytes == lostBytes, "no replica is first put into another zone")
+        expectEqual(cluster.copiedBytes, lostBytes, "no replica is first put into another zone")
     }
 
     @Test func aFullNodeGivesReplicasToANewOne() throws {
@@ -127,7 +127,7 @@ import Testing
         cluster.capacity[NodeID(1)] = 20 * Self.gibibyte
         cluster.health[NodeID(1)] = NodeHealth(isFull: true)
         cluster.settle()
-        #expect(cluster.loads[NodeID(1)] == 17 * Self.gibibyte)
+        expectEqual(cluster.loads[NodeID(1)], 17 * Self.gibibyte)
     }
 
     @Test func nothingIsRebalancedWhileANodeWithReplicasIsDown() throws {
@@ -135,7 +135,7 @@ import Testing
         cluster.health[NodeID(2)] = NodeHealth()
         try cluster.join(2)
         cluster.settle()
-        #expect(cluster.copiedBytes == 0)
+        expectEqual(cluster.copiedBytes, 0)
     }
 
     @Test func aMoveToANodeThatDiesIsGivenUp() throws {
@@ -161,8 +161,8 @@ import Testing
             cluster.settle()
         }
         let group = try #require(cluster.topology.group(moved.partition))
-        #expect(group.members.count == 3)
-        #expect(group.member(on: target)?.role == .voter)
+        expectEqual(group.members.count, 3)
+        expectEqual(group.member(on: target)?.role, .voter)
         try expectEqual(GroupRecord(group.partition, encoded: group.encoded[...]), group)
     }
 
@@ -181,9 +181,9 @@ import Testing
         cluster.settle()
         let group = try #require(cluster.dataGroups.first)
         #expect(group.isSteady)
-        #expect(group.members.count == 3)
+        expectEqual(group.members.count, 3)
         #expect((group.member(on: NodeID(5)) != nil) == targetSurvives)
-        if targetSurvives { #expect(group.member(on: NodeID(2)) == nil) }
+        if targetSurvives { expectNil(group.member(on: NodeID(2))) }
     }
 
     @Test func aMoveIsRefusedWithItsReason() throws {

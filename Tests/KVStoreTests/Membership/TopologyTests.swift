@@ -50,7 +50,7 @@ import Testing
         for _ in 0..<added { try join() }
         settle()
         #expect(voters.allSatisfy { $0.count == 3 })
-        #expect(topology.groups.map(\.members.count) == [3 + added, 3, 3, 3, 3, 3])
+        expectEqual(topology.groups.map(\.members.count), [3 + added, 3, 3, 3, 3, 3])
         let counts = topology.nodes.map { node in voters.dropFirst().joined().count { $0 == node.id.rawValue } }
         try expectComparison(#require(counts.max()) - #require(counts.min()), <=, 1)
     }
@@ -73,7 +73,7 @@ import Testing
         health[NodeID(4)]?.isAvailable = true
         settle()
         #expect(voters.allSatisfy { $0 == [1, 2, 4] })
-        #expect(topology.node(NodeID(3))?.state == .gone)
+        expectEqual(topology.node(NodeID(3))?.state, .gone)
     }
 
     @Test mutating func theMetaReplicaLeavesLast() throws {
@@ -87,7 +87,7 @@ import Testing
         _ = try topology.apply(.decommission(NodeID(3)), heard: [])
         settle()
         #expect(voters.joined().contains(3))
-        #expect(topology.groups[0].member(on: NodeID(3))?.goal == .learner)
+        expectEqual(topology.groups[0].member(on: NodeID(3))?.goal, .learner)
     }
 
     @Test mutating func aMajorityIsNeverGivenUp() throws {
@@ -95,7 +95,7 @@ import Testing
             health[NodeID(id)]?.damaged = [ReplicaName(partition: PartitionID(2), id: NodeID(id))]
         }
         topology = topology.planned(health)
-        #expect(voters[1] == [2, 3])
+        expectEqual(voters[1], [2, 3])
         #expect(throws: OrderFailure.refused("Partition 2 would lose its majority without node 2.")) {
             var copy = topology
             _ = try copy.apply(.replace(NodeID(2), ticket: 9), heard: [])
@@ -112,7 +112,7 @@ import Testing
 
     @Test func nodesOnDifferentMachinesMayShareAListenAddress() {
         let first = NodeLocation(address: "a:7101", http: "0.0.0.0:7001")
-        #expect(NodeLocation(address: "b:7101", http: "0.0.0.0:7001").sharedAddress(with: first) == nil)
-        #expect(NodeLocation(address: "a:7102", http: "0.0.0.0:7001").sharedAddress(with: first) == "0.0.0.0:7001")
+        expectNil(NodeLocation(address: "b:7101", http: "0.0.0.0:7001").sharedAddress(with: first))
+        expectEqual(NodeLocation(address: "a:7102", http: "0.0.0.0:7001").sharedAddress(with: first), "0.0.0.0:7001")
     }
 }

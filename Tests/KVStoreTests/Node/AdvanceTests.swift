@@ -55,7 +55,7 @@ import Testing
         try leader.submit(command(2, put("a", "2")), to: partition, token: RequestToken(2))
         try deliver(first + (try leader.advance().messages), from: leader, in: trio)
         let status = try #require(leader.status(of: partition))
-        #expect(status.committed == status.last.index)
+        expectEqual(status.committed, status.last.index)
         expect(try leader.advance().answers.isEmpty)
         try expectEqual(endWrite(at: leader).map(\.token), [RequestToken(1)])
         try expectEqual(leader.takeTurn().answers.map(\.token), [RequestToken(2)])

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -20,9 +21,9 @@ struct AlarmQueueTests {
             expected.sort()
             while let alarm = alarms.min, alarm <= now {
                 alarms.removeMin()
-                #expect(alarm == expected.removeFirst())
+                expectEqual(alarm, expected.removeFirst())
             }
-            #expect(alarms.min == expected.first)
+            expectEqual(alarms.min, expected.first)
         }
     }
 }

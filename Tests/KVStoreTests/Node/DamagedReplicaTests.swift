@@ -20,7 +20,7 @@ import Testing
             node.store?.tick()
             _ = try node.settle()
         }
-        #expect(node.store?.status(of: partition)?.role == .leader)
+        expectEqual(node.store?.status(of: partition)?.role, .leader)
     }
 
     private func write(_ numbers: ClosedRange<UInt128>) throws {
@@ -48,7 +48,7 @@ import Testing
                     found += 1
                 }
             }
-            #expect(found == 1)
+            expectEqual(found, 1)
         }
         try node.start()
     }
@@ -59,8 +59,8 @@ import Testing
         let last = try #require(node.store?.status(of: partition)).last
         try node.engine?.flush()
         try restart(damaging: number)
-        #expect(node.store?.recovery.failures == [])
-        #expect(node.store?.status(of: partition)?.base == last)
+        expectEqual(node.store?.recovery.failures, [])
+        expectEqual(node.store?.status(of: partition)?.base, last)
         try lead()
         try expectEqual(value("key \(number)"), bytes("needle \(number)"))
         try write(6...7)
@@ -68,9 +68,9 @@ import Testing
         try restart(damaging: nil)
         let disk = node.disk.copy(seed: 1)
         disk.kill()
-        #expect(node.store?.recovery.failures == [])
+        expectEqual(node.store?.recovery.failures, [])
         let opened = try WriteAheadLog.open(in: disk.directory("log"), options: .small)
-        #expect(opened.recovery.groups.map(\.floor) == [nil])
+        expectEqual(opened.recovery.groups.map(\.floor), [nil])
         try lead()
         try expectEqual(value("key 7"), bytes("needle 7"))
     }
@@ -82,18 +82,18 @@ import Testing
         try write(3...5)
         let last = try #require(node.store?.status(of: partition)).last
         try restart(damaging: number)
-        #expect(node.store?.partitions == [])
+        expectEqual(node.store?.partitions, [])
         let failure = try #require(node.store?.recovery.failures.first)
-        #expect(failure.partition == partition)
-        #expect(failure.reason == .logDamaged(.position(last)))
+        expectEqual(failure.partition, partition)
+        expectEqual(failure.reason, .logDamaged(.position(last)))
         #expect("\(failure.reason)".contains("entry \(last.index) of term \(last.term)"))
         let heartbeat = Message.heartbeat(Heartbeat(commit: .zero, readRound: .none))
         node.store?.receive(
             .raft(Envelope(partition: partition, from: NodeID(2), to: NodeID(1), term: Term(9), message: heartbeat))
         )
-        #expect(node.store?.drops.notRunning == 1)
+        expectEqual(node.store?.drops.notRunning, 1)
         // The state persists, although the entries after the damage may be gone by now.
         try restart(damaging: nil)
-        #expect(node.store?.recovery.failures.map(\.reason) == [.logDamaged(.position(last))])
+        expectEqual(node.store?.recovery.failures.map(\.reason), [.logDamaged(.position(last))])
     }
 }

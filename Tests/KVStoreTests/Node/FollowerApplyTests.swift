@@ -50,23 +50,23 @@ import Testing
 
     @Test("The first entry is applied immediately, later ones in a batch after the delay")
     func together() throws {
-        #expect(lag == 0)
+        expectEqual(lag, 0)
         for number in UInt64(2)...4 { try commit(number) }
         for _ in 0..<3 {
-            #expect(lag == 3)
+            expectEqual(lag, 3)
             follower.tick()
             try settle(around: follower)
         }
-        #expect(lag == 0)
+        expectEqual(lag, 0)
     }
 
     @Test("A follower read does not wait for the delay")
     func reads() throws {
         try commit(2)
-        #expect(lag == 1)
+        expectEqual(lag, 1)
         try follower.read(partition, .value(of: bytes("a")[...]), token: RequestToken(3))
         try expectEqual(settle(around: follower).count, 1)
-        #expect(lag == 0)
+        expectEqual(lag, 0)
     }
 
     @Test("A follower that becomes leader does not wait for the delay")
@@ -76,8 +76,8 @@ import Testing
         for message in try leader.takeTurn().messages where message.to == follower.node { follower.receive(message) }
         try settle(around: follower)
         let status = try #require(follower.status(of: partition))
-        #expect(status.role == .leader)
-        #expect(follower.appliedPosition(of: partition) == status.last)
+        expectEqual(status.role, .leader)
+        expectEqual(follower.appliedPosition(of: partition), status.last)
     }
 
     @Test("A follower that gets large batches does not wait between them")
@@ -85,7 +85,7 @@ import Testing
         for _ in 0..<3 { follower.tick() }
         for number in UInt64(2)...4 {
             try commit(number, value: String(repeating: "v", count: 600))
-            #expect(lag == 0)
+            expectEqual(lag, 0)
         }
     }
 }

@@ -53,7 +53,7 @@ import Testing
         give(.nothing, to: nodes.map(\.store))
         try first.transferLeadership(of: partition, to: second.node)
         _ = try trio.live(300)
-        #expect(second.status(of: partition)?.role == .leader)
+        expectEqual(second.status(of: partition)?.role, .leader)
         try second.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))
         let isRead = try trio.live(50).contains { answer in
             if case .read(RequestToken(2), .value(let value, _)) = answer { value == bytes("1") } else { false }
@@ -118,16 +118,16 @@ import Testing
         try store.submit(command(2, put("b", "1")), to: partition, token: RequestToken(2))
         expect(try live(100).isEmpty)
         #expect(store.shedsWrites)
-        #expect(store.room == .enough)
-        #expect(store.spaceToLead == .nothing)
+        expectEqual(store.room, .enough)
+        expectEqual(store.spaceToLead, .nothing)
         #expect(throws: RequestRefusal.diskFull) {
             try store.submit(command(3, put("c", "1")), to: partition, token: RequestToken(3))
         }
         engine.failure = nil
         try expectEqual(live(100).count, 2)
         #expect(!store.shedsWrites)
-        #expect(store.spaceToLead == .enough)
-        #expect(store.appliedPosition(of: partition) == store.status(of: partition)?.last)
+        expectEqual(store.spaceToLead, .enough)
+        expectEqual(store.appliedPosition(of: partition), store.status(of: partition)?.last)
     }
 
     @Test("An oversized log retains no entries for lagging followers")
@@ -156,7 +156,7 @@ import Testing
             try store.maintain()
         }
         try write(1)
-        #expect(store.status(of: partition)?.base == LogPosition.origin)
+        expectEqual(store.status(of: partition)?.base, LogPosition.origin)
         for id: UInt128 in 2...6 { try write(id) }
         try expectComparison(#require(store.status(of: partition)).base, >, LogPosition.origin)
     }

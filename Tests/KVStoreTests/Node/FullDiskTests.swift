@@ -134,7 +134,7 @@ import Testing
         fill(1, of: cluster)
         fill(2, of: cluster)
         cluster.run(milliseconds: 4_000)
-        #expect((1...3).map { cluster.loop($0).store.shedsWrites } == [true, true, false])
+        expectEqual((1...3).map { cluster.loop($0).store.shedsWrites }, [true, true, false])
         for partition in cluster.loop(3).store.partitions {
             let leader = try #require(cluster.loop(3).store.leader(of: partition))
             if leader == NodeID(3) { continue }
@@ -142,7 +142,7 @@ import Testing
         }
         #expect(cluster.run(milliseconds: 10_000) { leads(3, all: cluster) })
         try expectReadable(cluster)
-        #expect(write(Self.keys[0], [2], in: cluster) == .failure(.diskFull))
+        expectEqual(write(Self.keys[0], [2], in: cluster), .failure(.diskFull))
         try expectWritableOnceThereIsRoom(cluster)
     }
 
@@ -153,7 +153,7 @@ import Testing
         cluster.run(milliseconds: 6_000)
         #expect((1...3).allSatisfy { cluster.loop($0).store.shedsWrites })
         try expectReadable(cluster)
-        #expect(write(Self.keys[0], [2], in: cluster) == .failure(.diskFull))
+        expectEqual(write(Self.keys[0], [2], in: cluster), .failure(.diskFull))
         try expectWritableOnceThereIsRoom(cluster)
     }
 
@@ -195,7 +195,7 @@ import Testing
         }
         #expect(store.shedsWrites)
         #expect(cluster.run(milliseconds: 10_000) { !store.shedsWrites })
-        #expect(execute(number + 1, at: 1, in: cluster) == .decided(.applied))
+        expectEqual(execute(number + 1, at: 1, in: cluster), .decided(.applied))
     }
 
     // MARK: No free space
@@ -222,7 +222,7 @@ import Testing
         var number: UInt64 = 0
         while !cluster.loop(follower).store.awaitsSpace, number < 100 {
             number += 1
-            #expect(execute(number, at: leader.rawValue, in: cluster) == .decided(.applied))
+            expectEqual(execute(number, at: leader.rawValue, in: cluster), .decided(.applied))
         }
         #expect(cluster.loop(follower).store.awaitsSpace)
         return (cluster, leader.rawValue, follower, options)
@@ -238,7 +238,7 @@ import Testing
         cluster.run(milliseconds: 30_000)
         let replica = try #require(cluster.loop(follower).store.replicas[partition])
         #expect(replica.core.waitingMessages < 10)
-        #expect(execute(1_000, at: leader, in: cluster) == .decided(.applied))
+        expectEqual(execute(1_000, at: leader, in: cluster), .decided(.applied))
         cluster.node(follower).disk.capacityBytes = nil
         #expect(cluster.run(milliseconds: 10_000) { applied(follower, of: cluster) == applied(leader, of: cluster) })
         #expect(!cluster.loop(follower).store.awaitsSpace)

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -29,16 +30,16 @@ struct PeerRequestTests {
         let cluster = try started()
         defer { cluster.end() }
         cluster.loop(2).requestHandler = { question, partition, bytes in
-            #expect(question.from == NodeID(1))
-            #expect(partition == PartitionID(7))
+            expectEqual(question.from, NodeID(1))
+            expectEqual(partition, PartitionID(7))
             cluster.loop(2).respond(bytes + [9], to: question)
             cluster.loop(2).respond([0], to: question)
         }
         let replies = ask(cluster, [8])
         let others = ask(cluster, [7])
         cluster.run(milliseconds: 1_000)
-        #expect(replies.all == [[8, 9]])
-        #expect(others.all == [[7, 9]])
+        expectEqual(replies.all, [[8, 9]])
+        expectEqual(others.all, [[7, 9]])
     }
 
     @Test func aResponseMayBeDelayedUntilTheTimeout() throws {
@@ -51,11 +52,11 @@ struct PeerRequestTests {
         cluster.run(milliseconds: 50)
         cluster.loop(2).respond([3], to: questions[0])
         cluster.run(milliseconds: 100)
-        #expect(replies.all == [[3]])
-        #expect(late.all == [nil])
+        expectEqual(replies.all, [[3]])
+        expectEqual(late.all, [nil])
         cluster.loop(2).respond([4], to: questions[1])
         cluster.run(milliseconds: 100)
-        #expect(late.all == [nil])
+        expectEqual(late.all, [nil])
     }
 
     @Test func aLostRequestTimesOut() throws {
@@ -66,7 +67,7 @@ struct PeerRequestTests {
         cluster.run(milliseconds: 150)
         #expect(replies.all.isEmpty)
         cluster.run(milliseconds: 100)
-        #expect(replies.all == [nil])
+        expectEqual(replies.all, [nil])
     }
 
     @Test func aLostConnectionEndsPendingRequests() throws {
@@ -78,7 +79,7 @@ struct PeerRequestTests {
         cluster.loop(1).connectionLost(to: NodeID(3))
         #expect(replies.all.isEmpty)
         cluster.loop(1).connectionLost(to: NodeID(2))
-        #expect(replies.all == [nil])
+        expectEqual(replies.all, [nil])
     }
 
     @Test func aRestartedProcessDoesNotKnowEarlierRequests() throws {
@@ -90,7 +91,7 @@ struct PeerRequestTests {
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
         #expect(unmet.all.isEmpty)
         cluster.loop(1).connected(to: NodeID(2), incarnation: 6)
-        #expect(unmet.all == [nil])
+        expectEqual(unmet.all, [nil])
     }
 
     @Test func stoppingTheLoopEndsPendingRequests() throws {
@@ -102,8 +103,8 @@ struct PeerRequestTests {
         cluster.loop(1).end { hasEnded = true }
         cluster.run(milliseconds: 5_000)
         #expect(hasEnded)
-        #expect(replies.all == [nil])
-        #expect(ask(cluster, [2]).all == [nil])
+        expectEqual(replies.all, [nil])
+        expectEqual(ask(cluster, [2]).all, [nil])
     }
 
     @Test func theServingNodeReceivesTheTraceID() throws {
@@ -124,7 +125,7 @@ struct PeerRequestTests {
             [.put(key: [1], value: [2])]
         }
         #expect(cluster.run(milliseconds: 5_000) { response != nil })
-        #expect(response == .decided(.applied))
+        expectEqual(response, .decided(.applied))
         cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1, trace: "r-2") { _ in }
         cluster.loop(caller.rawValue).withTrace("r-3") {
             cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1) { _ in }
@@ -132,9 +133,9 @@ struct PeerRequestTests {
         cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1) { _ in }
         cluster.run(milliseconds: 100)
         let work = reported[leader.rawValue] ?? []
-        #expect(work.map(\.0) == ["r-1", "r-2", "r-3"])
-        #expect(work.map(\.1.kind) == [.command(partition), .request(partition), .request(partition)])
+        expectEqual(work.map(\.0), ["r-1", "r-2", "r-3"])
+        expectEqual(work.map(\.1.kind), [.command(partition), .request(partition), .request(partition)])
         #expect(work.allSatisfy { $0.1.from == caller })
-        #expect(reported.count == 1)
+        expectEqual(reported.count, 1)
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -39,12 +40,12 @@ import Testing
 
     @Test func namespacesLeaveThreadsToEachOtherAndToTheSite() {
         submit(100, for: .namespace(1))
-        #expect(pool.runningCount == 4)
+        expectEqual(pool.runningCount, 4)
         submit(100, for: .namespace(2))
-        #expect(pool.runningCount == 6)
+        expectEqual(pool.runningCount, 6)
         submit(3, for: .site)
         readers.completeOldest()
-        #expect(readers.begun.dropFirst(6) == [.site, .site, .site])
+        expectEqual(readers.begun.dropFirst(6), [.site, .site, .site])
     }
 
     @Test func aFloodOfLongReadsNeitherDelaysNorRefusesANeighbour() {
@@ -52,7 +53,7 @@ import Testing
         #expect(!pool.hasCapacity(in: ReadLane(.namespace(1), .long)))
         #expect(pool.hasCapacity(in: ReadLane(.namespace(2), .long)))
         submit(1, for: .namespace(2), .long)
-        #expect(readers.begun == [.namespace(1), .namespace(2)])
+        expectEqual(readers.begun, [.namespace(1), .namespace(2)])
     }
 
     @Test func busyNamespacesTakeTurns() {

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -62,7 +63,7 @@ private final class Seen {
             base += random.next() % 40
             let number = base - min(base - 1, random.next() % 1_000)
             let isNew = model.insert(number).inserted
-            #expect(seen.note(number, from: NodeID(1), incarnation: 1) == isNew)
+            expectEqual(seen.note(number, from: NodeID(1), incarnation: 1), isNew)
         }
     }
 

@@ -28,15 +28,15 @@ import Testing
         }
         try expectEqual(trio.live(5, isLost: isFromFollower).count, 5)
         let status = try #require(leader.store?.status(of: partition))
-        #expect(follower.store?.status(of: partition)?.last == status.last)
+        expectEqual(follower.store?.status(of: partition)?.last, status.last)
         try leader.engine?.flush()
         _ = try leader.store?.maintain()
-        #expect(leader.store?.status(of: partition)?.base == status.last)
+        expectEqual(leader.store?.status(of: partition)?.base, status.last)
         // The follower loses its commit index, which need not be durable, and the leader loses the follower's progress.
         follower.crash(power: .nothing)
         try follower.start()
         leader.store?.nodeReturned(follower.id)
         try trio.live(300)
-        #expect(trio.applied(follower) == trio.applied(leader))
+        expectEqual(trio.applied(follower), trio.applied(leader))
     }
 }

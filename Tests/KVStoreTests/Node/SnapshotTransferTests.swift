@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,7 +28,7 @@ import Testing
                 try store.submit(command(number, change), to: partition, token: RequestToken(1))
             }
             let responses = try trio.live(30) { $0.to == follower.id || $0.from == follower.id }
-            #expect(responses.count == 60)
+            expectEqual(responses.count, 60)
             try leader.engine?.flush()
             _ = try store.maintain()
             store.nodeReturned(follower.id)
@@ -75,7 +76,7 @@ import Testing
         try pair.live(300)
         #expect(pair.isWhole)
         let after = pair.chunks[before...]
-        #expect(after.first == 0)
+        expectEqual(after.first, 0)
         #expect(after.dropFirst().allSatisfy { $0 >= 28 })
     }
 
@@ -151,10 +152,10 @@ import Testing
         outgoing.pause(partition, to: NodeID(2), until: 20, now: 0)
         outgoing.add(SnapshotRequest(follower: NodeID(2), minimumIndex: LogIndex(5)), of: partition)
         #expect(!outgoing.hasWork(limit: 1, now: 19))
-        #expect(outgoing.takeWaiting(now: 19) == nil)
+        expectNil(outgoing.takeWaiting(now: 19))
         outgoing.add(SnapshotRequest(follower: NodeID(3), minimumIndex: LogIndex(5)), of: partition)
-        #expect(outgoing.takeWaiting(now: 19)?.request.follower == NodeID(3))
+        expectEqual(outgoing.takeWaiting(now: 19)?.request.follower, NodeID(3))
         #expect(outgoing.hasWork(limit: 1, now: 20))
-        #expect(outgoing.takeWaiting(now: 20)?.request.follower == NodeID(2))
+        expectEqual(outgoing.takeWaiting(now: 20)?.request.follower, NodeID(2))
     }
 }

@@ -23,7 +23,7 @@ import Testing
             store.tick()
             expect(try node.settle().isEmpty)
         }
-        for id in store.partitions { #expect(store.status(of: id)?.role == .leader) }
+        for id in store.partitions { expectEqual(store.status(of: id)?.role, .leader) }
     }
 
     private func submit(
@@ -100,7 +100,7 @@ import Testing
         let before = node.disk.operations
         let turn = try store(node).prepare()
         #expect(turn.needsSync)
-        #expect(node.disk.operations == before)
+        expectEqual(node.disk.operations, before)
         try store(node).sync()
         // The batch, its sync, the manifest record, and possibly preallocation or a new segment.
         #expect(node.disk.operations - before <= 12)
@@ -128,7 +128,7 @@ import Testing
                     Envelope(partition: partition, from: NodeID(2), to: NodeID(1), term: Term(9), message: heartbeat)
                 )
             )
-            #expect(store.drops.destroyed == 1)
+            expectEqual(store.drops.destroyed, 1)
             #expect(store.partitions.isEmpty)
             #expect(throws: CreationRefusal.destroyed) { try store.create(partition, initial: alone) }
             #expect(throws: RequestRefusal.unknownPartition) {

@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -24,7 +25,7 @@ import Testing
             Issue.record("no result for the first command, but \(answers)")
             return
         }
-        #expect(answers.count == 1)
+        expectEqual(answers.count, 1)
     }
 
     @Test("A read confirmed during a turn's write completes in that turn")
@@ -38,6 +39,6 @@ import Testing
             Issue.record("no result for the read, but \(answers)")
             return
         }
-        #expect(answers.count == 1)
+        expectEqual(answers.count, 1)
     }
 }

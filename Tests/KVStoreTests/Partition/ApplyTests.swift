@@ -68,8 +68,8 @@ struct ApplyTests {
             let expected = try batch.map { try model.apply($0) }
             try expectEqual(machine.apply(batch), expected)
             try expectEqual(machine.contents(), model.contents)
-            #expect(machine.state.position == model.position)
-            #expect(machine.state.configuration == model.configuration)
+            expectEqual(machine.state.position, model.position)
+            expectEqual(machine.state.configuration, model.configuration)
         }
     }
 
@@ -83,7 +83,7 @@ struct ApplyTests {
             for batch in history.batches(from: memory.state.position.index.next) { _ = try memory.apply(batch) }
             for batch in history.batches(from: rocks.state.position.index.next) { _ = try rocks.apply(batch) }
             try expectEqual(memory.checksum(), rocks.checksum())
-            #expect(memory.state == rocks.state)
+            expectEqual(memory.state, rocks.state)
         }
     }
 
@@ -96,11 +96,11 @@ struct ApplyTests {
         _ = try machine.apply([
             try Entry(1, command(1, put("a", "1"))), Entry(2, term: 2, .configuration(changed)), Entry(3, term: 2),
         ])
-        #expect(engine.writeNumber == 1)
+        expectEqual(engine.writeNumber, 1)
         try expectEqual(open(engine).state, machine.state)
-        #expect(
-            machine.state.metadata
-                == SnapshotMetadata(position: LogPosition(term: Term(2), index: LogIndex(3)), configuration: changed)
+        expectEqual(
+            machine.state.metadata,
+            SnapshotMetadata(position: LogPosition(term: Term(2), index: LogIndex(3)), configuration: changed)
         )
     }
 
@@ -112,8 +112,9 @@ struct ApplyTests {
         _ = try machine.apply(Array(entries[..<4]))
         let checksum = try machine.checksum()
         let again = try machine.apply(Array(entries[1..<3]))
-        #expect(
-            again == [
+        expectEqual(
+            again,
+            [
                 AppliedEntry(index: LogIndex(2), outcome: .skipped),
                 AppliedEntry(index: LogIndex(3), outcome: .skipped),
             ]
@@ -133,7 +134,7 @@ struct ApplyTests {
         func entry(_ index: UInt64, _ term: UInt64) -> Entry { Entry(index, term: term) }
         func expect(_ error: StateMachineError, _ entries: Entry...) {
             #expect(throws: error) { try machine.apply(entries) }
-            #expect(machine.state == state)
+            expectEqual(machine.state, state)
         }
         expect(.gap(expected: LogIndex(3), found: LogIndex(4)), entry(4, 3))
         expect(.gap(expected: LogIndex(4), found: LogIndex(5)), entry(3, 3), entry(5, 3))

@@ -51,7 +51,7 @@ struct CommandEncodingTests {
         var bytes = try Self.sample.encoded()
         bytes[0] = 3
         let error = #expect(throws: FieldError.self) { try Command(encoded: bytes) }
-        #expect(error?.description == "command version: 3 is newer than 2, the newest that this program reads")
+        expectEqual(error?.description, "command version: 3 is newer than 2, the newest that this program reads")
         bytes[0] = 0
         expectEqual(field { try Command(encoded: bytes) }, "command version")
     }
@@ -109,7 +109,7 @@ struct CommandEncodingTests {
             guard let command = try? Command(encoded: bytes) else { return }
             accepted += 1
             let again = (try? command.encoded()).flatMap { try? Command(encoded: $0) }
-            #expect(again == command)
+            expectEqual(again, command)
         }
         #expect(accepted > 0)
     }

@@ -22,13 +22,13 @@ struct CrashTests {
                 for batch in batches[..<written] { _ = try machine.apply(batch) }
                 try fixture.memory?.flush(through: UInt64(flushed))
                 let flushedIndex = try machine.flushedIndex()
-                #expect(flushedIndex == batches[..<flushed].last?.last?.index ?? .zero)
+                expectEqual(flushedIndex, batches[..<flushed].last?.last?.index ?? .zero)
                 try fixture.crash()
                 let reopened = try open(fixture.engine)
-                #expect(reopened.state.position.index == flushedIndex)
+                expectEqual(reopened.state.position.index, flushedIndex)
                 try expectEqual(reopened.flushedIndex(), flushedIndex)
                 for batch in history.batches(from: flushedIndex.next) { _ = try reopened.apply(batch) }
-                #expect(reopened.state == undisturbed.state)
+                expectEqual(reopened.state, undisturbed.state)
                 try expectEqual(reopened.checksum(), undisturbed.checksum())
             }
         }
@@ -83,7 +83,7 @@ struct CrashTests {
         let entry = try Entry(2, command(2, put("a", "2")))
         engine.failure = .noSpace("full")
         #expect(throws: StateMachineError.engine(.noSpace("full"))) { try machine.apply([entry]) }
-        #expect(machine.state == state)
+        expectEqual(machine.state, state)
         engine.failure = nil
         try expectEqual(
             machine.apply([entry]).first?.outcome,

@@ -20,7 +20,7 @@ struct PartitionReaderTests {
             read += page.entries.map { Pair($0.key, $0.value) }
             next = page.next
         }
-        #expect(read == expected)
+        expectEqual(read, expected)
     }
 
     @Test("Ends, limits and neighbours", arguments: EngineKind.allCases)
@@ -42,8 +42,8 @@ struct PartitionReaderTests {
         try expectEqual(keys("c", "b"), "")
         try expectEqual(keys("ba", nil), "bb c")
         let page = try machine.reader.scan(limit: ScanLimit(bytes: 3))
-        #expect(page.entries.count == 2)
-        #expect(page.next == bytes("bb"))
+        expectEqual(page.entries.count, 2)
+        expectEqual(page.next, bytes("bb"))
         let long = [UInt8](repeating: 0, count: CommandLimits.keyBytes + 1)[...]
         for body in [
             { _ = try machine.reader.value(of: long) },
@@ -74,9 +74,9 @@ struct PartitionReaderTests {
             return try machine.checksum()
         }
         let plain = try make(threeVoters) { _, _ in }
-        #expect(plain.entries == 2)
-        #expect(plain.bytes == 6)
-        #expect(plain.position == LogPosition(term: Term(1), index: LogIndex(2)))
+        expectEqual(plain.entries, 2)
+        expectEqual(plain.bytes, 6)
+        expectEqual(plain.position, LogPosition(term: Term(1), index: LogIndex(2)))
         try expectEqual(make(Configuration(voters: [])) { _, _ in }, plain)
         try expectEqual(make(threeVoters) { _, engine in try open(engine, PartitionID(9)).run(put("z", "1")) }, plain)
         // Each stored entry in turn: another byte in its value, another in its key, and the entry gone.
@@ -100,7 +100,7 @@ struct PartitionReaderTests {
         let another = try make(threeVoters) { machine, _ in
             _ = try machine.apply([Entry(3, .configuration(Configuration(voters: [NodeID(1)])))])
         }
-        #expect(other.position == another.position)
+        expectEqual(other.position, another.position)
         #expect(other.checksum != another.checksum)
     }
 
@@ -127,7 +127,7 @@ struct DestroyTests {
             try StateMachine.destroy(partition, in: fixture.engine)
             try expectEqual(fixture.engine.contents(), before)
             let fresh = try open(fixture.engine)
-            #expect(fresh.state.position == .origin)
+            expectEqual(fresh.state.position, .origin)
             try expectEqual(fresh.flushedIndex(), .zero)
             try expectEqual(
                 fresh.apply([try Entry(1, command(1, compare("a", nil, set: "1")))]).first?.commandOutcome,

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -29,15 +30,15 @@ struct RecentCommandsTests {
         var recent = RecentCommands()
         let id = Self.ids[kind]
         for number in 0..<Self.capacity * 2 + 100 {
-            #expect(recent.find(CommandID(id(number))) == nil)
-            #expect(recent.remember(command(number, id)) == Int(number % Self.capacity))
+            expectNil(recent.find(CommandID(id(number))))
+            expectEqual(recent.remember(command(number, id)), Int(number % Self.capacity))
             if number % 1_000 != 0 { continue }
             let oldest = number < Self.capacity ? 0 : number - Self.capacity + 1
-            #expect(recent.forgottenThrough == LogIndex(oldest))
+            expectEqual(recent.forgottenThrough, LogIndex(oldest))
             for known in [oldest, (oldest + number) / 2, number] {
-                #expect(recent.find(CommandID(id(known))) == command(known, id))
+                expectEqual(recent.find(CommandID(id(known))), command(known, id))
             }
-            if oldest > 0 { #expect(recent.find(CommandID(id(oldest - 1))) == nil) }
+            if oldest > 0 { expectNil(recent.find(CommandID(id(oldest - 1)))) }
         }
     }
 }

@@ -21,8 +21,8 @@ struct ReproposalTests {
         } else {
             for entry in entries { applied += try machine.apply([entry]) }
         }
-        #expect(applied[0].outcome == .command(CommandID(99), .applied, firstIndex: LogIndex(1)))
-        #expect(applied[2].outcome == .command(CommandID(99), .applied, firstIndex: LogIndex(1)))
+        expectEqual(applied[0].outcome, .command(CommandID(99), .applied, firstIndex: LogIndex(1)))
+        expectEqual(applied[2].outcome, .command(CommandID(99), .applied, firstIndex: LogIndex(1)))
         try expectEqual(machine.text("log"), "later")
     }
 
@@ -31,7 +31,10 @@ struct ReproposalTests {
         let machine = try open(EngineFixture(kind).engine)
         _ = try machine.apply([try Entry(1, command(1, put("n", "0"))), try Entry(2, counter)])
         let applied = try machine.apply([try Entry(3, command(2, delete("n"))), try Entry(4, counter)])
-        #expect(applied[1].outcome == .command(CommandID(99), .conditionFailed(operation: 0), firstIndex: LogIndex(2)))
+        expectEqual(
+            applied[1].outcome,
+            .command(CommandID(99), .conditionFailed(operation: 0), firstIndex: LogIndex(2))
+        )
         try expectEqual(machine.contents(), [])
     }
 
@@ -43,10 +46,10 @@ struct ReproposalTests {
         if flushed { try fixture.engine.flush() }
         try fixture.crash()
         let machine = try open(fixture.engine)
-        #expect(machine.state.position.index == LogIndex(flushed ? 2 : 0))
+        expectEqual(machine.state.position.index, LogIndex(flushed ? 2 : 0))
         _ = try machine.apply(entries)
         let again = try machine.apply([try Entry(3, counter)])
-        #expect(again[0].outcome == .command(CommandID(99), .applied, firstIndex: LogIndex(1)))
+        expectEqual(again[0].outcome, .command(CommandID(99), .applied, firstIndex: LogIndex(1)))
         try expectEqual(machine.text("log"), "later")
     }
 
@@ -98,7 +101,7 @@ struct ReproposalTests {
         try fill(capacity + 2...capacity + 2)
         // The first command has been evicted. Neither it nor any command minted before it may be applied.
         let outcomes = try machine.apply([try Entry(capacity + 3, counter), try Entry(capacity + 4, late)])
-        #expect(outcomes.map(\.commandOutcome) == [.expired, .expired])
+        expectEqual(outcomes.map(\.commandOutcome), [.expired, .expired])
         try expectNil(machine.text("late"))
         // A command minted after it may be new.
         let fresh = command(7_654_321, mintedAt: 1, put("fresh", "1"))

@@ -30,7 +30,7 @@ struct SnapshotDamageTests {
             forEachMutation(of: chunk, seed: UInt64(number)) { bytes in
                 if bytes != chunk { #expect(refuses(receiver, bytes) != nil) }
             }
-            #expect(receiver.wanted == UInt64(number))
+            expectEqual(receiver.wanted, UInt64(number))
             try receiver.receive(chunk)
         }
         try machine.install(receiver)
@@ -51,19 +51,19 @@ struct SnapshotDamageTests {
         for (number, chunk) in all.enumerated() {
             let wanted = UInt64(number)
             if number > 0 {
-                #expect(refuses(receiver, all[number - 1]) == .duplicate(number: wanted - 1, wanted: wanted))
-                #expect(refuses(receiver, all[0]) == .duplicate(number: 0, wanted: wanted))
-                #expect(refuses(receiver, later[0]) == .otherSnapshot(source.state.position))
+                expectEqual(refuses(receiver, all[number - 1]), .duplicate(number: wanted - 1, wanted: wanted))
+                expectEqual(refuses(receiver, all[0]), .duplicate(number: 0, wanted: wanted))
+                expectEqual(refuses(receiver, later[0]), .otherSnapshot(source.state.position))
             }
             if number + 1 < all.count {
-                #expect(refuses(receiver, all[number + 1]) == .early(number: wanted + 1, wanted: wanted))
+                expectEqual(refuses(receiver, all[number + 1]), .early(number: wanted + 1, wanted: wanted))
             }
-            #expect(refuses(receiver, foreign) == .otherPartition(PartitionID(1)))
+            expectEqual(refuses(receiver, foreign), .otherPartition(PartitionID(1)))
             #expect(refuses(receiver, []) != nil)
             try receiver.receive(chunk)
         }
         #expect(receiver.isComplete)
-        #expect(refuses(receiver, all[all.count - 1]) == .finished)
+        expectEqual(refuses(receiver, all[all.count - 1]), .finished)
     }
 
     @Test("A chunk of the same position and another content is refused")
@@ -78,7 +78,7 @@ struct SnapshotDamageTests {
         // The chunks are the header, the deduplication record and the entry. The replicas differ in the third.
         for number in 0..<2 { try receiver.receive(all[0][number]) }
         try receiver.receive(all[1][2])
-        #expect(refuses(receiver, all[0][3]) == .otherContent)
+        expectEqual(refuses(receiver, all[0][3]), .otherContent)
     }
 
     @Test("The first chunk provides the snapshot's metadata before it is accepted")
@@ -97,19 +97,22 @@ struct SnapshotDamageTests {
         let all = try chunks(of: machine, chunkBytes: 1_000)
         let place: [UInt8] = [0xFF, 0, 0, 1, 0, 0, 0, 0] + [2, 0, 0, 0, 0, 0, 0, 0] + [1, 0, 0, 0, 0, 0, 0, 0]
         let head: [UInt8] = [1, 2, 1, 0, 0, 0, 3, 1, 2, 3, 0, 0, 0, 0]
-        #expect(all.count == 2)
-        #expect(Array(all[0][..<44]) == [1, 0, 0, 0] + place + [0, 0, 0, 0, 0, 0, 0, 0] + [14, 0, 0, 0, 14, 0, 0, 0])
-        #expect(Array(all[0][52...]) == head)
-        #expect(Array(all[1][..<44]) == [1, 2, 0, 0] + place + [1, 0, 0, 0, 0, 0, 0, 0] + [2, 0, 0, 0, 2, 0, 0, 0])
-        #expect(Array(all[1][52...]) == [0, 0])
+        expectEqual(all.count, 2)
+        expectEqual(
+            Array(all[0][..<44]),
+            [1, 0, 0, 0] + place + [0, 0, 0, 0, 0, 0, 0, 0] + [14, 0, 0, 0, 14, 0, 0, 0]
+        )
+        expectEqual(Array(all[0][52...]), head)
+        expectEqual(Array(all[1][..<44]), [1, 2, 0, 0] + place + [1, 0, 0, 0, 0, 0, 0, 0] + [2, 0, 0, 0, 2, 0, 0, 0])
+        expectEqual(Array(all[1][52...]), [0, 0])
         // Total and checksum, from another program's CRC32C.
-        #expect(Array(all[0][44..<52]) == [219, 125, 65, 82, 60, 196, 28, 154])
-        #expect(Array(all[1][44..<52]) == [16, 155, 51, 173, 29, 202, 139, 16])
+        expectEqual(Array(all[0][44..<52]), [219, 125, 65, 82, 60, 196, 28, 154])
+        expectEqual(Array(all[1][44..<52]), [16, 155, 51, 173, 29, 202, 139, 16])
         var newer = all[0]
         newer[0] = 2
-        #expect(
-            refuses(machine.receiveSnapshot(), newer)
-                == .malformed(FieldError("chunk version", "2 is newer than 1, the newest that this program reads"))
+        expectEqual(
+            refuses(machine.receiveSnapshot(), newer),
+            .malformed(FieldError("chunk version", "2 is newer than 1, the newest that this program reads"))
         )
     }
 
@@ -201,26 +204,26 @@ struct SnapshotDamageTests {
                 return error.field
             }
         }
-        #expect(outcome(good) == nil)
-        #expect(outcome([]) == "body")
-        #expect(outcome(entry([1], [])) == "key")
-        #expect(outcome(entry([], [])) == "key")
-        #expect(outcome(entry([200, 1], [])) == "key")
-        #expect(outcome(good + entry([3, 0x61], [])) == "key")
-        #expect(outcome(good, good) == "key")
-        #expect(outcome(entry([2, 0, 1], remembered)) == "remembered commands")
-        #expect(outcome(entry([2, 0], remembered)) == "remembered commands")
-        #expect(outcome(entry([2, 0, 0], future)) == "remembered index")
-        #expect(outcome(entry([2, 0, 0], [1])) == "remembered id")
+        expectNil(outcome(good))
+        expectEqual(outcome([]), "body")
+        expectEqual(outcome(entry([1], [])), "key")
+        expectEqual(outcome(entry([], [])), "key")
+        expectEqual(outcome(entry([200, 1], [])), "key")
+        expectEqual(outcome(good + entry([3, 0x61], [])), "key")
+        expectEqual(outcome(good, good), "key")
+        expectEqual(outcome(entry([2, 0, 1], remembered)), "remembered commands")
+        expectEqual(outcome(entry([2, 0], remembered)), "remembered commands")
+        expectEqual(outcome(entry([2, 0, 0], future)), "remembered index")
+        expectEqual(outcome(entry([2, 0, 0], [1])), "remembered id")
         let two = entry([2, 0, 0], remembered) + entry([2, 0, 1], remembered)
-        #expect(outcome(two + entry([2, 0, 2], remembered)) == "remembered commands")
-        #expect(outcome([2, 3, 1] + [0xFF, 0xFF, 0xFF, 0x7F]) == "value")
-        #expect(outcome([0xFF, 0xFF, 0xFF, 0x7F]) == "key")
-        #expect(outcome(entry([3], []), end: [1, 1]) == "remembered commands")
-        #expect(outcome(two, end: [3, 44]) == "entries")
-        #expect(outcome(two, end: [2, 45]) == "bytes")
-        #expect(outcome(two, end: [2]) == "bytes")
-        #expect(outcome(two, end: [2, 42]) == nil)
+        expectEqual(outcome(two + entry([2, 0, 2], remembered)), "remembered commands")
+        expectEqual(outcome([2, 3, 1] + [0xFF, 0xFF, 0xFF, 0x7F]), "value")
+        expectEqual(outcome([0xFF, 0xFF, 0xFF, 0x7F]), "key")
+        expectEqual(outcome(entry([3], []), end: [1, 1]), "remembered commands")
+        expectEqual(outcome(two, end: [3, 44]), "entries")
+        expectEqual(outcome(two, end: [2, 45]), "bytes")
+        expectEqual(outcome(two, end: [2]), "bytes")
+        expectNil(outcome(two, end: [2, 42]))
     }
 
     @Test("A receiver that is abandoned, released or killed leaves no file")
@@ -236,7 +239,7 @@ struct SnapshotDamageTests {
         abandoned.abandon()
         abandoned.abandon()
         try expectEqual(files(), 0)
-        #expect(refuses(abandoned, all[1]) == .finished)
+        expectEqual(refuses(abandoned, all[1]), .finished)
         do {
             let released = machine.receiveSnapshot()
             for chunk in all { try released.receive(chunk) }

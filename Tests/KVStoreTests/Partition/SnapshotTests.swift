@@ -32,12 +32,12 @@ struct SnapshotTests {
         let machine = try StateMachine(partition, in: engine, initial: Configuration(voters: []))
         try machine.run(put("", "old"), put("key 1003x", "old"), put("zzz", "old"), put("key 1003", "old"))
         let receiver = try transfer(from: source, to: machine)
-        #expect(receiver.metadata == source.state.metadata)
+        expectEqual(receiver.metadata, source.state.metadata)
         try expectEqual(machine.text("zzz"), "old")
         try machine.install(receiver)
-        #expect(engine.ingestions == 1)
+        expectEqual(engine.ingestions, 1)
         try expectEqual(machine.contents(), source.contents())
-        #expect(machine.state == source.state)
+        expectEqual(machine.state, source.state)
         try expectEqual(machine.checksum(), source.checksum())
         try expectEqual(machine.flushedIndex(), source.state.position.index)
         try expectEqual(neighbour.contents(), [Pair("n", "1")])
@@ -66,7 +66,7 @@ struct SnapshotTests {
     func sizes(chunkBytes: Int) throws {
         let memory = try chunks(of: try Self.source(.memory), chunkBytes: chunkBytes)
         let rocks = try chunks(of: try Self.source(.rocks), chunkBytes: chunkBytes)
-        #expect(memory == rocks)
+        expectEqual(memory, rocks)
         #expect(memory.allSatisfy { $0.count <= SnapshotChunk.headerBytes + max(chunkBytes, 450) })
         let compressed = memory.filter { $0[2] == 1 }
         #expect(chunkBytes < 1_000 || !compressed.isEmpty)
@@ -110,7 +110,7 @@ struct SnapshotTests {
             for number in 0..<made {
                 let place = Int(writer.nextNumber)
                 guard let chunk = try writer.nextChunk() else { break }
-                #expect(chunk == all[place])
+                expectEqual(chunk, all[place])
                 if number < arriving { try receiver.receive(chunk) }
             }
         }
@@ -132,7 +132,7 @@ struct SnapshotTests {
             try expectEqual(writer.nextChunk(), all[0])
             var turns = 1
             while try writer.seek(to: UInt64(wanted), making: 5) == .onTheWay { turns += 1 }
-            #expect(turns == max(1, (wanted + 3) / 5))
+            expectEqual(turns, max(1, (wanted + 3) / 5))
             try expectEqual(writer.nextChunk(), all[wanted])
         }
         let writer = try source.makeSnapshot(chunkBytes: 200)

@@ -28,7 +28,7 @@ struct StoredFormatTests {
     func goldenState() throws {
         let expected: [UInt8] =
             [1, 0xAC, 2, 0xE8, 7, 0xE7, 7, 0x84, 7, 7, 2, 1, 2, 2, 1, 3, 2, 4, 1, 5, 0, 1, 3, 2, 9, 0xC8, 1]
-        #expect(Self.state.encoded == expected)
+        expectEqual(Self.state.encoded, expected)
         try expectEqual(AppliedState(encoded: expected[...]), Self.state)
         try expectEqual(AppliedState(encoded: (expected + [3, 1, 0])[...]), Self.state)
         expectEqual(field { try AppliedState(encoded: ([2] + expected.dropFirst())[...]) }, "applied state version")
@@ -39,10 +39,10 @@ struct StoredFormatTests {
         let id = CommandID(0x0100_0000_0000_0000_0000_0000_0000_0002)
         let bytes: [UInt8] = [2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xAC, 2]
         let applied = RememberedCommand(id: id, index: LogIndex(300), outcome: .applied)
-        #expect(applied.encoded == bytes + [0])
+        expectEqual(applied.encoded, bytes + [0])
         try expectEqual(RememberedCommand(encoded: (bytes + [0])[...]), applied)
         let failed = RememberedCommand(id: id, index: LogIndex(300), outcome: .conditionFailed(operation: 4))
-        #expect(failed.encoded == bytes + [5])
+        expectEqual(failed.encoded, bytes + [5])
         try expectEqual(RememberedCommand(encoded: (bytes + [5])[...]), failed)
     }
 
@@ -50,16 +50,16 @@ struct StoredFormatTests {
     func goldenKeys() {
         let keys = PartitionKeys(PartitionID(0x0102_0304_0506_0708))
         let prefix: [UInt8] = [2, 1, 2, 3, 4, 5, 6, 7, 8]
-        #expect(keys.state == prefix + [1])
-        #expect(keys.remembered(slot: 8_191) == prefix + [2, 0x1F, 0xFF])
-        #expect(keys.user([7, 8]) == prefix + [3, 7, 8])
-        #expect(keys.range == KeyRange(prefix, [2, 1, 2, 3, 4, 5, 6, 7, 9]))
-        #expect(keys.userRange(from: [], upTo: nil) == KeyRange(prefix + [3], prefix + [4]))
-        #expect(keys.current([7, 0]) == prefix + [4, 7, 0])
-        #expect(keys.escaped(5, [7, 0, 1]) == prefix + [5, 7, 0, 0xFF, 1, 0, 1])
+        expectEqual(keys.state, prefix + [1])
+        expectEqual(keys.remembered(slot: 8_191), prefix + [2, 0x1F, 0xFF])
+        expectEqual(keys.user([7, 8]), prefix + [3, 7, 8])
+        expectEqual(keys.range, KeyRange(prefix, [2, 1, 2, 3, 4, 5, 6, 7, 9]))
+        expectEqual(keys.userRange(from: [], upTo: nil), KeyRange(prefix + [3], prefix + [4]))
+        expectEqual(keys.current([7, 0]), prefix + [4, 7, 0])
+        expectEqual(keys.escaped(5, [7, 0, 1]), prefix + [5, 7, 0, 0xFF, 1, 0, 1])
         let id = TransactionID(0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10)
-        #expect(keys.record([7], id) == prefix + [6, 7, 0, 1] + (1...16).map { UInt8($0) })
-        #expect(keys.facts == prefix + [9])
+        expectEqual(keys.record([7], id), prefix + [6, 7, 0, 1] + (1...16).map { UInt8($0) })
+        expectEqual(keys.facts, prefix + [9])
         #expect(keys.userRange(from: [5], upTo: [4]).isEmpty)
     }
 
@@ -103,11 +103,11 @@ struct StoredFormatTests {
             change(&state)
             return field { try AppliedState(encoded: state.encoded[...]) }
         }
-        #expect(refused { $0.configurationIndex = LogIndex(1_001) } == "configuration index")
-        #expect(refused { $0.forgottenThrough = LogIndex(1_001) } == "forgotten through")
-        #expect(refused { $0.rememberedCount = 1_001 } == "remembered count")
-        #expect(refused { $0.position = LogPosition(term: Term(.max), index: LogIndex(1_000)) } == "term")
+        expectEqual(refused { $0.configurationIndex = LogIndex(1_001) }, "configuration index")
+        expectEqual(refused { $0.forgottenThrough = LogIndex(1_001) }, "forgotten through")
+        expectEqual(refused { $0.rememberedCount = 1_001 }, "remembered count")
+        expectEqual(refused { $0.position = LogPosition(term: Term(.max), index: LogIndex(1_000)) }, "term")
         let twice = Configuration(voters: [NodeID(1), NodeID(1)])
-        #expect(refused { $0.configuration = twice } == "voters")
+        expectEqual(refused { $0.configuration = twice }, "voters")
     }
 }

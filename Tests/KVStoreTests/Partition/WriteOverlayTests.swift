@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,7 +28,7 @@ struct WriteOverlayTests {
                 overlay.delete(keys.userRange(from: all[min(a, b)][...], upTo: all[max(a, b)][...]))
                 for place in min(a, b)..<max(a, b) { expected[all[place]] = .absent }
             }
-            for key in all { #expect(overlay.value(of: key[...]) == expected[key] ?? .untouched) }
+            for key in all { expectEqual(overlay.value(of: key[...]), expected[key] ?? .untouched) }
         }
     }
 }

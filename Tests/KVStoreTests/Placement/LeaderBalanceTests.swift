@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -24,19 +25,19 @@ struct LeaderBalanceTests {
 
     @Test func theBusiestNodeTransfersHalfTheDifferenceToTheLeastBusy() {
         let transfers = settled(View(node: 1, leads(6, 4, 1), up: [1, 2, 3]))
-        #expect(transfers.map(\.target) == [NodeID(3), NodeID(3)])
-        #expect(transfers.map(\.partition) == [PartitionID(6), PartitionID(5)], "the meta partition moves last")
+        expectEqual(transfers.map(\.target), [NodeID(3), NodeID(3)])
+        expectEqual(transfers.map(\.partition), [PartitionID(6), PartitionID(5)], "the meta partition moves last")
         #expect(settled(View(node: 2, leads(6, 4, 1), up: [1, 2, 3])).isEmpty)
         #expect(settled(View(node: 2, leads(5, 5, 1), up: [1, 2, 3])).isEmpty, "one gives at a time")
-        #expect(settled(View(node: 1, leads(100, 0, 0), up: [1, 2, 3])).count == 6)
-        #expect(settled(View(node: 1, leads(17, 0, 0), up: [1, 2, 3])).count == 4)
+        expectEqual(settled(View(node: 1, leads(100, 0, 0), up: [1, 2, 3])).count, 6)
+        expectEqual(settled(View(node: 1, leads(17, 0, 0), up: [1, 2, 3])).count, 4)
     }
 
     @Test func theDomainsPartitionsAreSpreadThoughTheTotalsAreEven() {
         let first = settled(View(node: 3, [2, 2, 1, 3, 3], up: [1, 2, 3], domainFrom: 2))
-        #expect(first == [LeaderBalance.Transfer(partition: PartitionID(5), target: NodeID(2))])
+        expectEqual(first, [LeaderBalance.Transfer(partition: PartitionID(5), target: NodeID(2))])
         let second = settled(View(node: 2, [2, 2, 1, 3, 2], up: [1, 2, 3], domainFrom: 2))
-        #expect(second == [LeaderBalance.Transfer(partition: PartitionID(2), target: NodeID(1))])
+        expectEqual(second, [LeaderBalance.Transfer(partition: PartitionID(2), target: NodeID(1))])
     }
 
     @Test func aDifferenceOfOneIsBalanced() {
@@ -46,9 +47,9 @@ struct LeaderBalanceTests {
 
     @Test func ineligibleOrLaggingNodesGetNoLeadership() {
         #expect(settled(View(node: 1, leads(6, 6, 0), up: [1, 2])).isEmpty)
-        #expect(settled(View(node: 1, leads(8, 4, 0), up: [1, 2])).map(\.target) == [NodeID(2), NodeID(2)])
+        expectEqual(settled(View(node: 1, leads(8, 4, 0), up: [1, 2])).map(\.target), [NodeID(2), NodeID(2)])
         let transfers = settled(View(node: 1, leads(8, 4, 0), up: [1, 2, 3], lagging: [3]))
-        #expect(transfers.map(\.target) == [NodeID(2), NodeID(2)])
+        expectEqual(transfers.map(\.target), [NodeID(2), NodeID(2)])
     }
 
     @Test func noTransferStartsWhileAChangeIsInProgress() {
@@ -63,8 +64,8 @@ struct LeaderBalanceTests {
         for tick in 0..<400 {
             for transfer in balance.decide(view, at: tick) { tries.append((tick, transfer.partition)) }
         }
-        #expect(tries.map(\.tick) == [10, 30, 70, 150, 310])
-        #expect(tries.prefix(4).map(\.partition.rawValue) == [4, 3, 2, 1])
+        expectEqual(tries.map(\.tick), [10, 30, 70, 150, 310])
+        expectEqual(tries.prefix(4).map(\.partition.rawValue), [4, 3, 2, 1])
     }
 
     @Test("Any cluster converges to a stable difference of at most one between nodes", arguments: 0..<40)
@@ -79,7 +80,7 @@ struct LeaderBalanceTests {
             let transfers = cluster.transfers
             live(2_000)
             #expect(cluster.spread() <= 1)
-            #expect(cluster.transfers == transfers, "seed \(seed) \(when): it does not stay")
+            expectEqual(cluster.transfers, transfers, "seed \(seed) \(when): it does not stay")
         }
         live(4_000)
         expectRest("at first")

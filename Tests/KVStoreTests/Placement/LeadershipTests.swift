@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -39,8 +40,8 @@ struct LeadershipTests {
         defer { cluster.end() }
         let terms = (1...9).map { cluster.loop(1).store.status(of: PartitionID($0))?.term }
         cluster.run(milliseconds: 20_000)
-        #expect(leaderships(cluster) == [1: 3, 2: 3, 3: 3])
-        #expect((1...9).map { cluster.loop(1).store.status(of: PartitionID($0))?.term } == terms)
+        expectEqual(leaderships(cluster), [1: 3, 2: 3, 3: 3])
+        expectEqual((1...9).map { cluster.loop(1).store.status(of: PartitionID($0))?.term }, terms)
     }
 
     @Test func leadershipsReturnToARestartedNode() throws {
@@ -61,17 +62,17 @@ struct LeadershipTests {
         var outcome: AdminOutcome?
         cluster.loop(1).orderDraining(true, of: NodeID(2), patienceTicks: 300) { outcome = $0 }
         #expect(cluster.run(milliseconds: 5_000) { outcome != nil })
-        #expect(outcome == .done)
+        expectEqual(outcome, .done)
         #expect(cluster.loop(2).isDraining)
         cluster.run(milliseconds: 5_000)
         let counts = try #require(leaderships(cluster))
-        #expect(counts[2] == nil)
-        #expect(abs((counts[1] ?? 0) - (counts[3] ?? 0)) == 1)
-        #expect(cluster.loop(3).state(of: NodeID(2))?.isDraining == true)
+        expectNil(counts[2])
+        expectEqual(abs((counts[1] ?? 0) - (counts[3] ?? 0)), 1)
+        expectEqual(cluster.loop(3).state(of: NodeID(2))?.isDraining, true)
         outcome = nil
         cluster.loop(3).orderDraining(false, of: NodeID(2), patienceTicks: 300) { outcome = $0 }
         #expect(cluster.run(milliseconds: 10_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
-        #expect(outcome == .done)
+        expectEqual(outcome, .done)
     }
 
     @Test func twoNodesThatDrainDoNotHandOverToEachOther() throws {
@@ -82,10 +83,10 @@ struct LeadershipTests {
             cluster.loop(3).orderDraining(true, of: NodeID(id), patienceTicks: 300) { outcomes.append($0) }
             cluster.run(milliseconds: 2_000)
         }
-        #expect(outcomes == [.done, .done])
+        expectEqual(outcomes, [.done, .done])
         #expect(cluster.run(milliseconds: 5_000) { leaderships(cluster) == [3: 9] })
         cluster.run(milliseconds: 5_000)
-        #expect(leaderships(cluster) == [3: 9])
+        expectEqual(leaderships(cluster), [3: 9])
     }
 
     @Test func anyNodeCanRequestALeadershipTransfer() throws {
@@ -104,16 +105,16 @@ struct LeadershipTests {
             cluster.run(milliseconds: 6_000) { outcome != nil }
             return outcome
         }
-        #expect(order(others[0], 5, to: others[1]) == .done)
-        #expect(cluster.loop(others[1]).store.leader(of: partition) == NodeID(others[1]))
-        #expect(order(leader, 5, to: others[1]) == .done, "it leads already")
-        #expect(order(others[1], 5, to: nil) == .done)
-        #expect(order(leader, 99, to: nil) == .notFound("there is no partition 99"))
+        expectEqual(order(others[0], 5, to: others[1]), .done)
+        expectEqual(cluster.loop(others[1]).store.leader(of: partition), NodeID(others[1]))
+        expectEqual(order(leader, 5, to: others[1]), .done, "it leads already")
+        expectEqual(order(others[1], 5, to: nil), .done)
+        expectEqual(order(leader, 99, to: nil), .notFound("there is no partition 99"))
         let now = try #require(cluster.loop(1).store.leader(of: partition)).rawValue
         let requested = (1...3).first { $0 != now } ?? now
-        #expect(order(requested, 5, to: 9) == .refused("node 9 has no vote in partition 5"))
+        expectEqual(order(requested, 5, to: 9), .refused("node 9 has no vote in partition 5"))
         cluster.node(requested).kill()
         #expect(cluster.run(milliseconds: 2_000) { cluster.loop(now).store.silentNodes == [NodeID(requested)] })
-        #expect(order(now, 5, to: requested) == .refused("node \(requested) is unreachable"))
+        expectEqual(order(now, 5, to: requested), .refused("node \(requested) is unreachable"))
     }
 }

@@ -24,12 +24,12 @@ struct NodeRequestTests {
 
     @Test func theFormatHasNotChanged() throws {
         for (request, bytes) in Self.requests {
-            #expect(request.encoded == bytes)
+            expectEqual(request.encoded, bytes)
             try expectEqual(NodeRequest(encoded: bytes), request)
             try expectEqual(NodeRequest(encoded: bytes + [2, 1, 9]), request)
         }
         for (response, bytes) in Self.responses {
-            #expect(response.encoded == bytes)
+            expectEqual(response.encoded, bytes)
             try expectEqual(NodeResponse(encoded: bytes), response)
             try expectEqual(NodeResponse(encoded: bytes + [100, 1, 9]), response)
         }
@@ -37,7 +37,7 @@ struct NodeRequestTests {
 
     @Test func levelsAreALaterFieldThatTheFirstReleaseSkips() throws {
         let state = NodeState(levels: NodeLevels(program: 3, log: 2, cluster: 1))
-        #expect(NodeResponse.state(state).encoded == [1, 1, 0, 1, 3, 3, 2, 1])
+        expectEqual(NodeResponse.state(state).encoded, [1, 1, 0, 1, 3, 3, 2, 1])
         try expectEqual(NodeResponse(encoded: [1, 1, 0, 1, 3, 3, 2, 1]), .state(state))
         #expect(throws: FieldError.self) { try NodeResponse(encoded: [1, 1, 0, 1, 3, 3, 2, 0]) }
     }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -33,18 +34,18 @@ import Testing
     @Test func busyLeadershipsAreSpreadAndIdleOnesEvenOutTheCounts() {
         let first: [UInt64] = [1, 1, 1, 2, 2, 2, 3, 3, 3]
         let leaders = balanced(first, rates: [900, 800, 700, 0, 0, 0, 0, 0, 0])
-        #expect(leaders.prefix(3).sorted() == [1, 2, 3])
-        #expect(leaders.sorted() == first)
+        expectEqual(leaders.prefix(3).sorted(), [1, 2, 3])
+        expectEqual(leaders.sorted(), first)
     }
 
     @Test func aSmallGainMovesNoLeadership() {
         let first: [UInt64] = [1, 1, 2, 2, 3, 3]
-        #expect(balanced(first, rates: [1_000, 100, 900, 0, 900, 0]) == first)
+        expectEqual(balanced(first, rates: [1_000, 100, 900, 0, 900, 0]), first)
     }
 
     @Test func countsDoNotUndoMovesForLoad() {
         let first: [UInt64] = [1, 2, 2, 2, 3, 3, 3]
-        #expect(balanced(first, rates: [5_000, 200, 200, 200, 200, 200, 200]) == first)
+        expectEqual(balanced(first, rates: [5_000, 200, 200, 200, 200, 200, 200]), first)
         var random = SeededGenerator(seed: 1)
         for _ in 0..<200 {
             let rates = (0..<12).map { _ in Bool.random(using: &random) ? 0 : Int.random(in: 50...3_000, using: &random)
@@ -60,13 +61,13 @@ import Testing
         let busy = cluster.dataGroups.filter { $0.member(on: NodeID(1)) != nil }.prefix(4).map(\.partition)
         for partition in busy { cluster.requests[partition] = PartitionLoad(rate: 1_000) }
         cluster.settle()
-        #expect(cluster.copiedBytes == 0, "the load has not lasted yet")
+        expectEqual(cluster.copiedBytes, 0, "the load has not lasted yet")
         for partition in busy { cluster.requests[partition]?.isBusy = true }
         cluster.settle()
         for node in cluster.topology.nodes {
-            #expect(busy.count { cluster.topology.group($0)?.member(on: node.id) != nil } == 2)
+            expectEqual(busy.count { cluster.topology.group($0)?.member(on: node.id) != nil }, 2)
         }
-        #expect(cluster.imbalance == 0)
+        expectEqual(cluster.imbalance, 0)
         #expect(cluster.dataGroups.allSatisfy { Set($0.members.map { $0.id.node.rawValue % 3 }).count == 3 })
     }
 

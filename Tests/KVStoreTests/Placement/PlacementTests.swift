@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -30,7 +31,7 @@ struct PlacementTests {
         #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, partitions) })
         for id in cluster.ids {
             let known = cluster.loop(id.rawValue).routing.descriptors
-            #expect(known == PartitionLayout(partitions: partitions).descriptors)
+            expectEqual(known, PartitionLayout(partitions: partitions).descriptors)
         }
     }
 
@@ -77,7 +78,7 @@ struct PlacementTests {
         }
         #expect(cluster.run(milliseconds: 5_000) { isWritten })
         cluster.run(milliseconds: 1_000)
-        #expect(cluster.loop(2).routing.epoch(of: PartitionID(2)) == 1, "it has not been notified")
+        expectEqual(cluster.loop(2).routing.epoch(of: PartitionID(2)), 1, "it has not been notified")
         cluster.loop(2).learnEpoch(9, of: PartitionID(2))
         #expect(cluster.run(milliseconds: 1_000) { cluster.loop(2).routing.epoch(of: PartitionID(2)) == 9 })
         #expect(cluster.loop(2).routing.isComplete)
@@ -92,7 +93,7 @@ struct PlacementTests {
             cluster.loop(id.rawValue).describing = PartitionDescribing { partition in
                 reported.first { $0.id == partition }
             } describe: { descriptor, done in
-                #expect(cluster.loop(id.rawValue).store.status(of: descriptor.id)?.role == .leader)
+                expectEqual(cluster.loop(id.rawValue).store.status(of: descriptor.id)?.role, .leader)
                 reported.append(descriptor)
                 done()
             }
@@ -100,6 +101,6 @@ struct PlacementTests {
         cluster.create(StoreLoop.metaPartition)
         #expect(cluster.run(milliseconds: 20_000) { reported.count == 4 })
         cluster.run(milliseconds: 2_000)
-        #expect(reported.sorted { $0.id < $1.id } == PartitionLayout(partitions: 4).descriptors)
+        expectEqual(reported.sorted { $0.id < $1.id }, PartitionLayout(partitions: 4).descriptors)
     }
 }

@@ -15,26 +15,26 @@ struct RoutingTableTests {
     @Test func aNewTableIsEmpty() {
         let table = RoutingTable()
         #expect(!table.isComplete)
-        #expect(table.partition(of: [5]) == nil)
-        #expect(table.descriptors(of: KeyRange([1], [2])) == nil)
-        #expect(table.descriptors(of: KeyRange([1], [1]))?.isEmpty == true)
-        #expect(table.epoch(of: PartitionID(2)) == nil)
+        expectNil(table.partition(of: [5]))
+        expectNil(table.descriptors(of: KeyRange([1], [2])))
+        expectEqual(table.descriptors(of: KeyRange([1], [1]))?.isEmpty, true)
+        expectNil(table.epoch(of: PartitionID(2)))
     }
 
     @Test func rangesAreSplitAtPartitionBoundaries() throws {
         let table = RoutingTable([descriptor(3, 0x40, 0xFF, 7), descriptor(2, 1, 0x40, 1)])
         #expect(table.isComplete)
-        #expect(table.partition(of: [1]) == PartitionID(2))
-        #expect(table.partition(of: [0x3F, 0xFF]) == PartitionID(2))
-        #expect(table.partition(of: [0x40]) == PartitionID(3))
-        #expect(table.partition(of: []) == nil)
-        #expect(table.partition(of: [0xFF]) == nil)
-        #expect(table.epoch(of: PartitionID(3)) == 7)
+        expectEqual(table.partition(of: [1]), PartitionID(2))
+        expectEqual(table.partition(of: [0x3F, 0xFF]), PartitionID(2))
+        expectEqual(table.partition(of: [0x40]), PartitionID(3))
+        expectNil(table.partition(of: []))
+        expectNil(table.partition(of: [0xFF]))
+        expectEqual(table.epoch(of: PartitionID(3)), 7)
         let parts = try #require(table.descriptors(of: KeyRange([2], [0x50])))
-        #expect(parts.map(\.descriptor.id) == [PartitionID(2), PartitionID(3)])
-        #expect(parts.map(\.part) == [KeyRange([2], [0x40]), KeyRange([0x40], [0x50])])
-        #expect(table.descriptors(of: KeyRange([0x40], [0x41]))?.map(\.part) == [KeyRange([0x40], [0x41])])
-        #expect(table.descriptors(of: KeyRange([0], [0x41])) == nil)
+        expectEqual(parts.map(\.descriptor.id), [PartitionID(2), PartitionID(3)])
+        expectEqual(parts.map(\.part), [KeyRange([2], [0x40]), KeyRange([0x40], [0x50])])
+        expectEqual(table.descriptors(of: KeyRange([0x40], [0x41]))?.map(\.part), [KeyRange([0x40], [0x41])])
+        expectNil(table.descriptors(of: KeyRange([0], [0x41])))
     }
 
     @Test func onlyGreaterEpochsUpdateTheTable() {
@@ -44,10 +44,10 @@ struct RoutingTableTests {
             let isNews = table.learn(old)
             #expect(!isNews)
         }
-        #expect(table.partition(of: [6]) == PartitionID(2))
+        expectEqual(table.partition(of: [6]), PartitionID(2))
         let isNews = table.learn(descriptor(3, 5, 9, 4))
         #expect(isNews)
-        #expect(table.descriptors == [descriptor(3, 5, 9, 4)])
+        expectEqual(table.descriptors, [descriptor(3, 5, 9, 4)])
     }
 
     @Test("The table converges for any splits and merges, learned in any order", arguments: 0..<50)
@@ -83,7 +83,7 @@ struct RoutingTableTests {
                 if KeyOrder.compare(one.range.upper, next.range.lower) > 0 { Issue.record("\(one) overlaps \(next)") }
             }
         }
-        #expect(table.descriptors == current)
+        expectEqual(table.descriptors, current)
         #expect(table.isComplete)
     }
 }
@@ -97,16 +97,16 @@ struct PlacementRecordTests {
     private let bytes: [UInt8] = [1, 1, 1, 2, 1, 0x35, 0xAC, 2, 3, 1, 2, 0x82, 1]
 
     @Test func theFormatHasNotChanged() throws {
-        #expect(record.key == Array("partition/".utf8) + [0, 0, 0, 0, 0, 0, 1, 2])
-        #expect(record.encoded() == bytes)
+        expectEqual(record.key, Array("partition/".utf8) + [0, 0, 0, 0, 0, 0, 1, 2])
+        expectEqual(record.encoded(), bytes)
         try expectEqual(PlacementRecord(key: record.key, encoded: bytes), record)
     }
 
     @Test func fieldsOfNewerVersionsArePreserved() throws {
         let later = bytes + [1, 2, 8, 9, 7, 0]
         let read = try PlacementRecord(key: record.key, encoded: later)
-        #expect(read.descriptor == record.descriptor)
-        #expect(read.encoded() == later)
+        expectEqual(read.descriptor, record.descriptor)
+        expectEqual(read.encoded(), later)
     }
 
     @Test func malformedRecordsAreRejected() {
@@ -131,10 +131,10 @@ struct PlacementRecordTests {
             let known = epoch.map { PartitionDescriptor(id: PartitionID(id), range: range, epoch: $0) }
             return table.descriptionsDue([.init(id: PartitionID(id), described: known)]).map(\.id.rawValue)
         }
-        #expect(due(2, knows: nil) == [2])
-        #expect(due(2, knows: 0) == [2])
-        #expect(due(2, knows: 1) == [])
-        #expect(due(2, knows: 5) == [])
-        #expect(due(9, knows: nil) == [])
+        expectEqual(due(2, knows: nil), [2])
+        expectEqual(due(2, knows: 0), [2])
+        expectEqual(due(2, knows: 1), [])
+        expectEqual(due(2, knows: 5), [])
+        expectEqual(due(9, knows: nil), [])
     }
 }

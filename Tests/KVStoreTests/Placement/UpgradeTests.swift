@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -56,9 +57,9 @@ struct UpgradeTests {
         let cluster = try started([.newest, .newest, .newest])
         defer { cluster.end() }
         cluster.run(milliseconds: 1_000)
-        #expect(levels(cluster) == [.newest, .newest, .newest])
-        #expect(cluster.loop(1).possibleLevel == nil)
-        #expect(finalize(cluster, at: 2) == .done, "there is nothing left to do")
+        expectEqual(levels(cluster), [.newest, .newest, .newest])
+        expectNil(cluster.loop(1).possibleLevel)
+        expectEqual(finalize(cluster, at: 2), .done, "there is nothing left to do")
         cluster.node(2).kill()
         try cluster.node(2).start(options())
         #expect(cluster.run(milliseconds: 5_000) { cluster.loop(2).level == .newest })
@@ -68,8 +69,8 @@ struct UpgradeTests {
         let cluster = try started([.newest, .first, .newest])
         defer { cluster.end() }
         cluster.run(milliseconds: 2_000)
-        #expect(levels(cluster) == [.first, .first, .first])
-        #expect(cluster.loop(1).possibleLevel == .newest)
+        expectEqual(levels(cluster), [.first, .first, .first])
+        expectEqual(cluster.loop(1).possibleLevel, .newest)
     }
 
     @Test func nodesCanUpgradeAndRollBackUntilFinalization() throws {
@@ -78,8 +79,9 @@ struct UpgradeTests {
         try restart(cluster, 1, .newest)
         try restart(cluster, 2, .newest)
         try restart(cluster, 2, .first)
-        #expect(
-            cluster.loop(1).obstacles(to: .newest) == [
+        expectEqual(
+            cluster.loop(1).obstacles(to: .newest),
+            [
                 .outdated(NodeID(2), program: .first), .outdated(NodeID(3), program: .first),
             ]
         )
@@ -92,10 +94,10 @@ struct UpgradeTests {
         // A refusal has changed nothing: the old program opens every log.
         for node: UInt64 in [1, 2, 3] { try restart(cluster, node, .first) }
         for node: UInt64 in [1, 2, 3] { try restart(cluster, node, .newest) }
-        #expect(levels(cluster) == [.first, .first, .first])
-        #expect(finalize(cluster, at: 3) == .done)
+        expectEqual(levels(cluster), [.first, .first, .first])
+        expectEqual(finalize(cluster, at: 3), .done)
         cluster.run(milliseconds: 1_000)
-        #expect(levels(cluster) == [.newest, .newest, .newest])
+        expectEqual(levels(cluster), [.newest, .newest, .newest])
         for node: UInt64 in [1, 2, 3] {
             cluster.node(node).kill()
             #expect(throws: StoreLoopError.log(.unknownLevel(.newest, known: .first))) {
@@ -117,7 +119,7 @@ struct UpgradeTests {
         try restart(cluster, victim, .newest)
         // If nothing was persisted yet, the order is rejected or lost with its node, and can be repeated.
         if cluster.loop(2).possibleLevel != nil, cluster.loop(2).nextLevel == nil {
-            #expect(finalize(cluster, at: 2) == .done)
+            expectEqual(finalize(cluster, at: 2), .done)
         }
         #expect(cluster.run(milliseconds: 20_000) { levels(cluster).allSatisfy { $0 == .newest } })
     }
@@ -133,8 +135,8 @@ struct UpgradeTests {
         cluster.node(3).kill()
         try cluster.node(3).start(options(.first))
         cluster.run(milliseconds: 10_000)
-        #expect(levels(cluster) == [.first, .first, .first])
-        #expect(cluster.loop(1).nextLevel == .newest)
+        expectEqual(levels(cluster), [.first, .first, .first])
+        expectEqual(cluster.loop(1).nextLevel, .newest)
         try restart(cluster, 3, .newest)
         #expect(cluster.run(milliseconds: 10_000) { levels(cluster).allSatisfy { $0 == .newest } })
     }
@@ -148,7 +150,7 @@ struct UpgradeTests {
         cluster.node(1).kill()
         try cluster.node(1).start(options())
         let loop = cluster.loop(1)
-        #expect(loop.levels == NodeLevels(program: .newest, log: .first, cluster: .first))
+        expectEqual(loop.levels, NodeLevels(program: .newest, log: .first, cluster: .first))
         let raised = NodeLevels(program: .newest, log: .newest, cluster: .newest)
         loop.connected(to: NodeID(2), incarnation: 5, levels: raised)
         let message = Envelope(
@@ -162,7 +164,7 @@ struct UpgradeTests {
         #expect(loop.store.status(of: StoreLoop.metaPartition)?.term != Term(9), "it does not listen yet")
         #expect(cluster.run(milliseconds: 1_000) { loop.levels.log == .newest })
         loop.receive([.raft(message)])
-        #expect(loop.store.status(of: StoreLoop.metaPartition)?.term == Term(9))
+        expectEqual(loop.store.status(of: StoreLoop.metaPartition)?.term, Term(9))
     }
 
     @Test func aProgramThatDoesNotSupportTheClusterLevelExits() throws {
@@ -171,17 +173,17 @@ struct UpgradeTests {
         cluster.node(2).mayFail = true
         let later = NodeLevels(program: 9, log: 9, cluster: 9)
         cluster.loop(2).connected(to: NodeID(3), incarnation: 5, levels: later)
-        #expect(cluster.node(2).failures == [.outdated(cluster: 9, program: .newest)])
+        expectEqual(cluster.node(2).failures, [.outdated(cluster: 9, program: .newest)])
     }
 
     @Test func recordsPreserveFieldsOfNewerVersions() throws {
         let bytes: [UInt8] = [1, 7, 2, 3, 1, 2, 0xAA, 0xBB]
         let record = try ClusterRecord(encoded: bytes)
-        #expect(record.revision == 7)
-        #expect(record.level == 2)
-        #expect(record.next == 3)
-        #expect(record.encoded == bytes)
-        #expect(record.raised(to: 3).encoded == [1, 8, 3, 0, 1, 2, 0xAA, 0xBB])
+        expectEqual(record.revision, 7)
+        expectEqual(record.level, 2)
+        expectEqual(record.next, 3)
+        expectEqual(record.encoded, bytes)
+        expectEqual(record.raised(to: 3).encoded, [1, 8, 3, 0, 1, 2, 0xAA, 0xBB])
         for count in 0..<4 {
             #expect(throws: FieldError.self) { try ClusterRecord(encoded: Array(bytes[..<count])) }
         }

@@ -43,19 +43,19 @@ import Testing
         let short = replica(NodeID(1), committed: position(2, 8))
         let long = replica(NodeID(2), committed: position(1, 3), termEnds: [position(1, 5), position(2, 10)])
         let takeover = try #require(Takeover(among: [short, long]))
-        #expect(takeover.successor == long)
-        #expect(takeover.report.undecidedEntries == 2)
-        #expect("\(takeover.configuration)" == "voters 2 learners 1 retired 3,4,5")
+        expectEqual(takeover.successor, long)
+        expectEqual(takeover.report.undecidedEntries, 2)
+        expectEqual("\(takeover.configuration)", "voters 2 learners 1 retired 3,4,5")
     }
 
     @Test func aLaterTermDoesNotOutweighACommittedEntry() {
         let applied = replica(NodeID(1), committed: position(2, 4))
         let deposed = replica(NodeID(2), committed: position(1, 3), termEnds: [position(3, 6)])
-        #expect(Takeover(among: [applied, deposed])?.successor == applied)
+        expectEqual(Takeover(among: [applied, deposed])?.successor, applied)
     }
 
     @Test func emptyReplicasCannotTakeOver() {
-        #expect(Takeover(among: [replica(NodeID(1), committed: .origin)]) == nil)
+        expectNil(Takeover(among: [replica(NodeID(1), committed: .origin)]))
     }
 
     @Test func numbersAndGenerationsThatOnlyAGroupKnowsAreNotGivenAgain() throws {
@@ -69,9 +69,9 @@ import Testing
         )
         let leader = replica(NodeID(1), committed: position(1, 1), group)
         var recovered = topology.recovered(from: [NodeID(2), NodeID(3)], leaders: [leader])
-        #expect(recovered.nodes.map(\.state) == [.up, .gone, .gone, .gone, .gone])
-        #expect(recovered.groups[0].generation == 2)
-        #expect(recovered.groups[0].wantedVoters == [NodeID(1)])
+        expectEqual(recovered.nodes.map(\.state), [.up, .gone, .gone, .gone, .gone])
+        expectEqual(recovered.groups[0].generation, 2)
+        expectEqual(recovered.groups[0].wantedVoters, [NodeID(1)])
         try expectEqual(recovered.apply(.join(NodeLocation(address: "a:1"), ticket: 1), heard: []), NodeID(6))
     }
 
@@ -80,7 +80,7 @@ import Testing
         leaving.groups[0].setGoal(.absent, of: NodeID(1))
         let leader = replica(NodeID(1), committed: position(1, 1), Configuration(voters: [NodeID(1)]))
         let recovered = leaving.recovered(from: [NodeID(2), NodeID(3)], leaders: [leader])
-        #expect(recovered.groups[0].wantedVoters == [NodeID(1)])
+        expectEqual(recovered.groups[0].wantedVoters, [NodeID(1)])
     }
 
     @Test func stepsAndSurveysSurviveEncodingAndCutOnesAreRejected() throws {
@@ -105,6 +105,6 @@ import Testing
             replicas: replicas
         )
         try expectEqual(NodeSurvey(encoded: survey.encoded), survey)
-        #expect(RecoveryDeclaration.text(of: declaration.code) == "000000ab")
+        expectEqual(RecoveryDeclaration.text(of: declaration.code), "000000ab")
     }
 }

@@ -88,7 +88,7 @@ extension StateMachine {
         for item in try entries(in: watched, at: after, limit: limit).entries { followed.add(item) }
         for item in try entries(in: watched, at: through, limit: limit).entries { scanned.add(item) }
         for boundary in boundaries + [.max] {
-            #expect(followed.size(ofTable: 1, upTo: boundary) == scanned.size(ofTable: 1, upTo: boundary))
+            expectEqual(followed.size(ofTable: 1, upTo: boundary), scanned.size(ofTable: 1, upTo: boundary))
         }
     }
 }

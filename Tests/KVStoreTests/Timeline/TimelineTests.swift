@@ -23,7 +23,7 @@ struct TimelineTests {
         let machine = try open(EngineFixture(.memory).engine)
         try machine.step(once(at: 3, draft(.put(key("a"), "1"))))
         try machine.take(.timeline(.complete(after: 1), epoch: 0), .timeline(.recording, epoch: 1))
-        #expect(machine.facts.timeline == .off)
+        expectEqual(machine.facts.timeline, .off)
         try machine.take(.timeline(.recording, epoch: 0), .timeline(.complete(after: 5), epoch: 0))
         try machine.step(once(at: 7, draft(.put(key("b"), "1"), .put(namespace + "\u{3}", "1"), .put("gift", "1"))))
         try expectEqual(machine.timelineRows(), ["b@7"])
@@ -45,8 +45,8 @@ struct TimelineTests {
         try expectEqual(machine.timelineRows(), ["a@30", "b@30", "kept@90"])
         try expectEqual(machine.bounds(around: 60).last, 30)
         let bounds = try machine.bounds(around: 30)
-        #expect(bounds.unchangedThrough == 89)
-        #expect(bounds.keys == [bytes(key("a")), bytes(key("b"))])
+        expectEqual(bounds.unchangedThrough, 89)
+        expectEqual(bounds.keys, [bytes(key("a")), bytes(key("b"))])
         try expectEqual(PartitionResponse(encoded: PartitionResponse.bounds(bounds).encoded), .bounds(bounds))
         try expectComparison(machine.bounds(around: 20).unchangedThrough, <, bounds.safePoint)
         for _ in 0..<2 { try machine.step(collect(95)) }
@@ -85,16 +85,16 @@ struct TimelineTests {
         let whole = PartitionDescriptor(id: partition, range: KeyRange([1], bytes("z")), epoch: 3)
         let page = try #require(try child.mergePage(from: [], maxBytes: .max))
         try parent.take(.release(right.id), .absorb(page, into: #require(parent.facts.descriptor), making: whole))
-        #expect(parent.facts.timeline == .complete(after: 5))
+        expectEqual(parent.facts.timeline, .complete(after: 5))
         try expectEqual(parent.writes(after: 40), ["x@41", "b@50", "y@50", "c@60", "x@70"])
     }
 
     @Test func aMergeWithUnindexedNamespacesMakesItIncomplete() {
         let complete = Timeline.complete(after: 5)
-        #expect(complete.merged(with: .off, at: bytes(key("m"))) == .recording)
-        #expect(complete.merged(with: .complete(after: 9), at: bytes(key("m"))) == .complete(after: 9))
-        #expect(complete.merged(with: .off, at: [KeySpace.domain]) == complete)
-        #expect(Timeline.off.merged(with: complete, at: [KeySpace.namespaces]) == complete)
+        expectEqual(complete.merged(with: .off, at: bytes(key("m"))), .recording)
+        expectEqual(complete.merged(with: .complete(after: 9), at: bytes(key("m"))), .complete(after: 9))
+        expectEqual(complete.merged(with: .off, at: [KeySpace.domain]), complete)
+        expectEqual(Timeline.off.merged(with: complete, at: [KeySpace.namespaces]), complete)
     }
 
     @Test func catchingUpCostsTheSameWithTenTimesTheKeysAndOtherWrites() throws {
@@ -118,7 +118,7 @@ struct TimelineTests {
                 return rows.moves
             }
         }
-        #expect(costs[0] == costs[1])
+        expectEqual(costs[0], costs[1])
     }
 
     @Test func aCountersPastCostsTheSameWithTenTimesTheAdditions() throws {
@@ -135,7 +135,7 @@ struct TimelineTests {
                 return rows.moves
             }
         }
-        #expect(costs[0] == costs[1])
+        expectEqual(costs[0], costs[1])
     }
 
     @Test(arguments: 0..<10 as Range<UInt64>)

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -15,7 +16,7 @@ func changesMatchADictionaryModel(keys: Int) {
         // Some keys are prefixes of others.
         let key = [UInt8](repeating: 7, count: Int(number % 5) + 1) + [UInt8(truncatingIfNeeded: number / 5)]
         let change = TransactionDraft.Change(key: key, .put([UInt8(truncatingIfNeeded: step)]), isNew: step % 2 == 0)
-        #expect(set[key] == model[key])
+        expectEqual(set[key], model[key])
         if generator.next() % 2 == 0 {
             #expect(set.add(change) == (model[key] == nil))
             if model[key] == nil { model[key] = change }
@@ -23,7 +24,7 @@ func changesMatchADictionaryModel(keys: Int) {
             set.set(change)
             model[key] = change
         }
-        #expect(set[key] == model[key])
+        expectEqual(set[key], model[key])
     }
-    #expect(set.ordered == model.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
+    expectEqual(set.ordered, model.values.sorted { $0.key.lexicographicallyPrecedes($1.key) })
 }

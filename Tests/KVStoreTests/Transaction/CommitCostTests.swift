@@ -61,7 +61,7 @@ import Testing
         let before = try entries(started)
         for number: UInt8 in 2...6 { try commit(number) }
         try expectEqual(entries(started) - before, 5 * expected)
-        #expect(rows == 5 * expectedRows)
+        expectEqual(rows, 5 * expectedRows)
         started.cluster.run(milliseconds: 3_000)
         try expectEqual(unsettled(started), 0)
         started.cluster.end()
@@ -99,7 +99,7 @@ import Testing
             started.cluster.at(started.cluster.nanoseconds + 1) { proposed = lastIndex() - before }
         }
         started.cluster.run(milliseconds: 1_000) { proposed != nil }
-        #expect(proposed == 1, "the resolution is proposed before any simulated time passes")
+        expectEqual(proposed, 1, "the resolution is proposed before any simulated time passes")
         try expectEqual(started.latest(Self.other)?.content, .counter(1))
         started.cluster.end()
     }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -59,11 +60,12 @@ struct CoordinatorTests {
             Issue.record("\(actions)")
             return
         }
-        #expect(request.id == 7)
-        #expect(request.epoch == 1)
-        #expect(request.mintedAt == LogIndex(3))
-        #expect(
-            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: false) == [
+        expectEqual(request.id, 7)
+        expectEqual(request.epoch, 1)
+        expectEqual(request.mintedAt, LogIndex(3))
+        expectEqual(
+            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: false),
+            [
                 .finish(.committed(9)), .end,
             ]
         )
@@ -74,22 +76,24 @@ struct CoordinatorTests {
     )
     func twoPhases() {
         var (coordinator, actions) = begun("x", "a")
-        #expect(actions.count == 2)
-        #expect(coordinator.received(.outcome(.prepared), by: Self.right, isCertain: true) == [])
-        #expect(coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true) == [.fetchTimestamp])
+        expectEqual(actions.count, 2)
+        expectEqual(coordinator.received(.outcome(.prepared), by: Self.right, isCertain: true), [])
+        expectEqual(coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true), [.fetchTimestamp])
         let commit = TransactionCommit(epoch: 1, id: 7, primary: bytes("a"), timestamp: 9, participants: [bytes("x")])
-        #expect(coordinator.fetched(9) == [.send(Self.left, .commit(commit))])
-        #expect(
-            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true) == [
+        expectEqual(coordinator.fetched(9), [.send(Self.left, .commit(commit))])
+        expectEqual(
+            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true),
+            [
                 .finish(.committed(9)), .send(Self.right, .resolve(7, anchor: bytes("x"), .committed(9))),
             ]
         )
-        #expect(
-            coordinator.received(.outcome(.done), by: Self.right, isCertain: true) == [
+        expectEqual(
+            coordinator.received(.outcome(.done), by: Self.right, isCertain: true),
+            [
                 .send(Self.left, .settle(7, primary: bytes("a")))
             ]
         )
-        #expect(coordinator.received(.outcome(.done), by: Self.left, isCertain: true) == [.end])
+        expectEqual(coordinator.received(.outcome(.done), by: Self.left, isCertain: true), [.end])
     }
 
     @Test(
@@ -102,15 +106,16 @@ struct CoordinatorTests {
     func unresolved(response: PartitionResponse) {
         var coordinator = committing()
         _ = coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true)
-        #expect(coordinator.received(response, by: Self.right, isCertain: true) == [.end])
+        expectEqual(coordinator.received(response, by: Self.right, isCertain: true), [.end])
     }
 
     @Test("An outcome after the timeout goes to the participants, and not again to the caller")
     func lateOutcome() {
         var coordinator = committing()
-        #expect(coordinator.timeOut() == [.finish(.failed(.unknown))])
-        #expect(
-            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true) == [
+        expectEqual(coordinator.timeOut(), [.finish(.failed(.unknown))])
+        expectEqual(
+            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true),
+            [
                 .send(Self.right, .resolve(7, anchor: bytes("x"), .committed(9)))
             ]
         )
@@ -134,28 +139,31 @@ struct CoordinatorTests {
     func interruption(outcome: TransactionOutcome) {
         for var coordinator in [begun("a").0, begun("a", "x").0] {
             let actions = coordinator.received(.outcome(outcome), by: Self.left, isCertain: true)
-            #expect(actions.first == .finish(.failed(.interrupted)))
+            expectEqual(actions.first, .finish(.failed(.interrupted)))
         }
     }
 
     @Test("A commit whose response is lost is unknown")
     func lostCommit() {
         var coordinator = committing()
-        #expect(
-            coordinator.received(Self.moved, by: Self.left, isCertain: false) == [.finish(.failed(.unknown)), .end]
+        expectEqual(
+            coordinator.received(Self.moved, by: Self.left, isCertain: false),
+            [.finish(.failed(.unknown)), .end]
         )
     }
 
     @Test("With copies in doubt, the coordinator bars the transaction before reporting no effect")
     func barred() {
         var (coordinator, _) = begun("a")
-        #expect(
-            coordinator.received(.timedOut(key: bytes("a")), by: Self.left, isCertain: false) == [
+        expectEqual(
+            coordinator.received(.timedOut(key: bytes("a")), by: Self.left, isCertain: false),
+            [
                 .send(Self.left, .decide(7, primary: bytes("a"), mustEnd: true))
             ]
         )
-        #expect(
-            coordinator.received(.outcome(.rolledBack), by: Self.left, isCertain: true) == [
+        expectEqual(
+            coordinator.received(.outcome(.rolledBack), by: Self.left, isCertain: true),
+            [
                 .finish(.failed(.conflict(key: bytes("a")))), .end,
             ]
         )
@@ -165,8 +173,9 @@ struct CoordinatorTests {
     func barredTooLate() {
         var (coordinator, _) = begun("a")
         _ = coordinator.received(Self.moved, by: Self.left, isCertain: false)
-        #expect(
-            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true) == [
+        expectEqual(
+            coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true),
+            [
                 .finish(.committed(9)), .end,
             ]
         )
@@ -176,23 +185,28 @@ struct CoordinatorTests {
     func unbarred() {
         var (coordinator, _) = begun("a")
         _ = coordinator.received(Self.moved, by: Self.left, isCertain: false)
-        #expect(
-            coordinator.received(Self.moved, by: Self.left, isCertain: false) == [.finish(.failed(.unknown)), .end]
+        expectEqual(
+            coordinator.received(Self.moved, by: Self.left, isCertain: false),
+            [.finish(.failed(.unknown)), .end]
         )
     }
 
     @Test("Without doubt about copies nothing needs to be barred")
     func certain() {
         var (coordinator, _) = begun("a")
-        #expect(
-            coordinator.received(Self.moved, by: Self.left, isCertain: true) == [.finish(.failed(.noLeader)), .end]
+        expectEqual(
+            coordinator.received(Self.moved, by: Self.left, isCertain: true),
+            [.finish(.failed(.noLeader)), .end]
         )
     }
 
     @Test("A one-round transaction outside the deduplication window is unknown")
     func expiredOutcome() {
         var (coordinator, _) = begun("a")
-        #expect(coordinator.received(.expired, by: Self.left, isCertain: false) == [.finish(.failed(.unknown)), .end])
+        expectEqual(
+            coordinator.received(.expired, by: Self.left, isCertain: false),
+            [.finish(.failed(.unknown)), .end]
+        )
     }
 
     @Test("A failed prepare rolls back itself and every part that may be prepared")
@@ -200,8 +214,9 @@ struct CoordinatorTests {
         var (coordinator, _) = begun("a", "x")
         _ = coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true)
         let refusal = TransactionOutcome.refused(.checkFailed, key: bytes("x"))
-        #expect(
-            coordinator.received(.outcome(refusal), by: Self.right, isCertain: true) == [
+        expectEqual(
+            coordinator.received(.outcome(refusal), by: Self.right, isCertain: true),
+            [
                 .finish(.failed(.refused(.checkFailed, key: bytes("x")))),
                 .send(Self.left, .resolve(7, anchor: bytes("a"), .rolledBack)),
                 .send(Self.right, .resolve(7, anchor: bytes("x"), .rolledBack)),
@@ -215,7 +230,7 @@ struct CoordinatorTests {
         _ = coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true)
         _ = coordinator.received(.outcome(.prepared), by: Self.right, isCertain: true)
         _ = coordinator.timeOut()
-        #expect(coordinator.fetched(9) == [])
+        expectEqual(coordinator.fetched(9), [])
     }
 
     @Test("A transaction that has locked a key uses a record, even within one partition")
@@ -225,15 +240,15 @@ struct CoordinatorTests {
             Issue.record("\(actions)")
             return
         }
-        #expect(prepare.primary == bytes("a"))
-        #expect(prepare.step == 1)
+        expectEqual(prepare.primary, bytes("a"))
+        expectEqual(prepare.step, 1)
     }
 
     @Test("Giving up reports unknown only if a commit was sent")
     func givingUp() {
         var (preparing, _) = begun("a", "x")
-        #expect(preparing.giveUp() == [.finish(.failed(.stopping)), .end])
+        expectEqual(preparing.giveUp(), [.finish(.failed(.stopping)), .end])
         var committing = committing()
-        #expect(committing.giveUp() == [.finish(.failed(.unknown)), .end])
+        expectEqual(committing.giveUp(), [.finish(.failed(.unknown)), .end])
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -42,9 +43,9 @@ struct GarbageCollectionScheduleTests {
             schedule.done(options, at: tick, index: LogIndex(index), isEnd: true)
             return tick - start
         }
-        #expect([0, 0, 0, 0, 0].map { pass(writes: $0) } == [100, 100, 200, 350, 350])
-        #expect(pass(writes: 1) == 350)
-        #expect(pass(writes: 0) == 100)
+        expectEqual([0, 0, 0, 0, 0].map { pass(writes: $0) }, [100, 100, 200, 350, 350])
+        expectEqual(pass(writes: 1), 350)
+        expectEqual(pass(writes: 0), 100)
     }
 
     @Test("A large pass is repeated early only after enough writes", arguments: [(1, 300), (1_000, 100)])

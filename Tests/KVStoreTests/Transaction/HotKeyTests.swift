@@ -81,13 +81,13 @@ import Testing
         for (held, wanted) in zip(claims, claims.reversed()) {
             var latches = LatchTable()
             latches.acquire(held, for: 1)
-            #expect(latches.conflict(with: wanted)?.0 == 1)
+            expectEqual(latches.conflict(with: wanted)?.0, 1)
         }
     }
 
     @Test func aPutThatWasOvertakenNeedsANewerTimestamp() throws {
         let machine = try open(EngineFixture(.memory).engine)
         let outcomes = try machine.steps(once(at: 20, draft(.put("k", "2"))), once(at: 10, draft(.put("k", "1"))))
-        #expect(outcomes == [committed(20), needsNewer("k")])
+        expectEqual(outcomes, [committed(20), needsNewer("k")])
     }
 }

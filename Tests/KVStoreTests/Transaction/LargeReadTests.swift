@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -69,10 +70,10 @@ import Testing
         let nothing = OperatorKeys.stored(Array("large/nothing".utf8))
         let requested = Self.keys.flatMap { [$0, nothing] }
         let found = try started.read(requested, at: moment, node: caller())
-        #expect(found.count == requested.count)
+        expectEqual(found.count, requested.count)
         for (place, entry) in found.enumerated() {
             let expected: StoredEntry.Content? = place % 2 == 0 ? .bytes(Self.value(place / 2)) : nil
-            #expect(entry?.content == expected, "key \(place)")
+            expectEqual(entry?.content, expected, "key \(place)")
         }
         #expect(responses.longest > WireLimits.readBytes)
         #expect(responses.longest <= WireLimits.responseBytes)
@@ -90,7 +91,7 @@ import Testing
         let loop = cluster.loop(try caller())
         var arrivals: [UInt64] = []
         let receive = { (content: StoredEntry.Content?) in
-            #expect(content == .bytes(Self.value(1)))
+            expectEqual(content, .bytes(Self.value(1)))
             arrivals.append(cluster.nanoseconds)
         }
         for number in 0..<count {
@@ -115,7 +116,7 @@ import Testing
             }
         }
         cluster.run(milliseconds: 5_000) { arrivals.count == count }
-        #expect(arrivals.count == count)
+        expectEqual(arrivals.count, count)
         let mostAtOnce = Dictionary(grouping: arrivals, by: \.self).values.map(\.count).max() ?? 0
         #expect(mostAtOnce <= count / 4)
         cluster.end()
@@ -133,7 +134,7 @@ import Testing
             guard case .entries(let entries) = contents.read(Self.keys, at: timestamp, valueBytes: nil) else {
                 throw StateMachineError.engine(.notCached)
             }
-            #expect(entries.map { $0?.content } == [.bytes([7])])
+            expectEqual(entries.map { $0?.content }, [.bytes([7])])
         }
         cluster.end()
     }
@@ -144,12 +145,12 @@ import Testing
         let moment = try started.timestamp()
         try write { _ in [] }
         let found = try scan(at: moment)
-        #expect(found.map(\.key) == Self.keys)
-        for (number, entry) in found.enumerated() { #expect(entry.entry.content == .bytes(Self.value(number))) }
+        expectEqual(found.map(\.key), Self.keys)
+        for (number, entry) in found.enumerated() { expectEqual(entry.entry.content, .bytes(Self.value(number))) }
         #expect(responses.longest > WireLimits.readBytes)
         #expect(responses.longest <= WireLimits.responseBytes)
         let now = try scan(at: started.timestamp())
-        #expect(now.count == Self.keys.count)
+        expectEqual(now.count, Self.keys.count)
         #expect(now.allSatisfy { $0.entry.content == .bytes([]) })
         started.cluster.end()
     }

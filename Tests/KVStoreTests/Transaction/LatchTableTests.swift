@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -25,8 +26,8 @@ struct LatchTableTests {
     func checks() {
         var latches = LatchTable()
         latches.acquire(Claims(of: TransactionDraft(checks: [.init(key: bytes("k"), .isAbsent)])), for: 1)
-        #expect(latches.conflict(with: Claims(of: putting("k")))?.0 == 1)
-        #expect(latches.conflict(with: Claims(of: reading("k"))) == nil)
+        expectEqual(latches.conflict(with: Claims(of: putting("k")))?.0, 1)
+        expectNil(latches.conflict(with: Claims(of: reading("k"))))
     }
 
     @Test(
@@ -37,13 +38,13 @@ struct LatchTableTests {
         let scan = TransactionDraft(start: 1, ranges: [KeyRange(bytes("a"), bytes("c"))])
         var latches = LatchTable()
         latches.acquire(Claims(of: scan), for: 1)
-        #expect(latches.conflict(with: Claims(of: change))?.0 == 1)
-        #expect(latches.conflict(with: Claims(of: reading("b"))) == nil)
-        #expect(latches.conflict(with: Claims(of: scan)) == nil)
-        #expect(latches.conflict(with: Claims(of: putting("c"))) == nil)
+        expectEqual(latches.conflict(with: Claims(of: change))?.0, 1)
+        expectNil(latches.conflict(with: Claims(of: reading("b"))))
+        expectNil(latches.conflict(with: Claims(of: scan)))
+        expectNil(latches.conflict(with: Claims(of: putting("c"))))
         latches.release(1)
         latches.acquire(Claims(of: change), for: 2)
-        #expect(latches.conflict(with: Claims(of: scan))?.0 == 2)
+        expectEqual(latches.conflict(with: Claims(of: scan))?.0, 2)
     }
 
     @Test("A released latch blocks nothing, and releasing one that is not held is harmless")
@@ -53,7 +54,7 @@ struct LatchTableTests {
         latches.release(2)
         #expect(latches.holds(1) && !latches.isEmpty)
         latches.release(1)
-        #expect(latches.conflict(with: Claims(of: putting("k", "l"))) == nil)
+        expectNil(latches.conflict(with: Claims(of: putting("k", "l"))))
         #expect(latches.isEmpty)
     }
 
@@ -64,8 +65,8 @@ struct LatchTableTests {
         draft.reads = [bytes("k")]
         var latches = LatchTable()
         latches.acquire(Claims(of: draft), for: 1)
-        #expect(latches.conflict(with: Claims(of: adding(1, to: "k")))?.0 == 1)
-        #expect(latches.conflict(with: Claims(of: draft))?.0 == 1)
+        expectEqual(latches.conflict(with: Claims(of: adding(1, to: "k")))?.0, 1)
+        expectEqual(latches.conflict(with: Claims(of: draft))?.0, 1)
     }
 
     @Test("Writers of any of the keys are listed once, and readers are not")
@@ -74,8 +75,8 @@ struct LatchTableTests {
         latches.acquire(Claims(of: putting("k", "l")), for: 2)
         latches.acquire(Claims(of: reading("m")), for: 1)
         latches.acquire(Claims(of: adding(1, to: "n")), for: 3)
-        #expect(latches.holders(changing: [bytes("n"), bytes("k"), bytes("l"), bytes("m")]) == [2, 3])
-        #expect(latches.holders(changing: KeyRange(bytes("a"), bytes("m"))) == [2])
+        expectEqual(latches.holders(changing: [bytes("n"), bytes("k"), bytes("l"), bytes("m")]), [2, 3])
+        expectEqual(latches.holders(changing: KeyRange(bytes("a"), bytes("m"))), [2])
     }
 
     /// A plain list of claims, searched linearly.
@@ -131,9 +132,9 @@ struct LatchTableTests {
         for number in 1...600 as ClosedRange<UInt64> {
             let claims = Claims(of: draft())
             let counts = { (other: UInt64) in other % 5 != seed % 5 }
-            #expect(latches.conflict(with: claims, where: counts)?.0 == model.conflict(with: claims, where: counts))
+            expectEqual(latches.conflict(with: claims, where: counts)?.0, model.conflict(with: claims, where: counts))
             let keys = [key(), key()]
-            #expect(latches.holders(changing: keys) == model.changers { keys.contains($0) })
+            expectEqual(latches.holders(changing: keys), model.changers { keys.contains($0) })
             latches.acquire(claims, for: number)
             model.held.append((number, claims))
             // Occasionally all latches are released.
@@ -144,6 +145,6 @@ struct LatchTableTests {
                 #expect(!latches.holds(ended))
             }
         }
-        #expect(latches.isEmpty == model.held.isEmpty)
+        expectEqual(latches.isEmpty, model.held.isEmpty)
     }
 }

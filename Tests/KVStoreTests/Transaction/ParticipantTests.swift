@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -61,16 +62,16 @@ struct ParticipantTests {
     mutating func newLeader() {
         participant = Participant(term: Term(4))
         participant.begin()
-        #expect(participant.takeActions() == [.confirm(Participant.start)])
+        expectEqual(participant.takeActions(), [.confirm(Participant.start)])
         let (first, early) = receive(oneRound(1, putting("a")))
         let (second, _) = receive(oneRound(2, putting("b")))
-        #expect(early == [])
+        expectEqual(early, [])
         let (reader, reading) = receive(read("a"))
-        #expect(reading == [.confirm(reader)])
+        expectEqual(reading, [.confirm(reader)])
         participant.unconfirmed(Participant.start, now: now, contents: contents)
-        #expect(participant.takeActions() == [], "it is retried on the next tick")
-        #expect(tick(1) == [.confirm(Participant.start)])
-        #expect(confirmed(Participant.start) == [.fetchTimestamp(first), .fetchTimestamp(second)])
+        expectEqual(participant.takeActions(), [], "it is retried on the next tick")
+        expectEqual(tick(1), [.confirm(Participant.start)])
+        expectEqual(confirmed(Participant.start), [.fetchTimestamp(first), .fetchTimestamp(second)])
     }
 
     @Test("An early request has the usual timeout, and is rejected if the leader steps down before catching up")
@@ -79,10 +80,10 @@ struct ParticipantTests {
         participant.begin()
         _ = participant.takeActions()
         let (first, _) = receive(oneRound(1, putting("a")))
-        #expect(tick(participant.options.timeoutTicks) == [.respond(first, .overloaded)])
+        expectEqual(tick(participant.options.timeoutTicks), [.respond(first, .overloaded)])
         let (second, _) = receive(oneRound(2, putting("a")))
-        #expect(participant.stepDown(leader: nil) == [.respond(second, .moved(to: nil, mayHappen: false))])
-        #expect(confirmed(Participant.start) == [])
+        expectEqual(participant.stepDown(leader: nil), [.respond(second, .moved(to: nil, mayHappen: false))])
+        expectEqual(confirmed(Participant.start), [])
     }
 
     @Test("A request with a later epoch must retry; a prepare with an earlier one learns the current epoch")
@@ -96,10 +97,10 @@ struct ParticipantTests {
             return .commitOnce(request)
         }
         let (late, turnedDown) = receive(routed(4))
-        #expect(turnedDown == [.respond(late, .moved(to: nil, mayHappen: false))])
+        expectEqual(turnedDown, [.respond(late, .moved(to: nil, mayHappen: false))])
         // A duplicate may have committed in its own epoch, so the log decides.
         let (early, admitted) = receive(routed(2))
-        #expect(admitted == [.fetchTimestamp(early)])
+        expectEqual(admitted, [.fetchTimestamp(early)])
     }
 
     // MARK: One round
@@ -109,17 +110,17 @@ struct ParticipantTests {
     )
     mutating func oneRoundTransaction() {
         let (number, actions) = receive(oneRound(1, putting("a")))
-        #expect(actions == [.fetchTimestamp(number)])
+        expectEqual(actions, [.fetchTimestamp(number)])
         guard case .propose(number, let proposal)? = fetched(20, for: number).only,
             case .commitOnce(let commit) = proposal.command
         else {
             Issue.record("it was not proposed")
             return
         }
-        #expect(commit.term == Term(3))
-        #expect(commit.timestamp == 20)
-        #expect(proposal.identity?.id == 1)
-        #expect(applied(number, .committed(20)) == [.respond(number, .outcome(.committed(20)))])
+        expectEqual(commit.term, Term(3))
+        expectEqual(commit.timestamp, 20)
+        expectEqual(proposal.identity?.id, 1)
+        expectEqual(applied(number, .committed(20)), [.respond(number, .outcome(.committed(20)))])
         #expect(participant.isIdle && participant.latches.isEmpty)
     }
 
@@ -130,10 +131,11 @@ struct ParticipantTests {
         draft.reads = [bytes("a")]
         let (first, _) = receive(oneRound(1, draft))
         let (second, actions) = receive(oneRound(2, putting("a")))
-        #expect(actions == [])
+        expectEqual(actions, [])
         _ = fetched(20, for: first)
-        #expect(
-            Set(applied(first, .committed(20))) == [
+        expectEqual(
+            Set(applied(first, .committed(20))),
+            [
                 .respond(first, .outcome(.committed(20))), .fetchTimestamp(second),
             ]
         )
@@ -143,7 +145,7 @@ struct ParticipantTests {
     mutating func additions() {
         let (first, _) = receive(oneRound(1, adding(1, to: "c")))
         let (second, actions) = receive(oneRound(2, adding(2, to: "c")))
-        #expect(actions == [.fetchTimestamp(second)])
+        expectEqual(actions, [.fetchTimestamp(second)])
         #expect(first != second)
     }
 
@@ -154,7 +156,7 @@ struct ParticipantTests {
     mutating func newerTimestamp(outcome: TransactionOutcome) {
         let (number, _) = receive(oneRound(1, adding(1, to: "c")))
         _ = fetched(20, for: number)
-        #expect(applied(number, outcome) == [.fetchTimestamp(number)])
+        expectEqual(applied(number, outcome), [.fetchTimestamp(number)])
         #expect(participant.latches.holds(number))
         guard case .propose(number, _)? = fetched(21, for: number).only else {
             Issue.record("it was not proposed again")
@@ -167,8 +169,9 @@ struct ParticipantTests {
         let (number, _) = receive(oneRound(1, adding(1, to: "c")))
         _ = fetched(20, for: number)
         _ = tick(participant.options.timeoutTicks)
-        #expect(
-            applied(number, .needsNewerTimestamp(key: bytes("c"))) == [.respond(number, .timedOut(key: bytes("c")))]
+        expectEqual(
+            applied(number, .needsNewerTimestamp(key: bytes("c"))),
+            [.respond(number, .timedOut(key: bytes("c")))]
         )
         #expect(participant.latches.isEmpty && participant.isIdle)
     }
@@ -179,11 +182,12 @@ struct ParticipantTests {
         _ = fetched(20, for: writer)
         let (reader, _) = receive(read("a", at: 30))
         let (other, _) = receive(read("b", at: 30))
-        #expect(confirmed(reader) == [])
-        #expect(confirmed(other) == [.respond(other, Self.nothing)])
+        expectEqual(confirmed(reader), [])
+        expectEqual(confirmed(other), [.respond(other, Self.nothing)])
         participant.lost(writer, now: now, contents: contents)
-        #expect(
-            Set(participant.takeActions()) == [
+        expectEqual(
+            Set(participant.takeActions()),
+            [
                 .respond(reader, .moved(to: nil, mayHappen: false)), .respond(writer, .moved(to: nil, mayHappen: true)),
             ]
         )
@@ -194,10 +198,10 @@ struct ParticipantTests {
     mutating func unresolved() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (reader, _) = receive(read("a"))
-        #expect(confirmed(reader) == [])
+        expectEqual(confirmed(reader), [])
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .committed(5)))
         let outcome = TransactionOutcome.needsNewerTimestamp(key: bytes("a"))
-        #expect(applied(resolution, outcome) == [.respond(resolution, .outcome(outcome))])
+        expectEqual(applied(resolution, outcome), [.respond(resolution, .outcome(outcome))])
     }
 
     @Test("A step that meets an intent when applied releases its latches and waits")
@@ -205,13 +209,14 @@ struct ParticipantTests {
         let (number, _) = receive(oneRound(1, putting("a")))
         let (reader, _) = receive(read("a"))
         _ = fetched(20, for: number)
-        #expect(confirmed(reader) == [])
+        expectEqual(confirmed(reader), [])
         // Any outcome is now ordered after the read.
-        #expect(applied(number, .blocked(key: bytes("a"), by: holder(9))) == [.respond(reader, Self.nothing)])
+        expectEqual(applied(number, .blocked(key: bytes("a"), by: holder(9))), [.respond(reader, Self.nothing)])
         #expect(participant.latches.isEmpty)
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .rolledBack))
-        #expect(
-            applied(resolution, .done) == [.respond(resolution, .outcome(.done)), .fetchTimestamp(number)]
+        expectEqual(
+            applied(resolution, .done),
+            [.respond(resolution, .outcome(.done)), .fetchTimestamp(number)]
         )
     }
 
@@ -219,9 +224,9 @@ struct ParticipantTests {
     mutating func repeated() {
         let (first, _) = receive(oneRound(1, putting("a")))
         let (second, actions) = receive(oneRound(1, putting("a")))
-        #expect(actions == [.respond(first, .moved(to: nil, mayHappen: true))])
+        expectEqual(actions, [.respond(first, .moved(to: nil, mayHappen: true))])
         _ = fetched(20, for: first)
-        #expect(applied(first, .committed(20)) == [.respond(second, .outcome(.committed(20)))])
+        expectEqual(applied(first, .committed(20)), [.respond(second, .outcome(.committed(20)))])
     }
 
     // MARK: Reads
@@ -238,11 +243,12 @@ struct ParticipantTests {
         let (third, again) = receive(resolution)
         #expect(repeated.isEmpty && again.isEmpty)
         let response = PartitionResponse.outcome(.done)
-        #expect(
-            applied(first, .done) == [.respond(first, response), .respond(second, response), .respond(third, response)]
+        expectEqual(
+            applied(first, .done),
+            [.respond(first, response), .respond(second, response), .respond(third, response)]
         )
         // A later request is proposed again, because the earlier entry may not have covered it.
-        #expect(receive(resolution).actions.count == 1)
+        expectEqual(receive(resolution).actions.count, 1)
     }
 
     @Test("The oldest caller retries if too many wait for one ending; all do when the leader steps down")
@@ -252,10 +258,10 @@ struct ParticipantTests {
         let others = (1...16).map { _ in receive(question).number }
         let moved = PartitionResponse.moved(to: nil, mayHappen: true)
         let (last, turnedDown) = receive(question)
-        #expect(turnedDown == [.respond(others[0], moved)])
-        #expect(
-            participant.stepDown(leader: nil)
-                == ([first] + others.dropFirst() + [last]).map { .respond($0, moved) }
+        expectEqual(turnedDown, [.respond(others[0], moved)])
+        expectEqual(
+            participant.stepDown(leader: nil),
+            ([first] + others.dropFirst() + [last]).map { .respond($0, moved) }
         )
     }
 
@@ -264,8 +270,8 @@ struct ParticipantTests {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
         let (reader, actions) = receive(read("a"))
-        #expect(actions == [.confirm(reader)])
-        #expect(confirmed(reader) == [])
+        expectEqual(actions, [.confirm(reader)])
+        expectEqual(confirmed(reader), [])
         _ = receive(oneRound(2, putting("a")))
         contents.entries[bytes("a")] = StoredEntry(.bytes([1]), version: 20)
         let entry = contents.entries[bytes("a")]
@@ -277,9 +283,9 @@ struct ParticipantTests {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
         let (early, _) = receive(read("a", at: 19))
-        #expect(confirmed(early) == [.respond(early, Self.nothing)])
+        expectEqual(confirmed(early), [.respond(early, Self.nothing)])
         let (late, _) = receive(read("a", at: 21))
-        #expect(confirmed(late) == [])
+        expectEqual(confirmed(late), [])
         #expect(applied(writer, .committed(20)).contains(.respond(late, Self.nothing)))
     }
 
@@ -287,7 +293,7 @@ struct ParticipantTests {
     mutating func fetchingWaits() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         let (reader, _) = receive(read("a", at: 21))
-        #expect(confirmed(reader) == [])
+        expectEqual(confirmed(reader), [])
         _ = fetched(20, for: writer)
         #expect(applied(writer, .committed(20)).contains(.respond(reader, Self.nothing)))
     }
@@ -296,10 +302,10 @@ struct ParticipantTests {
     mutating func scanWaits() {
         let (writer, _) = receive(oneRound(1, putting("b")))
         let (inside, _) = receive(.scan(KeyRange(bytes("a"), bytes("c")), at: 50, limit: ScanLimit()))
-        #expect(confirmed(inside) == [])
+        expectEqual(confirmed(inside), [])
         let (outside, _) = receive(.scan(KeyRange(bytes("c"), bytes("d")), at: 50, limit: ScanLimit()))
         let page = PartitionResponse.page(EntryPage(entries: [], next: nil))
-        #expect(confirmed(outside) == [.respond(outside, page)])
+        expectEqual(confirmed(outside), [.respond(outside, page)])
         _ = fetched(20, for: writer)
         #expect(applied(writer, .committed(20)).contains(.respond(inside, page)))
     }
@@ -307,25 +313,25 @@ struct ParticipantTests {
     @Test("No read is served before leadership is confirmed")
     mutating func unconfirmed() {
         let (reader, actions) = receive(read("a"))
-        #expect(actions == [.confirm(reader)])
+        expectEqual(actions, [.confirm(reader)])
         participant.unconfirmed(reader, now: now, contents: contents)
-        #expect(participant.takeActions() == [.respond(reader, .moved(to: nil, mayHappen: false))])
+        expectEqual(participant.takeActions(), [.respond(reader, .moved(to: nil, mayHappen: false))])
     }
 
     @Test("A read waits for intents that may commit below it, and queries their primary when they expire")
     mutating func readWaitsForIntents() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive, floor: 15)]
         let (early, _) = receive(read("a", at: 15))
-        #expect(confirmed(early) == [.respond(early, Self.nothing)])
+        expectEqual(confirmed(early), [.respond(early, Self.nothing)])
         let (late, _) = receive(read("a", at: 16))
-        #expect(confirmed(late) == [])
-        #expect(tick(1) == [], "its time is not over")
-        #expect(tick(participant.options.queryTicks) == [], "its time is not over")
+        expectEqual(confirmed(late), [])
+        expectEqual(tick(1), [], "its time is not over")
+        expectEqual(tick(participant.options.queryTicks), [], "its time is not over")
         now.cluster = 101
-        #expect(tick(1) == [])
-        #expect(tick(participant.options.queryTicks) == [.ask(holder(9), key: bytes("a"))])
+        expectEqual(tick(1), [])
+        expectEqual(tick(participant.options.queryTicks), [.ask(holder(9), key: bytes("a"))])
         let next = participant.heard(of: 9, .committed(18), key: bytes("a"))
-        #expect(next == .resolve(9, anchor: bytes("a"), .committed(18)))
+        expectEqual(next, .resolve(9, anchor: bytes("a"), .committed(18)))
         contents.held = []
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .committed(18)))
         #expect(applied(resolution, .done).contains(.respond(late, Self.nothing)))
@@ -336,14 +342,14 @@ struct ParticipantTests {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (number, _) = receive(oneRound(1, putting("a")))
         contents.held = []
-        #expect(tick(1) == [.fetchTimestamp(number)])
+        expectEqual(tick(1), [.fetchTimestamp(number)])
     }
 
     @Test("A transaction's read does not wait for its own locks")
     mutating func ownIntents() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (reader, _) = receive(read("a", by: 9))
-        #expect(confirmed(reader) == [.respond(reader, Self.nothing)])
+        expectEqual(confirmed(reader), [.respond(reader, Self.nothing)])
     }
 
     // MARK: Prepares
@@ -357,15 +363,15 @@ struct ParticipantTests {
             Issue.record("it was not proposed")
             return
         }
-        #expect(step.floor == 40)
-        #expect(proposal.identity == nil)
+        expectEqual(step.floor, 40)
+        expectNil(proposal.identity)
     }
 
     @Test("A read does not wait for a prepare in progress, which commits later")
     mutating func preparing() {
         _ = receive(prepareRequest(1, putting("a")))
         let (reader, _) = receive(read("a"))
-        #expect(confirmed(reader) == [.respond(reader, Self.nothing)])
+        expectEqual(confirmed(reader), [.respond(reader, Self.nothing)])
     }
 
     @Test("A younger transaction with intents elsewhere waits a bounded time; an older one keeps waiting")
@@ -394,7 +400,7 @@ struct ParticipantTests {
         let (reader, _) = receive(read("a"))
         _ = confirmed(reader)
         let refusals: [Participant.Action] = [.respond(writer, .overloaded), .respond(reader, .overloaded)]
-        #expect(tick(participant.options.timeoutTicks) == refusals)
+        expectEqual(tick(participant.options.timeoutTicks), refusals)
     }
 
     @Test("A later transaction queues after an older one that waits for the same key")
@@ -403,7 +409,7 @@ struct ParticipantTests {
         let (writer, _) = receive(oneRound(1, putting("a"), age: 4))
         // The reader is compatible with the held latches, but would starve the writer.
         let (reader, actions) = receive(oneRound(2, reading("a"), age: 6))
-        #expect(actions == [])
+        expectEqual(actions, [])
         contents.held = []
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .rolledBack))
         #expect(applied(resolution, .done).contains(.fetchTimestamp(writer)))
@@ -419,14 +425,14 @@ struct ParticipantTests {
         func decide(_ id: TransactionID, mustEnd: Bool = false) -> PartitionRequest {
             .decide(id, primary: bytes("a"), mustEnd: mustEnd)
         }
-        #expect(receive(decide(1)).actions == [.respond(1, .outcome(.committed(20)))])
-        #expect(receive(decide(2)).actions == [.respond(2, .outcome(.rolledBack))])
-        #expect(receive(decide(3)).actions == [.respond(3, .outcome(.pending(expires: 50)))])
+        expectEqual(receive(decide(1)).actions, [.respond(1, .outcome(.committed(20)))])
+        expectEqual(receive(decide(2)).actions, [.respond(2, .outcome(.rolledBack))])
+        expectEqual(receive(decide(3)).actions, [.respond(3, .outcome(.pending(expires: 50)))])
         let ended = TransactionCommand.decide(3, primary: bytes("a"), now: 10, mustEnd: true)
-        #expect(receive(decide(3, mustEnd: true)).actions == [.propose(4, .init(identity: nil, command: ended))])
+        expectEqual(receive(decide(3, mustEnd: true)).actions, [.propose(4, .init(identity: nil, command: ended))])
         now.cluster = 51
         let expired = TransactionCommand.decide(3, primary: bytes("a"), now: 51, mustEnd: false)
-        #expect(receive(decide(3)).actions == [.propose(5, .init(identity: nil, command: expired))])
+        expectEqual(receive(decide(3)).actions, [.propose(5, .init(identity: nil, command: expired))])
     }
 
     /// Its record would not outlast the steps still in flight, so one of them could take effect after all.
@@ -434,18 +440,18 @@ struct ParticipantTests {
     mutating func endedWithoutTime() {
         let question = PartitionRequest.decide(1, primary: bytes("a"), mustEnd: true)
         now.cluster = .zero
-        #expect(receive(question).actions == [.respond(1, .moved(to: nil, mayHappen: false))])
+        expectEqual(receive(question).actions, [.respond(1, .moved(to: nil, mayHappen: false))])
         now.cluster = 10
         let ended = TransactionCommand.decide(1, primary: bytes("a"), now: 10, mustEnd: true)
-        #expect(receive(question).actions == [.propose(2, .init(identity: nil, command: ended))])
+        expectEqual(receive(question).actions, [.propose(2, .init(identity: nil, command: ended))])
     }
 
     @Test("Expired intents are queried even without waiters")
     mutating func expiredIntents() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
-        #expect(tick(participant.options.expiryScanTicks) == [])
+        expectEqual(tick(participant.options.expiryScanTicks), [])
         now.cluster = 101
-        #expect(tick(participant.options.expiryScanTicks) == [.ask(holder(9), key: bytes("a"))])
+        expectEqual(tick(participant.options.expiryScanTicks), [.ask(holder(9), key: bytes("a"))])
     }
 
     // MARK: Stepping down
@@ -456,8 +462,9 @@ struct ParticipantTests {
         let (proposed, _) = receive(oneRound(2, putting("b")))
         _ = fetched(20, for: proposed)
         let (reader, _) = receive(read("c"))
-        #expect(
-            participant.stepDown(leader: NodeID(2)) == [
+        expectEqual(
+            participant.stepDown(leader: NodeID(2)),
+            [
                 .respond(waiting, .moved(to: NodeID(2), mayHappen: false)),
                 .respond(proposed, .moved(to: NodeID(2), mayHappen: true)),
                 .respond(reader, .moved(to: NodeID(2), mayHappen: false)),
@@ -470,7 +477,7 @@ struct ParticipantTests {
         let (number, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: number)
         participant.lost(number, now: now, contents: contents)
-        #expect(participant.takeActions() == [.respond(number, .moved(to: nil, mayHappen: true))])
+        expectEqual(participant.takeActions(), [.respond(number, .moved(to: nil, mayHappen: true))])
         #expect(participant.latches.isEmpty)
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -38,7 +39,7 @@ import Testing
             isWaiting(with: ScriptedContents(epoch: 3, held: [right])),
             isWaiting(with: ScriptedContents(epoch: 3)),
         ]
-        #expect(waits == [true, true, false])
+        expectEqual(waits, [true, true, false])
     }
 
     @Test mutating func laterIntentsOfTheSameEpochDoNotProlongTheWait() {

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -8,11 +9,11 @@ struct SnapshotReadsTests {
     @Test("Each key is requested once, even if it is absent")
     func keys() {
         let memory = SnapshotCache()
-        #expect(memory.missing(of: [[1], [2], [1]]) == [[1], [2]])
+        expectEqual(memory.missing(of: [[1], [2], [1]]), [[1], [2]])
         let entry = StoredEntry(.bytes([7]), version: Timestamp(5))
         memory.note([entry, nil], of: [[1], [2]])
-        #expect(memory.missing(of: [[2], [3], [1]]) == [[3]])
-        #expect(memory.entries(of: [[2], [1], [2]]) == [nil, entry, nil])
+        expectEqual(memory.missing(of: [[2], [3], [1]]), [[3]])
+        expectEqual(memory.entries(of: [[2], [1], [2]]), [nil, entry, nil])
     }
 
     @Test("A page is identified by its range and limit")
@@ -21,8 +22,8 @@ struct SnapshotReadsTests {
         let range = KeyRange([1], [2])
         let page = EntryPage(entries: [], next: [1, 5])
         memory.note(page, of: range, limit: 3)
-        #expect(memory.page(of: range, limit: 3) == page)
-        #expect(memory.page(of: range, limit: 4) == nil)
-        #expect(memory.page(of: KeyRange([1], [3]), limit: 3) == nil)
+        expectEqual(memory.page(of: range, limit: 3), page)
+        expectNil(memory.page(of: range, limit: 4))
+        expectNil(memory.page(of: KeyRange([1], [3]), limit: 3))
     }
 }

@@ -46,7 +46,7 @@ struct TimestampOracleTests {
     @Test("No timestamp is issued below a predecessor's limit, or before a new reservation is logged")
     mutating func begins() {
         let reserved = Timestamp(milliseconds: 500)
-        #expect(sendRequest(1) == [.confirm])
+        expectEqual(sendRequest(1), [.confirm])
         let actions = oracle.roundEnded(reserved: reserved, now: now)
         #expect(answers(actions).isEmpty)
         guard case .reserve(let below)? = actions.only else {
@@ -55,29 +55,29 @@ struct TimestampOracleTests {
         }
         #expect(below > reserved)
         let first = answers(oracle.reserved(below: below, now: now))[1]
-        #expect(first.map { $0 > reserved && $0 < below } == true)
+        expectEqual(first.map { $0 > reserved && $0 < below }, true)
     }
 
     @Test("A request that arrives during a round is served after the next one")
     mutating func laterRequests() {
         open(at: .zero)
-        #expect(sendRequest(1) == [.confirm])
-        #expect(sendRequest(2) == [])
+        expectEqual(sendRequest(1), [.confirm])
+        expectEqual(sendRequest(2), [])
         let first = oracle.roundEnded(reserved: .zero, now: now)
-        #expect(answers(first).keys.sorted() == [1])
+        expectEqual(answers(first).keys.sorted(), [1])
         #expect(first.contains(.confirm))
-        #expect(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted() == [2])
+        expectEqual(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted(), [2])
     }
 
     @Test("A request that confirms leadership is served immediately; others wait for their round")
     mutating func confirmedRequests() {
-        #expect(sendRequest(1, isConfirmed: true) == [.confirm], "the limit is not known yet")
+        expectEqual(sendRequest(1, isConfirmed: true), [.confirm], "the limit is not known yet")
         for case .reserve(let below) in oracle.roundEnded(reserved: .zero, now: now) {
-            #expect(answers(oracle.reserved(below: below, now: now)).keys.sorted() == [1])
+            expectEqual(answers(oracle.reserved(below: below, now: now)).keys.sorted(), [1])
         }
-        #expect(sendRequest(2) == [.confirm])
-        #expect(answers(sendRequest(3, isConfirmed: true)).keys.sorted() == [3])
-        #expect(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted() == [2])
+        expectEqual(sendRequest(2), [.confirm])
+        expectEqual(answers(sendRequest(3, isConfirmed: true)).keys.sorted(), [3])
+        expectEqual(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted(), [2])
     }
 
     @Test("A failed round serves no waiting request, and returns them all")
@@ -85,8 +85,8 @@ struct TimestampOracleTests {
         open(at: .zero)
         _ = sendRequest(1)
         _ = sendRequest(2)
-        #expect(oracle.roundFailed() == [1, 2])
-        #expect(sendRequest(3) == [.confirm])
+        expectEqual(oracle.roundFailed(), [1, 2])
+        expectEqual(sendRequest(3), [.confirm])
     }
 
     @Test("Batches do not overlap, whatever their lengths")
@@ -147,7 +147,7 @@ struct TimestampOracleTests {
         var actions = oracle.roundEnded(reserved: .zero, now: now)
         actions += oracle.roundEnded(reserved: .zero, now: now)
         for case .reserve(let below) in actions { actions += oracle.reserved(below: below, now: now) }
-        #expect(answers(actions)[1].map { $0.milliseconds } == clock)
+        expectEqual(answers(actions)[1].map { $0.milliseconds }, clock)
     }
 
     @Test("Time does not step while any node knows the cluster time")
@@ -157,7 +157,7 @@ struct TimestampOracleTests {
         var actions = oracle.roundEnded(reserved: Timestamp(milliseconds: 77), now: now)
         actions += oracle.roundEnded(reserved: .zero, now: now)
         for case .reserve(let below) in actions { actions += oracle.reserved(below: below, now: now) }
-        #expect(answers(actions)[1].map { $0.milliseconds } == 77)
+        expectEqual(answers(actions)[1].map { $0.milliseconds }, 77)
     }
 }
 
@@ -168,13 +168,13 @@ struct TimestampBatcherTests {
         var batcher = TimestampBatcher<UInt64>()
         batcher.want(1)
         batcher.want(2)
-        #expect(batcher.send() == .init(batch: 1, count: 2))
+        expectEqual(batcher.send(), .init(batch: 1, count: 2))
         batcher.want(3)
-        #expect(batcher.given(40, to: 1) == [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 41)])
-        #expect(batcher.send() == .init(batch: 2, count: 1))
-        #expect(batcher.given(50, to: 2) == [.init(caller: 3, timestamp: 50)])
+        expectEqual(batcher.given(40, to: 1), [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 41)])
+        expectEqual(batcher.send(), .init(batch: 2, count: 1))
+        expectEqual(batcher.given(50, to: 2), [.init(caller: 3, timestamp: 50)])
         #expect(batcher.isIdle)
-        #expect(batcher.send() == nil)
+        expectNil(batcher.send())
     }
 
     @Test("A batch without a response is retried, and a late response is ignored")
@@ -184,9 +184,9 @@ struct TimestampBatcherTests {
         _ = batcher.send()
         batcher.want(2)
         batcher.failed(1)
-        #expect(batcher.given(40, to: 1) == [])
-        #expect(batcher.send() == .init(batch: 2, count: 2))
-        #expect(batcher.given(50, to: 2).map(\.caller) == [1, 2])
+        expectEqual(batcher.given(40, to: 1), [])
+        expectEqual(batcher.send(), .init(batch: 2, count: 2))
+        expectEqual(batcher.given(50, to: 2).map(\.caller), [1, 2])
     }
 
     @Test("An impossible timestamp is rejected, and counting from the largest valid one does not overflow")
@@ -203,7 +203,7 @@ struct TimestampBatcherTests {
         let sent = batcher.send()
         let given = batcher.given(first, to: try #require(sent).batch)
         let last = try #require(given.last).timestamp
-        #expect(last.rawValue == first.rawValue + UInt64(TimestampOracle.maxTimestamps) - 1)
+        expectEqual(last.rawValue, first.rawValue + UInt64(TimestampOracle.maxTimestamps) - 1)
         var clock = ClusterClock()
         clock.observe(last, at: .zero)
         #expect(clock.now(.zero + .seconds(9_000_000_000)) > last)
@@ -216,14 +216,14 @@ struct ClusterClockTests {
     func advances() {
         var clock = ClusterClock()
         #expect(!clock.isSet)
-        #expect(clock.now(.zero) == .zero)
+        expectEqual(clock.now(.zero), .zero)
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .milliseconds(30)
-        #expect(clock.now(later).milliseconds == 1_030)
+        expectEqual(clock.now(later).milliseconds, 1_030)
         clock.observe(Timestamp(milliseconds: 1_020), at: later)
-        #expect(clock.now(later).milliseconds == 1_030)
+        expectEqual(clock.now(later).milliseconds, 1_030)
         clock.observe(Timestamp(milliseconds: 2_000), at: later)
-        #expect(clock.now(later).milliseconds == 2_000)
+        expectEqual(clock.now(later).milliseconds, 2_000)
     }
 
     @Test("A safe point derives from issued timestamps, however far the local estimate is ahead")
@@ -231,11 +231,11 @@ struct ClusterClockTests {
         var clock = ClusterClock()
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .seconds(60)
-        #expect(clock.now(later).milliseconds == 61_000)
-        #expect(clock.greatest == Timestamp(milliseconds: 1_000))
+        expectEqual(clock.now(later).milliseconds, 61_000)
+        expectEqual(clock.greatest, Timestamp(milliseconds: 1_000))
         clock.observe(Timestamp(milliseconds: 1_500), at: later)
         clock.observe(Timestamp(milliseconds: 1_200), at: later)
-        #expect(clock.greatest == Timestamp(milliseconds: 1_500))
+        expectEqual(clock.greatest, Timestamp(milliseconds: 1_500))
     }
 
     @Test("The clock steps back to an oracle that starts far below its estimate")
@@ -245,10 +245,10 @@ struct ClusterClockTests {
         let later = MonotonicTime.zero + .seconds(1_800)
         // A stale response is ignored.
         clock.observe(Timestamp(milliseconds: 900), at: later)
-        #expect(clock.now(later).milliseconds == 1_801_000)
+        expectEqual(clock.now(later).milliseconds, 1_801_000)
         clock.observe(Timestamp(milliseconds: 2_000), at: later)
-        #expect(clock.now(later).milliseconds == 2_000)
+        expectEqual(clock.now(later).milliseconds, 2_000)
         clock.observe(Timestamp(milliseconds: 2_010), at: later + .seconds(1))
-        #expect(clock.now(later + .seconds(1)).milliseconds == 3_000)
+        expectEqual(clock.now(later + .seconds(1)).milliseconds, 3_000)
     }
 }

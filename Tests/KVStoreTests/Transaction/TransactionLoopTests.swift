@@ -35,10 +35,10 @@ import Testing
         started.cluster.run(milliseconds: 900)
         #expect(results.isEmpty)
         started.cluster.run(milliseconds: 200)
-        #expect(results == [.failure(.noLeader)])
+        expectEqual(results, [.failure(.noLeader)])
         started.cluster.loses = { _ in false }
         _ = try started.timestamp()
-        #expect(results.count == 1)
+        expectEqual(results.count, 1)
         started.cluster.end()
     }
 
@@ -48,7 +48,7 @@ import Testing
             let keys = Array(repeating: Self.c + Array(repeating: 1, count: 100), count: count)
             let request = PartitionRequest.read(keys: keys, at: nil, attempt: nil)
             let decoded = try ReadWitness.decode(witness.prefixed(to: request.encoded()))
-            #expect(decoded.request == request)
+            expectEqual(decoded.request, request)
             #expect(decoded.witness == (count == 1 ? witness : nil))
         }
     }
@@ -98,7 +98,7 @@ import Testing
                 let leader = try #require(loop.store.leader(of: descriptor.id))
                 if leader == asker { continue }
                 others += 1
-                #expect(reported[leader]?.contains("r-\(asker)") == true)
+                expectEqual(reported[leader]?.contains("r-\(asker)"), true)
             }
         }
         #expect(others > 0)
@@ -111,7 +111,7 @@ import Testing
         let response = started.commit(
             TransactionDraft(changes: [.init(key: Self.a, .put([9])), .init(key: Self.b, .insert([9]))])
         )
-        #expect(response == .failure(.refused(.checkFailed, key: Self.b)))
+        expectEqual(response, .failure(.refused(.checkFailed, key: Self.b)))
         try expectNil(started.latest(Self.a))
         _ = try started.committed([.init(key: Self.a, .put([3]))])
         started.cluster.end()
@@ -128,7 +128,7 @@ import Testing
             )
         }
         expect(try move(3)?.get() != nil)
-        #expect(move(3) == .failure(.refused(.boundReached, key: Self.a)))
+        expectEqual(move(3), .failure(.refused(.boundReached, key: Self.a)))
         try expectEqual(started.latest(Self.a)?.content, .counter(2))
         try expectEqual(started.latest(Self.c)?.content, .counter(3))
         started.cluster.end()
@@ -143,7 +143,7 @@ import Testing
             let response = started.commit(
                 TransactionDraft(start: start, reads: [Self.a], changes: [.init(key: other, .put([3]))])
             )
-            #expect(response == .failure(.conflict(key: Self.a)))
+            expectEqual(response, .failure(.conflict(key: Self.a)))
         }
         started.cluster.end()
     }
@@ -182,7 +182,7 @@ import Testing
         }
         let began = started.cluster.nanoseconds
         _ = try started.committed([.init(key: Self.c, .put([1]))], at: other.rawValue)
-        #expect(lost == 3)
+        expectEqual(lost, 3)
         #expect(started.cluster.nanoseconds - began < 4_000_000_000)
         try expectEqual(started.latest(Self.c)?.content, .bytes([1]))
         started.cluster.end()
@@ -211,7 +211,7 @@ import Testing
 
         cluster.node(stale.rawValue).goOn()
         let loop = cluster.loop(stale.rawValue)
-        #expect(loop.store.leader(of: home) == stale)
+        expectEqual(loop.store.leader(of: home), stale)
         var latest: Result<StoredEntry?, TransactionError>?
         loop.latest(of: balance, patience: .seconds(2)) { latest = $0 }
         var snapshot: Result<[StoredEntry?], TransactionError>?
@@ -245,12 +245,12 @@ import Testing
         var page: Result<EntryPage, TransactionError>?
         loop.scan(KeyRange([], Self.c), at: future, limit: ScanLimit(entries: 1), patience: .seconds(5)) { page = $0 }
         started.cluster.run(milliseconds: 20_000) { entries != nil && page != nil }
-        #expect(entries == .failure(refused))
-        #expect(page == .failure(refused))
+        expectEqual(entries, .failure(refused))
+        expectEqual(page, .failure(refused))
         let moment = try started.committed([.init(key: Self.a, .put([1])), .init(key: Self.c, .put([1]))])
         // Another node has not seen this timestamp yet, and verifies that it was issued.
         let seen = try started.read([Self.a, Self.c], at: moment, node: 3)
-        #expect(seen.map { $0?.content } == [.bytes([1]), .bytes([1])])
+        expectEqual(seen.map { $0?.content }, [.bytes([1]), .bytes([1])])
         started.cluster.end()
     }
 
@@ -266,7 +266,7 @@ import Testing
         try expectEqual(#require(pages).get().map { $0.entries.map(\.key) }, [[Self.c], [Self.a], [Self.b]])
         // Warms every node's routing table.
         for key in [Self.a, Self.b, Self.c] {
-            #expect(loop.view.partitionRange(of: key) == loop.routing.descriptor(of: key)?.range)
+            expectEqual(loop.view.partitionRange(of: key), loop.routing.descriptor(of: key)?.range)
         }
         started.cluster.end()
     }
@@ -277,14 +277,14 @@ import Testing
         var given: [Timestamp] = []
         for _ in 0..<many { started.cluster.loop(2).transactions.wantTimestamp { given.append($0) } }
         started.cluster.run(milliseconds: 1_000) { given.count == many }
-        #expect(Set(given).count == many)
+        expectEqual(Set(given).count, many)
         var refusal: Result<Timestamp, TransactionError>?
         for _ in 0...TransactionsOptions().maxTimestampCallers {
             started.cluster.loop(2).timestamp(patience: .seconds(1)) { result in
                 if case .failure = result { refusal = refusal ?? result }
             }
         }
-        #expect(refusal == .failure(.overloaded))
+        expectEqual(refusal, .failure(.overloaded))
         started.cluster.run(milliseconds: 1_000)
         started.cluster.end()
     }
@@ -308,7 +308,7 @@ import Testing
         }
         want(1, 2, 3, 4, 5, 6)
         #expect(cluster.run(milliseconds: 5) { given == [1, 2, 3, 4, 5, 6] })
-        #expect(transactions.counts.timestampBatches == before + 5)
+        expectEqual(transactions.counts.timestampBatches, before + 5)
 
         // If all four are lost, later callers do not wait for their retries.
         var lost = 0
@@ -321,7 +321,7 @@ import Testing
         }
         want(7, 8, 9, 10, 11)
         #expect(cluster.run(milliseconds: 50) { given.last == 11 })
-        #expect(given.count == 7)
+        expectEqual(given.count, 7)
         #expect(cluster.run(milliseconds: 1_000) { given.count == 11 })
         cluster.end()
     }
@@ -350,7 +350,7 @@ import Testing
         var response: Result<[StoredEntry?], TransactionError>?
         started.cluster.loop(1).entries(of: [Self.b], at: start, patience: .seconds(5)) { response = $0 }
         started.cluster.run(milliseconds: 20_000) { response != nil }
-        #expect(response == .failure(.snapshotTooOld))
+        expectEqual(response, .failure(.snapshotTooOld))
         try expectEqual(started.latest(Self.a)?.content, .bytes([99]))
         for id in started.cluster.ids {
             let store = started.cluster.loop(id.rawValue).store
@@ -394,12 +394,12 @@ import Testing
             loop.latest(of: Self.c, patience: .seconds(20)) { response = $0 }
         }
         #expect(cluster.run(milliseconds: 1_000) { !broken.failures.isEmpty })
-        #expect(broken.failures == [.stateMachine(home, .engine(failure))])
-        #expect(response == nil)
+        expectEqual(broken.failures, [.stateMachine(home, .engine(failure))])
+        expectNil(response)
         broken.kill()
         #expect(cluster.run(milliseconds: 20_000) { response != nil })
         let entry = try #require(response).get()
-        #expect(entry == StoredEntry(.bytes([1]), version: version))
+        expectEqual(entry, StoredEntry(.bytes([1]), version: version))
         cluster.end()
     }
 
@@ -428,7 +428,7 @@ import Testing
             default: break
             }
             #expect(cluster.run(milliseconds: 5_000) { !broken.failures.isEmpty }, "reader \(reader)")
-            #expect(broken.failures == [.stateMachine(home, .engine(.corruption("block")))])
+            expectEqual(broken.failures, [.stateMachine(home, .engine(.corruption("block")))])
             cluster.end()
         }
     }
@@ -470,7 +470,7 @@ import Testing
             let start = try started.timestamp()
             let both = try started.read([Self.a, Self.c], at: start)
             let values = both.map { entry in if case .counter(let value)? = entry?.content { value } else { Int64(0) } }
-            #expect(values.reduce(0, +) == 20, "step \(step)")
+            expectEqual(values.reduce(0, +), 20, "step \(step)")
             let check = TransactionDraft(
                 checks: [.init(key: Self.a, .exists), .init(key: Self.c, .exists)],
                 changes: [.init(key: Self.b, .put([UInt8(step)]))]

@@ -41,7 +41,7 @@ struct FrameTests {
             [1, 1, 0x10, 0x0F, 0x0E, 0x0D, 0x0C, 0x0B, 0x0A, 9, 8, 7, 6, 5, 4, 3, 2, 1, 0xAC, 2]
             + [0x18, 0x17, 0x16, 0x15, 0x14, 0x13, 0x12, 0x11, 3]
         let header: [UInt8] = [29, 0, 0, 0, 1, 1, 0, 0]
-        #expect(encoder.takeBytes() == header + checksum(header) + checksum(header + body) + body)
+        expectEqual(encoder.takeBytes(), header + checksum(header) + checksum(header + body) + body)
         try encoder.appendRequest(id: 300, payload: [7, 8])
         try encoder.appendReply(id: 3, payload: [9])
         try encoder.append(GoldenMessage.all[9].message)
@@ -50,7 +50,7 @@ struct FrameTests {
         let golden: [(kind: UInt8, body: [UInt8])] = [
             (4, [0xAC, 2, 7, 8]), (5, [3, 9]), (2, GoldenMessage.all[9].bytes), (6, [2, 2, 0x6E, 0x6F]), (3, []),
         ]
-        #expect(encoder.takeBytes() == golden.flatMap { frame($0.kind, $0.body) })
+        expectEqual(encoder.takeBytes(), golden.flatMap { frame($0.kind, $0.body) })
     }
 
     @Test("Frames round-trip under any fragmentation", arguments: 0..<50)
@@ -66,8 +66,8 @@ struct FrameTests {
             try decoder.decode(sample.bytes[start..<end], into: &frames)
             start = end
         }
-        #expect(frames == sample.frames)
-        #expect(decoder.skipped == 0)
+        expectEqual(frames, sample.frames)
+        expectEqual(decoder.skipped, 0)
     }
 
     @Test("Every flipped bit is detected without waiting for more input")
@@ -82,7 +82,7 @@ struct FrameTests {
                 #expect(throws: FrameError.self, "byte \(place), bit \(bit)") {
                     try decoder.decode(bytes[...], into: &frames)
                 }
-                #expect(frames == Array(sample.frames.prefix(frames.count)))
+                expectEqual(frames, Array(sample.frames.prefix(frames.count)))
             }
         }
     }
@@ -94,10 +94,10 @@ struct FrameTests {
             var decoder = FrameDecoder.open
             var frames: [Frame] = []
             try decoder.decode(sample.bytes[..<count], into: &frames)
-            #expect(frames == Array(sample.frames.prefix(frames.count)))
+            expectEqual(frames, Array(sample.frames.prefix(frames.count)))
             #expect(frames.count < sample.frames.count)
             try decoder.decode(sample.bytes[count...], into: &frames)
-            #expect(frames == sample.frames)
+            expectEqual(frames, sample.frames)
         }
     }
 
@@ -111,13 +111,13 @@ struct FrameTests {
             }
         }
         let most = WireLimits.frameBytes
-        #expect(refused(most + 1, by: .open) == .oversize(bytes: most + 1, limit: most))
-        #expect(refused(Int(UInt32.max), by: .open) == .oversize(bytes: Int(UInt32.max), limit: most))
-        #expect(refused(4_097, by: FrameDecoder()) == .oversize(bytes: 4_097, limit: 4_096))
+        expectEqual(refused(most + 1, by: .open), .oversize(bytes: most + 1, limit: most))
+        expectEqual(refused(Int(UInt32.max), by: .open), .oversize(bytes: Int(UInt32.max), limit: most))
+        expectEqual(refused(4_097, by: FrameDecoder()), .oversize(bytes: 4_097, limit: 4_096))
         var decoder = FrameDecoder.open
         var frames: [Frame] = []
         try decoder.decode(header(2, bodyBytes: most)[...], into: &frames)
-        #expect(decoder.failure == nil)
+        expectNil(decoder.failure)
     }
 
     @Test("No input is accepted after an error")
@@ -129,7 +129,7 @@ struct FrameTests {
         #expect(throws: FrameError.corruptHeader) { try decoder.decode(garbage[...], into: &frames) }
         #expect(throws: FrameError.corruptHeader) { try decoder.decode(sample.bytes[...], into: &frames) }
         #expect(throws: FrameError.corruptHeader) { try decoder.decode([], into: &frames) }
-        #expect(decoder.failure == .corruptHeader)
+        expectEqual(decoder.failure, .corruptHeader)
         #expect(frames.isEmpty)
     }
 
@@ -139,20 +139,23 @@ struct FrameTests {
         var frames: [Frame] = []
         let later = frame(7, [1, 2, 3]) + frame(255, [], version: 9) + frame(3, [1, 2, 8, 8], optionalFlags: 0xFF)
         try decoder.decode(later[...], into: &frames)
-        #expect(frames == [.goodbye])
-        #expect(decoder.skipped == 2)
+        expectEqual(frames, [.goodbye])
+        expectEqual(decoder.skipped, 2)
         func refused(_ bytes: [UInt8], by decoder: FrameDecoder = .open) -> FrameError? {
             var decoder = decoder
             return #expect(throws: FrameError.self) { try decoder.decode(bytes[...], into: &frames) }
         }
-        #expect(refused(frame(3, [], requiredFlags: 4)) == .requiredFlags(4))
-        #expect(refused(frame(2, [], version: 2)) == .version(2))
-        #expect(refused(frame(3, [], version: 2)) == .version(2))
-        #expect(refused(frame(2, []), by: FrameDecoder()) == .version(1), "before a version is agreed on")
-        #expect(refused(frame(3, [0])) == .malformed(FieldError("later field", "must ascend from 1")))
-        #expect(refused(frame(4, [0x80])) == .malformed(FieldError("request id", "must be complete")))
-        #expect(refused(frame(1, [2, 1])) == .malformed(FieldError("highest version", "must not be below the lowest")))
-        #expect(refused(frame(6, [1, 2, 0])) == .malformed(FieldError("error text", "must be complete")))
+        expectEqual(refused(frame(3, [], requiredFlags: 4)), .requiredFlags(4))
+        expectEqual(refused(frame(2, [], version: 2)), .version(2))
+        expectEqual(refused(frame(3, [], version: 2)), .version(2))
+        expectEqual(refused(frame(2, []), by: FrameDecoder()), .version(1), "before a version is agreed on")
+        expectEqual(refused(frame(3, [0])), .malformed(FieldError("later field", "must ascend from 1")))
+        expectEqual(refused(frame(4, [0x80])), .malformed(FieldError("request id", "must be complete")))
+        expectEqual(
+            refused(frame(1, [2, 1])),
+            .malformed(FieldError("highest version", "must not be below the lowest"))
+        )
+        expectEqual(refused(frame(6, [1, 2, 0])), .malformed(FieldError("error text", "must be complete")))
     }
 
     @Test("Frames after a hello wait until its version is accepted")
@@ -165,8 +168,8 @@ struct FrameTests {
             decoder.accept(version: 1)
             return (first, try decoder.next(&rest))
         }
-        #expect(first == sample.frames[0])
-        #expect(second == sample.frames[1])
+        expectEqual(first, sample.frames[0])
+        expectEqual(second, sample.frames[1])
     }
 
     @Test("Messages share frames up to the target size and keep their order")
@@ -177,7 +180,7 @@ struct FrameTests {
         for message in sent { try encoder.append(message) }
         let bytes = encoder.takeBytes()
         let frames = try frames(in: bytes)
-        #expect(encoder.waitingBytes == 0)
+        expectEqual(encoder.waitingBytes, 0)
         #expect(encoder.takeBytes().isEmpty)
         for case .messages(let batch) in frames.dropLast() {
             #expect((1_000 - FrameHeader.bytes..<4_000).contains(batch.remainingBytes))
@@ -197,8 +200,8 @@ struct FrameTests {
             }
             var bytes: [UInt8] = []
             encoder.drain { bytes = Array($0) }
-            #expect(bytes == other.takeBytes())
-            #expect(encoder.waitingBytes == 0)
+            expectEqual(bytes, other.takeBytes())
+            expectEqual(encoder.waitingBytes, 0)
         }
     }
 

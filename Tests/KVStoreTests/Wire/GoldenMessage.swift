@@ -76,7 +76,7 @@ struct GoldenMessage: CustomStringConvertible, Sendable {
         commit: LogIndex(8)
     )
     private static let requestBytes: [UInt8] =
-        [5, 9, 8, 4] + [0, 9, 0xAA, 0xBB] + [2, 0] + [0, 16 * 4 + 2] + members + [0, 1]
+        Array([[5, 9, 8, 4], [0, 9, 0xAA, 0xBB], [2, 0], [0, 16 * 4 + 2], members, [0, 1]].joined())
 
     private static let bundle = HeartbeatBundle(
         from: NodeID(1),

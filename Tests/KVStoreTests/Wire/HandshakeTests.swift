@@ -30,9 +30,9 @@ struct HandshakeTests {
         var handshake = Handshake(hello(1, versions: versions), expecting: NodeID(2))
         let agreement = try? handshake.receive(frame)
         if case .agreed(let agreed) = handshake.state {
-            #expect(agreement == agreed)
+            expectEqual(agreement, agreed)
         } else {
-            #expect(agreement == nil)
+            expectNil(agreement)
         }
         return handshake.state
     }
@@ -47,29 +47,29 @@ struct HandshakeTests {
             var called = Handshake(hello(2, versions: others), expecting: nil)
             let one = try caller.receive(.hello(called.hello))
             let two = try called.receive(.hello(caller.hello))
-            #expect(one.version == version)
-            #expect(two.version == version)
-            #expect(one.peer == called.hello)
-            #expect(two.peer == caller.hello)
-            #expect(caller.state == .agreed(one))
+            expectEqual(one.version, version)
+            expectEqual(two.version, version)
+            expectEqual(one.peer, called.hello)
+            expectEqual(two.peer, caller.hello)
+            expectEqual(caller.state, .agreed(one))
         }
     }
 
     @Test("Every other handshake fails with a specific reason")
     func failures() {
-        #expect(response(to: .hello(hello(2, versions: 2...3))) == .failed(.noCommonVersion(2...3, own: 1...1)))
-        #expect(response(to: .hello(hello(2)), versions: 2...3) == .failed(.noCommonVersion(1...1, own: 2...3)))
+        expectEqual(response(to: .hello(hello(2, versions: 2...3))), .failed(.noCommonVersion(2...3, own: 1...1)))
+        expectEqual(response(to: .hello(hello(2)), versions: 2...3), .failed(.noCommonVersion(1...1, own: 2...3)))
         let other = ClusterID(78)
-        #expect(response(to: .hello(hello(2, cluster: 78))) == .failed(.otherCluster(other, own: ClusterID(77))))
-        #expect(response(to: .hello(hello(3))) == .failed(.otherNode(NodeID(3), expected: NodeID(2))))
-        #expect(response(to: .hello(hello(1))) == .failed(.connectedToItself))
-        #expect(response(to: .hello(hello(1, incarnation: 5))) == .failed(.ownNode(incarnation: 5)))
-        #expect(response(to: .hello(hello(2, traffic: .bulk))) == .failed(.otherTraffic(.bulk, own: .consensus)))
+        expectEqual(response(to: .hello(hello(2, cluster: 78))), .failed(.otherCluster(other, own: ClusterID(77))))
+        expectEqual(response(to: .hello(hello(3))), .failed(.otherNode(NodeID(3), expected: NodeID(2))))
+        expectEqual(response(to: .hello(hello(1))), .failed(.connectedToItself))
+        expectEqual(response(to: .hello(hello(1, incarnation: 5))), .failed(.ownNode(incarnation: 5)))
+        expectEqual(response(to: .hello(hello(2, traffic: .bulk))), .failed(.otherTraffic(.bulk, own: .consensus)))
         let refusal = ConnectionError(code: .handshake, text: "no")
-        #expect(response(to: .error(refusal)) == .failed(.refused(refusal)))
-        #expect(response(to: .goodbye) == .failed(.closed))
-        #expect(response(to: .request(id: 1, payload: [])) == .failed(.notAHello))
-        #expect(response(to: .reply(id: 1, payload: [])) == .failed(.notAHello))
+        expectEqual(response(to: .error(refusal)), .failed(.refused(refusal)))
+        expectEqual(response(to: .goodbye), .failed(.closed))
+        expectEqual(response(to: .request(id: 1, payload: [])), .failed(.notAHello))
+        expectEqual(response(to: .reply(id: 1, payload: [])), .failed(.notAHello))
     }
 
     @Test("Either side rejects a program that does not support the cluster's level")
@@ -99,18 +99,18 @@ struct HandshakeTests {
     @Test("A connection allows one hello")
     func again() throws {
         var handshake = Handshake(hello(1), expecting: NodeID(2))
-        #expect(handshake.state == .awaiting)
+        expectEqual(handshake.state, .awaiting)
         _ = try handshake.receive(.hello(hello(2)))
         #expect(throws: HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
-        #expect(handshake.state == .failed(.over))
+        expectEqual(handshake.state, .failed(.over))
         #expect(throws: HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
     }
 
     @Test("The peer receives the reason for a rejection")
     func reasons() {
         let error = HandshakeError.noCommonVersion(2...3, own: 1...1).connectionError
-        #expect(error.code == .handshake)
-        #expect(error.text == "no version in common: the peer uses 2 to 3, this node 1 to 1")
-        #expect(HandshakeError.refused(error).description == "the peer refuses: 1: \(error.text)")
+        expectEqual(error.code, .handshake)
+        expectEqual(error.text, "no version in common: the peer uses 2 to 3, this node 1 to 1")
+        expectEqual(HandshakeError.refused(error).description, "the peer refuses: 1: \(error.text)")
     }
 }

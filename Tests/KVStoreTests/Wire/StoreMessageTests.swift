@@ -26,14 +26,14 @@ struct StoreMessageTests {
     @Test("Every message kind has a golden sample and a number")
     func kinds() throws {
         var messages = RandomMessages(using: SplitMix(seed: 1))
-        #expect(MessageKind.allCases.map(\.rawValue) == Array(1...UInt8(RandomMessages<SplitMix>.kinds)))
+        expectEqual(MessageKind.allCases.map(\.rawValue), Array(1...UInt8(RandomMessages<SplitMix>.kinds)))
         for kind in MessageKind.allCases {
             let bytes = try encode([messages.next(kind: Int(kind.rawValue))])
             var reader = FieldReader(bytes)
             _ = try reader.number("length")
             try expectEqual(reader.byte("kind"), kind.rawValue)
         }
-        #expect(Set(GoldenMessage.all.map { $0.bytes[1] }).count == RandomMessages<SplitMix>.kinds)
+        expectEqual(Set(GoldenMessage.all.map { $0.bytes[1] }).count, RandomMessages<SplitMix>.kinds)
     }
 
     @Test("A heartbeat among many takes a few bytes")
@@ -77,7 +77,7 @@ struct StoreMessageTests {
                 accepted += 1
                 expectEqual((try? encode([message])).flatMap { try? decode($0).messages }, [message])
             }
-            #expect(batch.remainingBytes == 0)
+            expectEqual(batch.remainingBytes, 0)
         }
         #expect(accepted > 0)
     }
@@ -102,8 +102,8 @@ struct StoreMessageTests {
             guard message.trace == nil else { return }
             let traced = try StoreMessage(fields: fields + [1, 2, 0x61, 0x62])
             guard case .forwarded(let read)? = traced else { return #expect(Bool(false), "it is another message") }
-            #expect(read.trace == "ab")
-            #expect(read.content == message.content)
+            expectEqual(read.trace, "ab")
+            expectEqual(read.content, message.content)
             expectEqual(field { try StoreMessage(fields: fields + [1, 0]) }, "trace")
             expectEqual(field { try StoreMessage(fields: fields + [1, 1, 0xFF]) }, "trace")
             let longest = [UInt8](repeating: 0x61, count: 128)
@@ -120,10 +120,10 @@ struct StoreMessageTests {
             let (from, to) = (NodeID(1), NodeID(2))
             return ForwardedMessage(from: from, to: to, incarnation: 1, number: 1, content: content, trace: trace).trace
         }
-        #expect(trace(.request(PartitionID(1), []), "a") == "a")
-        #expect(trace(.request(PartitionID(1), []), "") == nil)
-        #expect(trace(.command(PartitionID(1), []), String(repeating: "a", count: 129)) == nil)
-        #expect(trace(.response([]), "a") == nil)
+        expectEqual(trace(.request(PartitionID(1), []), "a"), "a")
+        expectNil(trace(.request(PartitionID(1), []), ""))
+        expectNil(trace(.command(PartitionID(1), []), String(repeating: "a", count: 129)))
+        expectNil(trace(.response([]), "a"))
     }
 
     @Test("Kinds of a newer version are skipped and counted")
@@ -134,8 +134,8 @@ struct StoreMessageTests {
         var bytes = later[0] + (try encode([sent[0]])) + later[1]
         bytes += later[2] + (try encode([sent[1]])) + later[0]
         let read = try decode(bytes)
-        #expect(read.messages == sent)
-        #expect(read.skipped == 4)
+        expectEqual(read.messages, sent)
+        expectEqual(read.skipped, 4)
     }
 
     @Test("An error ends a batch, and earlier messages are intact")
@@ -146,9 +146,9 @@ struct StoreMessageTests {
         var batch = MessageBatch((try encode([sent]) + wrong + encode([sent]))[...])
         try expectEqual(batch.next(), sent)
         let error = #expect(throws: FieldError.self) { try batch.next() }
-        #expect(error == FieldError("to", "must be complete"))
+        expectEqual(error, FieldError("to", "must be complete"))
         try expectNil(batch.next())
-        #expect(batch.remainingBytes == 0)
+        expectEqual(batch.remainingBytes, 0)
     }
 }
 

@@ -4,6 +4,7 @@ import Glibc
 import KVStore
 import Logging
 import Raft
+import TestAssertions
 import Testing
 
 @testable import GalaNode

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// The heartbeats of many groups in one message.
@@ -23,7 +24,7 @@ struct HeartbeatBundleTests {
             let isTaken = bundle.add(message)
             #expect(isTaken)
         }
-        #expect(bundle.envelopes == heartbeats + [reply])
+        expectEqual(bundle.envelopes, heartbeats + [reply])
         #expect(!bundle.isEmpty)
     }
 
@@ -33,7 +34,7 @@ struct HeartbeatBundleTests {
         let areTaken = [
             bundle.add(envelope(1, .append(after: .origin))), bundle.add(envelope(1, .heartbeat(), to: 3)),
         ]
-        #expect(areTaken == [false, false])
+        expectEqual(areTaken, [false, false])
         #expect(bundle.isEmpty)
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import Raft
@@ -44,17 +45,17 @@ struct TermHistoryTests {
             default:
                 break
             }
-            #expect(history.lastIndex == LogIndex(model.last))
-            #expect(history.base == at(model.terms[0], model.base))
+            expectEqual(history.lastIndex, LogIndex(model.last))
+            expectEqual(history.base, at(model.terms[0], model.base))
             for (offset, term) in model.terms.enumerated() {
-                #expect(history.term(at: LogIndex(model.base + UInt64(offset))) == Term(term))
+                expectEqual(history.term(at: LogIndex(model.base + UInt64(offset))), Term(term))
             }
-            #expect(history.term(at: LogIndex(model.last + 1)) == nil)
-            if model.base > 0 { #expect(history.term(at: LogIndex(model.base - 1)) == nil) }
+            expectNil(history.term(at: LogIndex(model.last + 1)))
+            if model.base > 0 { expectNil(history.term(at: LogIndex(model.base - 1))) }
             let term = UInt64(random.number(below: 12))
             let index = UInt64(random.number(below: Int(model.last) + 3))
             let found = history.lastPosition(ofTermAtMost: Term(term), upTo: LogIndex(index))
-            #expect(found == model.lastPosition(ofTermAtMost: term, upTo: index))
+            expectEqual(found, model.lastPosition(ofTermAtMost: term, upTo: index))
             #expect(zip(history.runs, history.runs.dropFirst()).allSatisfy { $0.term < $1.term && $0.first < $1.first })
         }
     }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// Traps of commitment and of the log. Each is a mistake that real implementations have made.
@@ -12,16 +13,16 @@ struct CommitTraps {
         for follower in [2, 3] as [UInt64] {
             leader.receive(.appended(AppendAcknowledgement(match: LogIndex(2))), from: follower, term: 3)
         }
-        #expect(leader.core.status.committed == LogIndex(0))
+        expectEqual(leader.core.status.committed, LogIndex(0))
         leader.receive(.appended(AppendAcknowledgement(match: LogIndex(3))), from: 2, term: 3)
-        #expect(leader.core.status.committed == LogIndex(3), "its own entry commits, and the old ones with it")
+        expectEqual(leader.core.status.committed, LogIndex(3), "its own entry commits, and the old ones with it")
     }
 
     @Test("2. A new leader writes an entry of its own, and reads wait until it commits")
     func readsWaitForOwnEntry() throws {
         var leader = Replica(1, restoring: restored([1], term: 1, commit: 1, applied: 1))
         leader.lead(votes: [2])
-        #expect(leader.core.status.last == at(2, 2))
+        expectEqual(leader.core.status.last, at(2, 2))
         try leader.core.requestRead(ReadToken(1))
         let early = leader.takeSent().filter {
             if case .heartbeat(let beat) = $0.message { beat.readRound != .none } else { false }
@@ -30,7 +31,7 @@ struct CommitTraps {
         leader.acknowledge(2)
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 2)
         leader.settle()
-        #expect(leader.reads == [.ready(ReadToken(1), index: LogIndex(2))])
+        expectEqual(leader.reads, [.ready(ReadToken(1), index: LogIndex(2))])
     }
 
     @Test("Entries stay in memory for a member that lacks them, and for no other")
@@ -46,13 +47,13 @@ struct CommitTraps {
             leader.sync()
             leader.acknowledge(2)
             leader.settle()
-            #expect(leader.core.appliedIndex == leader.core.status.last.index)
-            #expect(leader.core.cachedBytes == count * size)
+            expectEqual(leader.core.appliedIndex, leader.core.status.last.index)
+            expectEqual(leader.core.cachedBytes, count * size)
         }
         leader.acknowledge(3)
         _ = try leader.core.propose(command)
         leader.sync()
-        #expect(leader.core.cachedBytes == size)
+        expectEqual(leader.core.cachedBytes, size)
     }
 
     @Test("4. A vote is not sent before it is durable")
@@ -64,9 +65,9 @@ struct CommitTraps {
             term: 1
         )
         #expect(voter.takeSent().isEmpty)
-        #expect(voter.writes.map(\.hardState) == [HardState(term: Term(1), vote: NodeID(1), commit: .zero)])
+        expectEqual(voter.writes.map(\.hardState), [HardState(term: Term(1), vote: NodeID(1), commit: .zero)])
         voter.sync()
-        #expect(voter.sent.map(\.message) == [.voteReply(VoteReply(isGranted: true, committed: .origin))])
+        expectEqual(voter.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
     }
 
     @Test("4. A term is written no later than its entries")
@@ -74,9 +75,9 @@ struct CommitTraps {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(3, 1)]), from: 1, term: 3)
         follower.take()
-        #expect(follower.writes.count == 1)
-        #expect(follower.writes.first?.hardState.term == Term(3))
-        #expect(follower.writes.first?.entries == [entry(3, 1)])
+        expectEqual(follower.writes.count, 1)
+        expectEqual(follower.writes.first?.hardState.term, Term(3))
+        expectEqual(follower.writes.first?.entries, [entry(3, 1)])
         #expect(follower.sent.isEmpty, "the acknowledgement waits")
     }
 
@@ -88,7 +89,7 @@ struct CommitTraps {
         let early = candidate.takeSent().filter { if case .voteRequest = $0.message { true } else { false } }
         #expect(early.isEmpty)
         candidate.sync()
-        #expect(candidate.sent.count == 2)
+        expectEqual(candidate.sent.count, 2)
     }
 
     @Test("5. A late append that ends before the log does truncates nothing")
@@ -96,9 +97,9 @@ struct CommitTraps {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1), entry(1, 2), entry(1, 3)]), from: 1, term: 1)
         follower.receive(.append(after: .origin, [entry(1, 1)]), from: 1, term: 1)
-        #expect(follower.core.status.last == at(1, 3))
+        expectEqual(follower.core.status.last, at(1, 3))
         follower.receive(.append(after: at(1, 1), [entry(2, 2)]), from: 3, term: 2)
-        #expect(follower.core.status.last == at(2, 2), "a conflict does")
+        expectEqual(follower.core.status.last, at(2, 2), "a conflict does")
     }
 
     @Test("5. No message replaces an entry at or below the commit index")
@@ -106,8 +107,8 @@ struct CommitTraps {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1), entry(1, 2)], commit: 2), from: 1, term: 1)
         follower.receive(.append(after: at(1, 1), [entry(2, 2)]), from: 3, term: 2)
-        #expect(follower.core.status.last == at(1, 2))
-        #expect(follower.core.rejections[.contradictsCommitted] == 1)
+        expectEqual(follower.core.status.last, at(1, 2))
+        expectEqual(follower.core.rejections[.contradictsCommitted], 1)
     }
 
     @Test("6. A heartbeat's commit index does not exceed the follower's acknowledged index")
@@ -115,14 +116,14 @@ struct CommitTraps {
         var leader = Replica(1)
         leader.lead(votes: [2])
         leader.acknowledge(2)
-        #expect(leader.core.status.committed == LogIndex(1))
+        expectEqual(leader.core.status.committed, LogIndex(1))
         leader.sent.removeAll()
         leader.tick()
         let commits = leader.takeSent().compactMap { envelope -> String? in
             guard case .heartbeat(let heartbeat) = envelope.message else { return nil }
             return "\(envelope.to) \(heartbeat.commit)"
         }
-        #expect(commits == ["2 1", "3 0"])
+        expectEqual(commits, ["2 1", "3 0"])
     }
 
     @Test("7. A write that ends late does not vouch for entries that have been replaced")
@@ -134,12 +135,12 @@ struct CommitTraps {
         follower.take()
         let (first, second) = (follower.writes[0].id, follower.writes[1].id)
         follower.core.persisted(through: first)
-        #expect(follower.core.durableIndex == LogIndex(1), "only the common prefix of both writes")
+        expectEqual(follower.core.durableIndex, LogIndex(1), "only the common prefix of both writes")
         let late = follower.takeSent()
-        #expect(late.map(\.term) == [Term(1)], "the acknowledgement of the first term, for the first leader alone")
+        expectEqual(late.map(\.term), [Term(1)], "the acknowledgement of the first term, for the first leader alone")
         follower.core.persisted(through: second)
-        #expect(follower.core.durableIndex == LogIndex(3))
-        #expect(follower.takeSent().map(\.message) == [.appended(AppendAcknowledgement(match: LogIndex(3)))])
+        expectEqual(follower.core.durableIndex, LogIndex(3))
+        expectEqual(follower.takeSent().map(\.message), [.appended(AppendAcknowledgement(match: LogIndex(3)))])
     }
 
     @Test("7. Completions out of order and doubled strand nothing")
@@ -153,8 +154,8 @@ struct CommitTraps {
         follower.core.persisted(through: second)
         follower.core.persisted(through: first)
         follower.core.persisted(through: second)
-        #expect(follower.core.durableIndex == LogIndex(2))
-        #expect(follower.takeSent().count == 2, "each append is acknowledged, once")
+        expectEqual(follower.core.durableIndex, LogIndex(2))
+        expectEqual(follower.takeSent().count, 2, "each append is acknowledged, once")
     }
 
     @Test("11. A window whose messages were all lost still makes progress")
@@ -169,8 +170,9 @@ struct CommitTraps {
         _ = leader.takeSent()  // Lost, all of them.
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: .none)), from: 2, term: 1)
         let probe = try #require(leader.takeSent().last { $0.to == NodeID(2) })
-        #expect(
-            probe.message == .append(after: at(1, 3), commit: 1),
+        expectEqual(
+            probe.message,
+            .append(after: at(1, 3), commit: 1),
             "beside the full window, to probe for missing entries"
         )
         let rejection = AppendRejection(rejected: LogIndex(3), hint: at(1, 1))
@@ -179,8 +181,8 @@ struct CommitTraps {
             Issue.record("the follower must be sent its missing entries")
             return
         }
-        #expect(again.previous == at(1, 1))
-        #expect(again.entries.map(\.index) == [LogIndex(2)])
+        expectEqual(again.previous, at(1, 1))
+        expectEqual(again.entries.map(\.index), [LogIndex(2)])
     }
 
     @Test("13. The cap on uncommitted bytes outlives a change of term")
@@ -213,6 +215,6 @@ struct CommitTraps {
             try leader.core.propose([[UInt8](repeating: 0, count: 10)])
         }
         leader.acknowledge(2)
-        #expect(leader.core.uncommittedBytes == 0)
+        expectEqual(leader.core.uncommittedBytes, 0)
     }
 }

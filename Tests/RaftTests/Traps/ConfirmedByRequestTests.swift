@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// A request that carries its sender's term replaces a heartbeat round: the sender has not voted in a later term.
@@ -71,8 +72,8 @@ struct ReadRoundTests {
         #expect(Self.heartbeats(&leader).isEmpty)
         try leader.core.requestRead(ReadToken(2), witness: NodeID(2), in: Term(2))
         try leader.core.requestRead(ReadToken(3), witness: NodeID(4), in: Term(1))
-        #expect(Self.heartbeats(&leader) == [2, 3])
-        #expect(leader.reads == [.ready(ReadToken(1), index: LogIndex(1))])
+        expectEqual(Self.heartbeats(&leader), [2, 3])
+        expectEqual(leader.reads, [.ready(ReadToken(1), index: LogIndex(1))])
     }
 
     @Test("A round goes to the follower that answered first, and to all once it is late")
@@ -82,19 +83,19 @@ struct ReadRoundTests {
             leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(round))), from: follower, term: 1)
         }
         try leader.core.requestRead(ReadToken(1))
-        #expect(Self.heartbeats(&leader) == [2, 3])
+        expectEqual(Self.heartbeats(&leader), [2, 3])
         reply(1, from: 3)
         reply(1, from: 2)
         try leader.core.requestRead(ReadToken(2))
-        #expect(Self.heartbeats(&leader) == [3])
+        expectEqual(Self.heartbeats(&leader), [3])
         leader.tick()
         #expect(Self.heartbeats(&leader).isEmpty)
-        #expect(leader.reads.count == 1)
+        expectEqual(leader.reads.count, 1)
         leader.tick()
-        #expect(Self.heartbeats(&leader) == [2, 3])
+        expectEqual(Self.heartbeats(&leader), [2, 3])
         reply(2, from: 2)
         try leader.core.requestRead(ReadToken(3))
-        #expect(Self.heartbeats(&leader) == [2])
-        #expect(leader.reads.count == 2)
+        expectEqual(Self.heartbeats(&leader), [2])
+        expectEqual(leader.reads.count, 2)
     }
 }

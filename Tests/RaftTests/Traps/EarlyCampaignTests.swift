@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// A replica that sees the leader's process die campaigns immediately. This must not disrupt other replicas or its own
@@ -22,7 +23,7 @@ struct EarlyCampaignTests {
         var replica = preCandidate
         replica.receive(.granted(preVote: 2), from: 3, term: 1)
         replica.receive(.granted(preVote: 2), from: 4, term: 1)
-        #expect(replica.core.role == .candidate)
+        expectEqual(replica.core.role, .candidate)
         replica.sync()
         return replica
     }
@@ -33,7 +34,7 @@ struct EarlyCampaignTests {
         candidate.receive(.granted(preVote: 2), from: 5, term: 1)
         // The votes are on their way: they need a round trip and a write on every voter's disk.
         candidate.tick(5)
-        #expect(candidate.core.role == .candidate, "an early campaign lasts half an election time-out at least")
+        expectEqual(candidate.core.role, .candidate, "an early campaign lasts half an election time-out at least")
     }
 
     @Test("A replica that has voted does not campaign on a response to its earlier pre-vote")
@@ -41,21 +42,21 @@ struct EarlyCampaignTests {
         var voter = Self.preCandidate
         let request = VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin)
         voter.receive(.voteRequest(request), from: 3, term: 2)
-        #expect(voter.core.vote == NodeID(3))
+        expectEqual(voter.core.vote, NodeID(3))
         voter.sync()
         let refusal = PreVoteReply(prospectiveTerm: Term(2), isGranted: false, committed: .origin)
         voter.receive(.preVoteReply(refusal), from: 4, term: 1)
         voter.tick(5)
-        #expect(voter.core.role == .follower, "it has just voted for 3")
+        expectEqual(voter.core.role, .follower, "it has just voted for 3")
     }
 
     @Test("An early campaign that a later term ends is tried again early, as an early pre-vote is")
     func refusedByLaterTerm() {
         var candidate = Self.candidate
         candidate.receive(.voteReply(VoteReply(isGranted: false, committed: .origin)), from: 5, term: 7)
-        #expect(candidate.core.term == Term(7))
+        expectEqual(candidate.core.term, Term(7))
         candidate.tick(5)
-        #expect(candidate.core.role == .preCandidate)
+        expectEqual(candidate.core.role, .preCandidate)
     }
 
     @Test(

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// Effects that a runtime takes ahead of the others.
@@ -21,13 +22,13 @@ struct EarlyEffectsTests {
         let early = leader.core.takeMessages()
         #expect(early.contains { $0.to == NodeID(2) })
         leader.receive(.appended(AppendAcknowledgement(match: LogIndex(2))), from: 2, term: 1)
-        #expect(leader.core.committedIndex == LogIndex(1))
+        expectEqual(leader.core.committedIndex, LogIndex(1))
         let effects = leader.core.takeEffects()
         #expect(effects.messages.isEmpty)
         let write = try #require(effects.persist)
-        #expect(write.entries.map(\.index) == [LogIndex(2)])
+        expectEqual(write.entries.map(\.index), [LogIndex(2)])
         leader.core.persisted(through: write.id)
-        #expect(leader.core.committedIndex == LogIndex(2))
+        expectEqual(leader.core.committedIndex, LogIndex(2))
     }
 
     @Test("Messages do not overtake the notice that a replica leads no longer")
@@ -47,17 +48,17 @@ struct EarlyEffectsTests {
         _ = try leader.core.propose([1])
         leader.sync()
         let none = leader.core.takeCommitted()
-        #expect(none == nil, "no other replica has the entry")
+        expectNil(none, "no other replica has the entry")
         leader.receive(.appended(AppendAcknowledgement(match: LogIndex(2))), from: 2, term: 1)
         let batch = leader.core.takeCommitted()
-        #expect(batch?.first == LogIndex(2))
-        #expect(batch?.last == LogIndex(2))
+        expectEqual(batch?.first, LogIndex(2))
+        expectEqual(batch?.last, LogIndex(2))
         let again = leader.core.takeCommitted()
-        #expect(again == nil)
+        expectNil(again)
         leader.take()
-        #expect(leader.committed == nil)
+        expectNil(leader.committed)
         leader.core.applied(through: LogIndex(2))
-        #expect(leader.core.appliedIndex == LogIndex(2))
+        expectEqual(leader.core.appliedIndex, LogIndex(2))
     }
 
     @Test("A leader's reads are handed out once, and do not overtake the notice that it leads no longer")
@@ -67,7 +68,7 @@ struct EarlyEffectsTests {
         leader.settle()
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 1)
         let early = leader.core.takeReadsOfLeader()
-        #expect(early == [.ready(ReadToken(1), index: LogIndex(1))])
+        expectEqual(early, [.ready(ReadToken(1), index: LogIndex(1))])
         leader.take()
         #expect(leader.reads.isEmpty)
         try leader.core.requestRead(ReadToken(2))
@@ -78,7 +79,7 @@ struct EarlyEffectsTests {
         #expect(late.isEmpty)
         leader.notices.removeAll()
         leader.take()
-        #expect(leader.reads == [.ready(ReadToken(2), index: LogIndex(1))])
+        expectEqual(leader.reads, [.ready(ReadToken(2), index: LogIndex(1))])
         #expect(leader.notices.contains(.steppedDown(Term(1), .laterTerm)))
     }
 }

@@ -28,7 +28,7 @@ struct ElectionTraps {
         #expect(leader.reads.isEmpty, "round 1 of term 1 is not round 1 of term 5")
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 5)
         leader.settle()
-        #expect(leader.reads == [.ready(ReadToken(2), index: LogIndex(2))])
+        expectEqual(leader.reads, [.ready(ReadToken(2), index: LogIndex(2))])
     }
 
     @Test("3. A follower ignores read responses from before its restart")
@@ -50,9 +50,9 @@ struct ElectionTraps {
         var voter = Replica(2)
         voter.receive(preVote(8), from: 3, term: 7)
         voter.take()
-        #expect(voter.core.term == .zero)
+        expectEqual(voter.core.term, .zero)
         #expect(voter.writes.isEmpty)
-        #expect(voter.sent.map(\.message) == [.granted(preVote: 8)])
+        expectEqual(voter.sent.map(\.message), [.granted(preVote: 8)])
     }
 
     @Test("8. A pre-vote of an earlier term is refused, not dropped, and so carries the term back")
@@ -60,13 +60,13 @@ struct ElectionTraps {
         var voter = Replica(2, restoring: restored([], term: 9))
         voter.receive(preVote(4), from: 3, term: 3)
         let reply = voter.takeSent()
-        #expect(reply.map(\.term) == [Term(9)])
+        expectEqual(reply.map(\.term), [Term(9)])
         let refusal = PreVoteReply(prospectiveTerm: Term(4), isGranted: false, committed: .origin)
-        #expect(reply.map(\.message) == [.preVoteReply(refusal)])
+        expectEqual(reply.map(\.message), [.preVoteReply(refusal)])
         var candidate = Replica(3, restoring: restored([], term: 3))
         candidate.core.campaign()
         candidate.receive(.preVoteReply(refusal), from: 2, term: 9)
-        #expect(candidate.core.term == Term(9), "the next attempt can succeed")
+        expectEqual(candidate.core.term, Term(9), "the next attempt can succeed")
     }
 
     @Test("8. A voter whose term is behind can grant a pre-vote")
@@ -74,7 +74,7 @@ struct ElectionTraps {
         var candidate = Replica(1, restoring: restored([2], term: 6))
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 7), from: 2, term: 2)
-        #expect(candidate.core.role == .candidate)
+        expectEqual(candidate.core.role, .candidate)
     }
 
     @Test("8. A voter that considers itself a learner in an old term can still grant a vote")
@@ -85,11 +85,11 @@ struct ElectionTraps {
         )
         var voter = Replica(1, joining)
         voter.receive(preVote(7, last: at(5, 9)), from: 2, term: 6)
-        #expect(voter.takeSent().last.map { [$0.message] } == [.granted(preVote: 7)])
+        expectEqual(voter.takeSent().last.map { [$0.message] }, [.granted(preVote: 7)])
         var candidate = Replica(2, restoring: restored([5], term: 6))
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 7), from: 1, term: 0)
-        #expect(candidate.core.role == .candidate)
+        expectEqual(candidate.core.role, .candidate)
     }
 
     @Test("9. An isolated replica that has reached a later term can come back")
@@ -98,10 +98,10 @@ struct ElectionTraps {
         leader.lead(votes: [2])
         var isolated = Replica(3, restoring: restored([], term: 5))
         isolated.receive(.heartbeat(), from: 1, term: 1)
-        #expect(isolated.takeSent().map(\.message) == [.staleTerm(StaleTermNotice())])
+        expectEqual(isolated.takeSent().map(\.message), [.staleTerm(StaleTermNotice())])
         leader.receive(.staleTerm(StaleTermNotice()), from: 3, term: 5)
-        #expect(leader.core.role == .follower)
-        #expect(leader.core.term == Term(5), "its next leadership is of a term that the other accepts")
+        expectEqual(leader.core.role, .follower)
+        expectEqual(leader.core.term, Term(5), "its next leadership is of a term that the other accepts")
     }
 
     @Test("9. A leader that is heard is protected: no vote, no term")
@@ -111,10 +111,10 @@ struct ElectionTraps {
         follower.take()
         let request = VoteRequest(lastEntry: at(8, 8), isTransfer: false, committed: .origin)
         follower.receive(.voteRequest(request), from: 3, term: 9)
-        #expect(follower.core.term == Term(1))
+        expectEqual(follower.core.term, Term(1))
         follower.receive(preVote(2, last: at(1, 8)), from: 3, term: 1)
         let refusal = PreVoteReply(prospectiveTerm: Term(2), isGranted: false, committed: .origin)
-        #expect(follower.takeSent().last?.message == .preVoteReply(refusal))
+        expectEqual(follower.takeSent().last?.message, .preVoteReply(refusal))
     }
 
     @Test("28. With leases, a replica that has just started does not vote: it may have granted one")
@@ -125,11 +125,11 @@ struct ElectionTraps {
         let request = Message.voteRequest(VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin))
         voter.receive(request, from: 2, term: 1)
         voter.sync()
-        #expect(voter.core.term == .zero)
+        expectEqual(voter.core.term, .zero)
         voter.tick(10)
         voter.receive(request, from: 2, term: 1)
         voter.sync()
-        #expect(voter.sent.map(\.message) == [.voteReply(VoteReply(isGranted: true, committed: .origin))])
+        expectEqual(voter.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
     }
 
     @Test("28. A lease that was granted outlives the entry into a later term")
@@ -140,14 +140,14 @@ struct ElectionTraps {
         voter.receive(.heartbeat(round: 1), from: 1, term: 6)
         let late = PreVoteReply(prospectiveTerm: Term(8), isGranted: false, committed: .origin)
         voter.receive(.preVoteReply(late), from: 3, term: 7)
-        #expect(voter.core.term == Term(7))
+        expectEqual(voter.core.term, Term(7))
         let request = Message.voteRequest(VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin))
         voter.receive(request, from: 3, term: 7)
         voter.sync()
-        #expect(voter.core.vote == nil)
+        expectNil(voter.core.vote)
         voter.tick(10)
         voter.receive(request, from: 3, term: 7)
-        #expect(voter.core.vote == NodeID(3))
+        expectEqual(voter.core.vote, NodeID(3))
     }
 
     @Test("12. A deferred order to take over is dropped on quiescence")
@@ -158,9 +158,9 @@ struct ElectionTraps {
         target.receive(.campaignNow(CampaignNow()), from: 1, term: 6)
         target.receive(.quiesce(Quiesce(lastEntry: at(6, 2))), from: 1, term: 6)
         target.settle()
-        #expect(target.core.role == .follower)
+        expectEqual(target.core.role, .follower)
         #expect(target.core.isQuiet)
-        #expect(target.core.appliedIndex == LogIndex(2))
+        expectEqual(target.core.appliedIndex, LogIndex(2))
     }
 
     @Test("A learner that was left awake contacts its group")
@@ -175,7 +175,7 @@ struct ElectionTraps {
         learner.sent.removeAll()
         learner.tick(20)
         let messages = learner.takeSent()
-        #expect(messages.map(\.to) == [NodeID(1), NodeID(2)])
+        expectEqual(messages.map(\.to), [NodeID(1), NodeID(2)])
         #expect(messages.allSatisfy { $0.message == .wakeRequest(WakeRequest()) })
     }
 
@@ -191,16 +191,16 @@ struct ElectionTraps {
         var candidate = Replica(1, joint)
         candidate.core.campaign()
         candidate.settle()
-        #expect(candidate.core.role == .preCandidate, "the only voter of one half does not elect itself")
+        expectEqual(candidate.core.role, .preCandidate, "the only voter of one half does not elect itself")
         candidate.receive(.granted(preVote: 1), from: 3, term: 0)
         candidate.sync()
-        #expect(candidate.core.role == .candidate)
+        expectEqual(candidate.core.role, .candidate)
         candidate.receive(.voteReply(VoteReply(isGranted: true, committed: .origin)), from: 3, term: 1)
         candidate.settle()
-        #expect(candidate.core.role == .leader)
-        #expect(candidate.core.status.committed == .zero, "nor does it commit alone")
+        expectEqual(candidate.core.role, .leader)
+        expectEqual(candidate.core.status.committed, .zero, "nor does it commit alone")
         candidate.acknowledge(2)
-        #expect(candidate.core.status.committed == LogIndex(1))
+        expectEqual(candidate.core.status.committed, LogIndex(1))
     }
 
     @Test("12. A transfer waits until the target has everything, and holds proposals")
@@ -241,11 +241,11 @@ struct ElectionTraps {
         target.receive(.campaignNow(CampaignNow()), from: 1, term: 1)
         target.sync()
         let request = VoteRequest(lastEntry: .origin, isTransfer: true, committed: .origin)
-        #expect(target.sent.suffix(2).map(\.message) == [.voteRequest(request), .voteRequest(request)])
+        expectEqual(target.sent.suffix(2).map(\.message), [.voteRequest(request), .voteRequest(request)])
         var voter = Replica(3)
         voter.receive(.heartbeat(), from: 1, term: 1)
         voter.receive(.voteRequest(request), from: 2, term: 2)
         voter.sync()
-        #expect(voter.sent.last?.message == .voteReply(VoteReply(isGranted: true, committed: .origin)))
+        expectEqual(voter.sent.last?.message, .voteReply(VoteReply(isGranted: true, committed: .origin)))
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// Traps of changing members.
@@ -27,13 +28,13 @@ struct MembershipTraps {
         replica.tick(100)
         replica.core.campaign()
         replica.take()
-        #expect(replica.core.role == .follower)
+        expectEqual(replica.core.role, .follower)
         #expect(replica.sent.allSatisfy { $0.message == .wakeRequest(WakeRequest()) })
         replica.sent.removeAll()
         replica.core.applied(through: LogIndex(1))
         replica.core.campaign()
-        #expect(replica.core.role == .preCandidate)
-        #expect(Set(replica.takeSent().map(\.to)) == [NodeID(2), NodeID(3), NodeID(4)], "both halves get a request")
+        expectEqual(replica.core.role, .preCandidate)
+        expectEqual(Set(replica.takeSent().map(\.to)), [NodeID(2), NodeID(3), NodeID(4)], "both halves get a request")
     }
 
     @Test("14. A candidate learns the others' commit index and applies up to it first")
@@ -52,10 +53,10 @@ struct MembershipTraps {
         let refusal = PreVoteReply(prospectiveTerm: Term(2), isGranted: false, committed: at(1, 2))
         survivor.receive(.preVoteReply(refusal), from: 2, term: 1)
         survivor.settle()
-        #expect(survivor.core.configuration == .voters(1))
+        expectEqual(survivor.core.configuration, .voters(1))
         survivor.core.campaign()
         survivor.settle()
-        #expect(survivor.core.role == .leader, "the removed voter, whose log is longer, is not needed any more")
+        expectEqual(survivor.core.role, .leader, "the removed voter, whose log is longer, is not needed any more")
     }
 
     @Test("15. Any leader leaves a joint configuration, however often leadership changes")
@@ -67,7 +68,7 @@ struct MembershipTraps {
         leader.acknowledge(2)
         leader.settle()
         let proposed = leader.core.status.last.index
-        #expect(proposed == LogIndex(3), "behind its own first entry")
+        expectEqual(proposed, LogIndex(3), "behind its own first entry")
         leader.receive(.staleTerm(StaleTermNotice()), from: 3, term: 9)
         leader.lead(votes: [2])
         leader.acknowledge(2)
@@ -75,7 +76,7 @@ struct MembershipTraps {
         leader.acknowledge(2)
         leader.settle()
         #expect(!leader.core.configuration.isJoint)
-        #expect(leader.core.configuration.retired == [NodeID(3)])
+        expectEqual(leader.core.configuration.retired, [NodeID(3)])
     }
 
     @Test("15. A transfer only delays leaving")
@@ -87,13 +88,13 @@ struct MembershipTraps {
         try leader.core.transferLeadership(to: NodeID(3))
         leader.acknowledge(2)
         leader.settle()
-        #expect(leader.core.status.last.index == LogIndex(2), "nothing is proposed while leadership is handed over")
+        expectEqual(leader.core.status.last.index, LogIndex(2), "nothing is proposed while leadership is handed over")
         for _ in 0..<10 {
             leader.tick()
             leader.receive(.heartbeatReply(HeartbeatReply(readRound: .none)), from: 2, term: 2)
         }
         leader.settle()
-        #expect(leader.core.status.last.index == LogIndex(3), "it was aborted, and the leader tries again")
+        expectEqual(leader.core.status.last.index, LogIndex(3), "it was aborted, and the leader tries again")
     }
 
     @Test("16. A learner votes on request: it may already be a voter without knowing")
@@ -106,7 +107,7 @@ struct MembershipTraps {
         let request = VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin)
         learner.receive(.voteRequest(request), from: 2, term: 1)
         learner.sync()
-        #expect(learner.sent.map(\.message) == [.voteReply(VoteReply(isGranted: true, committed: .origin))])
+        expectEqual(learner.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
     }
 
     @Test("17. A snapshot brings its configuration")
@@ -116,13 +117,13 @@ struct MembershipTraps {
         #expect(newcomer.core.wantsSnapshot(metadata))
         newcomer.receive(.installSnapshot(InstallSnapshot(metadata: metadata)), from: 1, term: 2)
         newcomer.take()
-        #expect(newcomer.writes.first?.snapshot == metadata)
+        expectEqual(newcomer.writes.first?.snapshot, metadata)
         #expect(newcomer.sent.isEmpty, "nothing is acknowledged before the snapshot is installed")
         newcomer.sync()
-        #expect(newcomer.core.configuration == joint)
-        #expect(newcomer.sent.map(\.message) == [.appended(AppendAcknowledgement(match: LogIndex(9)))])
+        expectEqual(newcomer.core.configuration, joint)
+        expectEqual(newcomer.sent.map(\.message), [.appended(AppendAcknowledgement(match: LogIndex(9)))])
         newcomer.core.campaign()
-        #expect(newcomer.core.role == .preCandidate)
+        expectEqual(newcomer.core.role, .preCandidate)
     }
 
     @Test("18. A leader that was removed hands over once its removal is committed, and not before")
@@ -135,17 +136,17 @@ struct MembershipTraps {
         leader.sync()
         leader.acknowledge(2, 3)
         leader.settle()
-        #expect(leader.core.role == .leader, "it leads the way out of the joint configuration")
+        expectEqual(leader.core.role, .leader, "it leads the way out of the joint configuration")
         leader.sync()
         leader.acknowledge(2, 3)
         leader.sent.removeAll()
         leader.settle()
-        #expect(leader.core.role == .follower)
+        expectEqual(leader.core.role, .follower)
         #expect(leader.notices.contains(.steppedDown(Term(1), .removed)))
-        #expect(leader.sent.last?.message == .campaignNow(CampaignNow()), "the group need not wait for a time-out")
+        expectEqual(leader.sent.last?.message, .campaignNow(CampaignNow()), "the group need not wait for a time-out")
         leader.tick(100)
         leader.take()
-        #expect(leader.core.role == .follower, "and it never campaigns again")
+        expectEqual(leader.core.role, .follower, "and it never campaigns again")
     }
 
     @Test("19. The id of a member that was removed is never admitted again")
@@ -164,18 +165,18 @@ struct MembershipTraps {
         leader.settle()
         _ = try leader.core.propose([[1]])
         leader.settle()
-        #expect(leader.core.status.committed == leader.core.status.last.index, "it commits alone meanwhile")
+        expectEqual(leader.core.status.committed, leader.core.status.last.index, "it commits alone meanwhile")
         leader.acknowledge(2)
         leader.tick()
         leader.settle()
-        #expect(leader.core.configuration.voters == [NodeID(1)], "one newcomer alone would be needed by every quorum")
+        expectEqual(leader.core.configuration.voters, [NodeID(1)], "one newcomer alone would be needed by every quorum")
         leader.acknowledge(3)
         leader.tick()
         leader.settle()
         #expect(leader.core.configuration.isJoint)
         leader.acknowledge(2, 3)
         leader.settle()
-        #expect(leader.core.configuration == .voters(1, 2, 3))
+        expectEqual(leader.core.configuration, .voters(1, 2, 3))
         #expect(!leader.notices.contains(.configurationSettled(.voters(1, 2, 3))))
         leader.acknowledge(2)
         leader.settle()
@@ -193,7 +194,7 @@ struct MembershipTraps {
             leader.acknowledge(2)
             leader.receive(.heartbeatReply(HeartbeatReply(readRound: .none)), from: 2, term: 1)
             leader.receive(.heartbeatReply(HeartbeatReply(readRound: .none)), from: 3, term: 1)
-            #expect(leader.core.configuration.voters == [NodeID(1)])
+            expectEqual(leader.core.configuration.voters, [NodeID(1)])
         }
     }
 
@@ -206,7 +207,7 @@ struct MembershipTraps {
         #expect(follower.writes.isEmpty)
         follower.core.applied(through: LogIndex(2))
         follower.take()
-        #expect(follower.writes.last?.hardState.commit == LogIndex(2))
+        expectEqual(follower.writes.last?.hardState.commit, LogIndex(2))
     }
 
     @Test("One change at a time, and none before the leader's own first entry is applied")

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 /// Traps of reads that clients cancel.
@@ -42,7 +43,7 @@ struct ReadTraps {
             }
             leader.settle()
         }
-        #expect(leader.core.role == .leader)
-        #expect(leader.reads == [.ready(ReadToken(3), index: LogIndex(1))])
+        expectEqual(leader.core.role, .leader)
+        expectEqual(leader.reads, [.ready(ReadToken(3), index: LogIndex(1))])
     }
 }

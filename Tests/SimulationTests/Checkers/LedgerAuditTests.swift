@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 @Suite("The audit of a ledger")
@@ -55,57 +56,58 @@ struct LedgerAuditTests {
                 snapshotRead(14, at: 15, isFresh: false, .init("a", 100), .init("b", 50)),
             ]
         )
-        #expect(found == [])
+        expectEqual(found, [])
     }
 
     @Test("finds an amount that is not the sum of the commits")
     func sum() {
-        #expect(rules([opening], [snapshotRead(5, at: 20, .init("a", 99))]) == ["sum"])
+        expectEqual(rules([opening], [snapshotRead(5, at: 20, .init("a", 99))]), ["sum"])
         let doubtful = moved(2, nil, .unknown, .init("a", 7))
-        #expect(rules([opening, doubtful], [snapshotRead(5, at: 20, .init("a", 107))]) == [])
-        #expect(rules([opening, doubtful], [snapshotRead(5, at: 20, .init("a", 103))]) == ["sum"])
+        expectEqual(rules([opening, doubtful], [snapshotRead(5, at: 20, .init("a", 107))]), [])
+        expectEqual(rules([opening, doubtful], [snapshotRead(5, at: 20, .init("a", 103))]), ["sum"])
     }
 
     @Test("finds a snapshot with one half of a transfer")
     func conservation() {
         let transfer = moved(2, nil, .unknown, .init("a", -20), .init("b", 20))
-        #expect(
-            rules([opening, transfer], [snapshotRead(5, at: 20, .init("a", 80), .init("b", 50))]) == ["conservation"]
+        expectEqual(
+            rules([opening, transfer], [snapshotRead(5, at: 20, .init("a", 80), .init("b", 50))]),
+            ["conservation"]
         )
     }
 
     @Test("finds amounts out of bounds, seen or not")
     func bounds() {
         let taken = moved(2, 3, .committed(at: 20), .init("a", -130, floor: 0))
-        #expect(rules([opening, taken]) == ["bounds"])
-        #expect(rules([opening, taken], [snapshotRead(5, at: 21, .init("a", -30))]) == ["bounds", "bounds"])
-        #expect(rules([opening, moved(2, 3, .committed(at: 20), .init("a", 5, ceiling: 104))]) == ["bounds"])
+        expectEqual(rules([opening, taken]), ["bounds"])
+        expectEqual(rules([opening, taken], [snapshotRead(5, at: 21, .init("a", -30))]), ["bounds", "bounds"])
+        expectEqual(rules([opening, moved(2, 3, .committed(at: 20), .init("a", 5, ceiling: 104))]), ["bounds"])
     }
 
     @Test("finds timestamps that contradict real time")
     func realTime() {
-        #expect(rules([opening, moved(2, 3, .committed(at: 9), .init("c", 1))]) == ["real time"])
-        #expect(rules([opening], [snapshotRead(2, at: 9, .init("a", 0))]) == ["real time"])
-        #expect(rules([opening], [snapshotRead(2, at: 9, isFresh: false, .init("a", 0))]) == [])
-        #expect(rules([opening, moved(0, 3, .committed(at: 9), .init("c", 1))]) == [])
+        expectEqual(rules([opening, moved(2, 3, .committed(at: 9), .init("c", 1))]), ["real time"])
+        expectEqual(rules([opening], [snapshotRead(2, at: 9, .init("a", 0))]), ["real time"])
+        expectEqual(rules([opening], [snapshotRead(2, at: 9, isFresh: false, .init("a", 0))]), [])
+        expectEqual(rules([opening, moved(0, 3, .committed(at: 9), .init("c", 1))]), [])
     }
 
     @Test("finds a change based on a stale value")
     func seen() {
         let first = moved(2, 9, .committed(at: 20), .init("a", 1, seen: 100))
         let second = moved(2, 9, .committed(at: 21), .init("a", 1, seen: 100))
-        #expect(rules([opening, first]) == [])
-        #expect(rules([opening, first, second]) == ["read"])
+        expectEqual(rules([opening, first]), [])
+        expectEqual(rules([opening, first, second]), ["read"])
     }
 
     @Test("finds a false sold-out rejection")
     func falseRefusal() {
         let refused = moved(5, 6, .refused(key: "a"), .init("a", -100, floor: 0))
-        #expect(rules([opening, refused]) == ["false refusal"])
+        expectEqual(rules([opening, refused]), ["false refusal"])
         let concurrent = moved(4, 9, .committed(at: 20), .init("a", -1))
-        #expect(rules([opening, refused, concurrent]) == [])
+        expectEqual(rules([opening, refused, concurrent]), [])
         let before = moved(2, 3, .committed(at: 15), .init("a", 1))
-        #expect(rules([opening, before, refused, concurrent]) == ["false refusal"])
-        #expect(rules([opening, refused, moved(2, nil, .unknown, .init("a", -1))]) == [])
+        expectEqual(rules([opening, before, refused, concurrent]), ["false refusal"])
+        expectEqual(rules([opening, refused, moved(2, nil, .unknown, .init("a", -1))]), [])
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -46,7 +47,7 @@ struct LinearizabilitySearchTests {
             Issue.record("\(outcome)")
             return
         }
-        #expect(order == [2, 1, 0, 3])
+        expectEqual(order, [2, 1, 0, 3])
     }
 
     @Test("omits optional operations and includes required ones")
@@ -56,7 +57,7 @@ struct LinearizabilitySearchTests {
             Issue.record("\(outcome)")
             return
         }
-        #expect(order == [1, 2])
+        expectEqual(order, [1, 2])
     }
 
     @Test("shows a longest prefix and the operations that could not follow")
@@ -72,8 +73,8 @@ struct LinearizabilitySearchTests {
             Issue.record("\(outcome)")
             return
         }
-        #expect(order == [0, 1])
-        #expect(candidates == [2, 3])
+        expectEqual(order, [0, 1])
+        expectEqual(candidates, [2, 3])
     }
 }
 

@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -37,8 +38,8 @@ struct ListAppendPropertyTests {
         let history = SimulatedLists(transactionCount: 100, keyCount: 3, clientCount: 5, unknownPercent: 10)
             .history(using: &random)
         let read = try ListAppendHistory(jsonLines: history.jsonLines)
-        #expect(read.jsonLines == history.jsonLines)
-        #expect(read.transactions.count == history.transactions.count)
+        expectEqual(read.jsonLines, history.jsonLines)
+        expectEqual(read.transactions.count, history.transactions.count)
         #expect(ListAppendSerializability(of: read).isSerializable)
     }
 

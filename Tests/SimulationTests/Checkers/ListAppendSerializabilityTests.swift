@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 @Suite("Strict serializability of list-append transactions")
@@ -62,8 +63,8 @@ struct ListAppendSerializabilityTests {
             txn(4, 5, read("x", [1, 2]), read("y", [10]))
         )
         #expect(judgement.isSerializable)
-        #expect(judgement.committedCount == 3)
-        #expect(judgement.keyCount == 2)
+        expectEqual(judgement.committedCount, 3)
+        expectEqual(judgement.keyCount, 2)
     }
 
     @Test("holds for concurrent transactions in any order")
@@ -119,7 +120,7 @@ struct ListAppendSerializabilityTests {
             txn(0, 9, append("x", 2), append("y", 2)),
             txn(10, 11, read("x", [1, 2]), read("y", [2, 1]))
         )
-        #expect(names(judgement) == ["G0"])
+        expectEqual(names(judgement), ["G0"])
     }
 
     @Test("is broken by an aborted read")
@@ -143,7 +144,7 @@ struct ListAppendSerializabilityTests {
             txn(0, 9, append("x", 1), read("y", [2])),
             txn(0, 9, append("y", 2), read("x", [1]))
         )
-        #expect(names(judgement) == ["G1c"])
+        expectEqual(names(judgement), ["G1c"])
     }
 
     @Test("is broken by read skew")
@@ -153,7 +154,7 @@ struct ListAppendSerializabilityTests {
             txn(0, 9, read("x", [1]), read("y", [])),
             txn(10, 11, read("x", [1]), read("y", [1]))
         )
-        #expect(names(judgement) == ["G-single"])
+        expectEqual(names(judgement), ["G-single"])
     }
 
     @Test("is broken by a lost update, even if the list is never read again")
@@ -164,7 +165,7 @@ struct ListAppendSerializabilityTests {
             txn(2, 9, read("x", [1]), append("x", 3)),
             txn(10, 11, read("x", [1, 2, 3]))
         )
-        #expect(names(seen) == ["G-single"])
+        expectEqual(names(seen), ["G-single"])
         let unseen = check(
             txn(0, 1, append("x", 1)),
             txn(2, 9, read("x", [1]), append("x", 2)),
@@ -180,7 +181,7 @@ struct ListAppendSerializabilityTests {
             txn(0, 9, read("y", []), append("x", 1)),
             txn(10, 11, read("x", [1]), read("y", [1]))
         )
-        #expect(names(judgement) == ["G2"])
+        expectEqual(names(judgement), ["G2"])
     }
 
     @Test("is broken by a stale read")
@@ -190,13 +191,13 @@ struct ListAppendSerializabilityTests {
             txn(2, 3, read("x", [])),
             txn(4, 5, read("x", [1]))
         )
-        #expect(names(judgement) == ["G-single-realtime"])
+        expectEqual(names(judgement), ["G-single-realtime"])
     }
 
     @Test("is broken by a write order that contradicts real time")
     func writesAgainstTime() {
         let judgement = check(txn(0, 1, append("x", 1)), txn(2, 3, append("x", 2)), txn(4, 5, read("x", [2, 1])))
-        #expect(names(judgement) == ["G0-realtime"])
+        expectEqual(names(judgement), ["G0-realtime"])
     }
 
     @Test("is broken by a read ordered before an acknowledged write through a third transaction")
@@ -227,7 +228,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by an element that was never appended")
     func unwritten() {
-        #expect(names(check(txn(2, 3, read("x", [7])))) == ["unwritten"])
+        expectEqual(names(check(txn(2, 3, read("x", [7])))), ["unwritten"])
     }
 
     @Test("is broken by a lost committed append")
@@ -253,7 +254,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by a transaction that misses its own append")
     func inconsistentWithin() {
-        #expect(names(check(txn(0, 1, append("x", 1), read("x", [])))) == ["internal"])
+        expectEqual(names(check(txn(0, 1, append("x", 1), read("x", [])))), ["internal"])
         let twice = check(txn(0, 1, append("x", 1)), txn(0, 9, read("x", []), read("x", [1])))
         #expect(names(twice).contains("internal"))
     }
@@ -268,6 +269,6 @@ struct ListAppendSerializabilityTests {
               T1 did not see an append of T2 to x (rw)
               T2 returned before T1 was called
             """
-        #expect(judgement.anomalies.map(\.description) == [expected])
+        expectEqual(judgement.anomalies.map(\.description), [expected])
     }
 }

@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -66,7 +67,7 @@ struct RegisterLinearizabilityPropertyTests {
                 clientCount: 1 + round % 20,
                 unknownPercent: unknownPercent
             )
-            #expect(verdict(registers.history(using: &random).entries) == .linearizable, "round \(round)")
+            expectEqual(verdict(registers.history(using: &random).entries), .linearizable, "round \(round)")
         }
     }
 
@@ -77,7 +78,7 @@ struct RegisterLinearizabilityPropertyTests {
             let registers = SimulatedRegisters(operationCount: 1000, clientCount: 50, unknownPercent: unknownPercent)
             let history = registers.history(using: &random)
             let result = RegisterLinearizability(of: history, limits: SearchLimits(steps: 500_000))
-            #expect(result.verdict == .linearizable)
+            expectEqual(result.verdict, .linearizable)
         }
     }
 
@@ -91,7 +92,7 @@ struct RegisterLinearizabilityPropertyTests {
             unknownPercent: 1
         )
         let result = RegisterLinearizability(of: registers.history(using: &random))
-        #expect(result.verdict == .linearizable)
-        #expect(result.keyCount == 100)
+        expectEqual(result.verdict, .linearizable)
+        expectEqual(result.keyCount, 100)
     }
 }

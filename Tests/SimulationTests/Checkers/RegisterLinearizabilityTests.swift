@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 struct Example: Sendable, CustomTestStringConvertible {
@@ -102,7 +103,7 @@ struct RegisterLinearizabilityTests {
         ]
     )
     func holds(example: Example) {
-        #expect(verdict(example.entries) == .linearizable)
+        expectEqual(verdict(example.entries), .linearizable)
     }
 
     @Test(
@@ -164,7 +165,7 @@ struct RegisterLinearizabilityTests {
         ]
     )
     func isBroken(example: Example) {
-        #expect(verdict(example.entries) == .notLinearizable)
+        expectEqual(verdict(example.entries), .notLinearizable)
     }
 
     private func explanations(_ entries: Entry...) -> [String] {
@@ -195,7 +196,7 @@ struct RegisterLinearizabilityTests {
                 client 0 [20, 30] put x "2" → done: no operation would write "1" again, yet there is still \
             client 0 [40, 50] get x → "1"
             """
-        #expect(found == [expected])
+        expectEqual(found, [expected])
     }
 
     @Test("reports values that were read but never written, for each key")
@@ -209,9 +210,9 @@ struct RegisterLinearizabilityTests {
               no operation that real time allows next fits:
                 client 0 [0, 1] get y → "8": the register holds nothing, and no operation writes "8"
             """
-        #expect(found.count == 2)
-        #expect(found.first == expected)
-        #expect(found.last?.hasPrefix("key \"z\"") == true)
+        expectEqual(found.count, 2)
+        expectEqual(found.first, expected)
+        expectEqual(found.last?.hasPrefix("key \"z\""), true)
     }
 
     @Test("reports where an order ends if no small set of operations conflicts")
@@ -226,7 +227,7 @@ struct RegisterLinearizabilityTests {
               no operation that real time allows next fits:
                 client 0 [4, 9] cas x "1" to "2" → refused: the register holds the expected value
             """
-        #expect(found == [expected])
+        expectEqual(found, [expected])
     }
 
     @Test("is undecided if the search reaches a limit")
@@ -235,12 +236,12 @@ struct RegisterLinearizabilityTests {
         let reads = (0..<20).map { get("\($0)", 0, 100) }
         let history = RegisterHistory(entries: writes + reads)
         let few = RegisterLinearizability(of: history, limits: SearchLimits(steps: 5))
-        #expect(few.verdict == .undecided)
-        #expect(few.undecided.map(\.key) == ["x"])
-        #expect(few.undecided.map(\.operationCount) == [40])
+        expectEqual(few.verdict, .undecided)
+        expectEqual(few.undecided.map(\.key), ["x"])
+        expectEqual(few.undecided.map(\.operationCount), [40])
         let small = RegisterLinearizability(of: history, limits: SearchLimits(configurations: 5))
-        #expect(small.verdict == .undecided)
-        #expect(RegisterLinearizability(of: history).verdict == .linearizable)
+        expectEqual(small.verdict, .undecided)
+        expectEqual(RegisterLinearizability(of: history).verdict, .linearizable)
     }
 
     @Test("is broken if one key is, though another is undecided")
@@ -249,7 +250,7 @@ struct RegisterLinearizabilityTests {
         let broken = [get("9", 0, 1, key: "y")]
         let history = RegisterHistory(entries: writes + (0..<20).map { get("\($0)", 0, 100) } + broken)
         let result = RegisterLinearizability(of: history, limits: SearchLimits(steps: 5))
-        #expect(result.undecided.count == 1)
-        #expect(result.verdict == .notLinearizable)
+        expectEqual(result.undecided.count, 1)
+        expectEqual(result.verdict, .notLinearizable)
     }
 }

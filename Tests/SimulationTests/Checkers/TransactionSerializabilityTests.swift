@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 @Suite("Strict serializability of transactions over numbers")
@@ -27,22 +28,24 @@ struct TransactionSerializabilityTests {
 
     @Test("holds for reads that return the written values")
     func reads() {
-        #expect(
+        expectEqual(
             verdict(
                 entry(0, 1, [.write(key: "a", 5), .write(key: "b", 6)]),
                 entry(2, 3, [.read(key: "a"), .read(key: "b")], sees(["a": 5, "b": 6])),
                 entry(2, 3, [.read(key: "c")], sees(["c": nil]))
-            ) == .serializable
+            ),
+            .serializable
         )
     }
 
     @Test("is broken by a read of half a transaction")
     func halves() {
-        #expect(
+        expectEqual(
             verdict(
                 entry(0, 9, [.write(key: "a", 5), .write(key: "b", 6)]),
                 entry(0, 9, [.read(key: "a"), .read(key: "b")], sees(["a": 5, "b": nil]))
-            ) == .notSerializable
+            ),
+            .notSerializable
         )
     }
 
@@ -52,9 +55,9 @@ struct TransactionSerializabilityTests {
         let takes = { (callNs: Int64, returnNs: Int64) in
             self.entry(callNs, returnNs, [.add(key: "a", delta: -80, floor: 0), .add(key: "e", delta: 80, floor: nil)])
         }
-        #expect(verdict(open, takes(2, 6)) == .serializable)
-        #expect(verdict(open, takes(2, 6), takes(2, 6)) == .notSerializable)
-        #expect(verdict(open, takes(2, 6), takes(2, 6), entry(3, nil, [.write(key: "a", 100)])) == .serializable)
+        expectEqual(verdict(open, takes(2, 6)), .serializable)
+        expectEqual(verdict(open, takes(2, 6), takes(2, 6)), .notSerializable)
+        expectEqual(verdict(open, takes(2, 6), takes(2, 6), entry(3, nil, [.write(key: "a", 100)])), .serializable)
     }
 
     @Test("is broken by an unjustified rejection")
@@ -63,30 +66,31 @@ struct TransactionSerializabilityTests {
         let refused = { (bound: Bool, delta: Int64) in
             self.entry(2, 3, [.add(key: "a", delta: delta, floor: 0)], .refused(isBound: bound))
         }
-        #expect(verdict(open, refused(true, -101)) == .serializable)
-        #expect(verdict(open, refused(true, -100)) == .notSerializable)
-        #expect(verdict(open, refused(false, -100)) == .serializable)
+        expectEqual(verdict(open, refused(true, -101)), .serializable)
+        expectEqual(verdict(open, refused(true, -100)), .notSerializable)
+        expectEqual(verdict(open, refused(false, -100)), .serializable)
     }
 
     @Test("is broken by a stale read")
     func stale() {
-        #expect(
-            verdict(entry(0, 1, [.write(key: "a", 5)]), entry(2, 3, [.read(key: "a")], sees(["a": nil])))
-                == .notSerializable
+        expectEqual(
+            verdict(entry(0, 1, [.write(key: "a", 5)]), entry(2, 3, [.read(key: "a")], sees(["a": nil]))),
+            .notSerializable
         )
     }
 
     @Test("holds whether or not an unknown transaction took effect, if it was atomic")
     func unknown() {
         let moved = entry(0, nil, [.write(key: "a", 5), .write(key: "b", 6)])
-        #expect(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": nil]))) == .serializable)
-        #expect(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": 5]))) == .serializable)
-        #expect(
+        expectEqual(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": nil]))), .serializable)
+        expectEqual(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": 5]))), .serializable)
+        expectEqual(
             verdict(
                 moved,
                 entry(1, 2, [.read(key: "a")], sees(["a": 5])),
                 entry(3, 4, [.read(key: "b")], sees(["b": nil]))
-            ) == .notSerializable
+            ),
+            .notSerializable
         )
     }
 
@@ -96,9 +100,9 @@ struct TransactionSerializabilityTests {
         let reads = (0..<12).map { entry(0, 100, [.read(key: "a")], sees(["a": Int64($0)])) }
         let history = TransactionHistory(entries: many + reads + [entry(0, 1, [.write(key: "z", 1)])])
         let judgement = TransactionSerializability(of: history, limits: SearchLimits(steps: 3))
-        #expect(judgement.groupCount == 2)
-        #expect(judgement.verdict == .undecided)
-        #expect(judgement.undecided == [["a"]])
+        expectEqual(judgement.groupCount, 2)
+        expectEqual(judgement.verdict, .undecided)
+        expectEqual(judgement.undecided, [["a"]])
     }
 
     @Test("round-trips the shared format and rejects the known bad history")
@@ -110,9 +114,9 @@ struct TransactionSerializabilityTests {
             """#
         let history = try TransactionHistory(jsonLines: Array(text.utf8))
         let judgement = TransactionSerializability(of: history)
-        #expect(judgement.verdict == .notSerializable)
+        expectEqual(judgement.verdict, .notSerializable)
         let again = try TransactionHistory(jsonLines: history.jsonLines)
-        #expect(again == history)
+        expectEqual(again, history)
         let expected = """
             keys a, e: no order of their transactions is possible.
               The longest valid prefix has 2 transactions, ending with
@@ -121,7 +125,7 @@ struct TransactionSerializabilityTests {
               after which a = 20, e = 80, and nothing that real time allows next fits:
                 client 1 [20, 60] add a -80 floor 0, add e 80 → committed
             """
-        #expect(judgement.failures.map(\.description) == [expected])
+        expectEqual(judgement.failures.map(\.description), [expected])
     }
 
     @Test("parses read results and rejection reasons")
@@ -132,10 +136,10 @@ struct TransactionSerializabilityTests {
             {"p":2,"call":7,"ret":9,"op":{"t":[["add","a",-80,0]]},"out":{"ok":false,"why":"bound"}}
             """#
         let history = try TransactionHistory(jsonLines: Array(text.utf8))
-        #expect(history.entries[0].completion?.response == .committed(reads: ["a": 1, "b": nil]))
-        #expect(history.entries[1].completion == nil)
-        #expect(history.entries[1].operation.actions == [.add(key: "a", delta: -80, floor: nil)])
-        #expect(history.entries[2].completion?.response == .refused(isBound: true))
+        expectEqual(history.entries[0].completion?.response, .committed(reads: ["a": 1, "b": nil]))
+        expectNil(history.entries[1].completion)
+        expectEqual(history.entries[1].operation.actions, [.add(key: "a", delta: -80, floor: nil)])
+        expectEqual(history.entries[2].completion?.response, .refused(isBound: true))
         #expect(throws: HistoryFormatError.self) {
             try TransactionHistory(
                 jsonLines: Array(#"{"p":0,"call":0,"ret":1,"op":{"t":[["x","a"]]},"out":{"ok":true}}"#.utf8)

@@ -21,9 +21,9 @@ import Testing
             let before = cluster.responseBytes
 
             let entries = try await snapshot.get(keys, valueBytes: 2)
-            #expect(entries.count { $0?.content == .bytes([7, 7]) && $0?.storedBytes == value.count } == keys.count)
+            expectEqual(entries.count { $0?.content == .bytes([7, 7]) && $0?.storedBytes == value.count }, keys.count)
             let size = try await snapshot.size(of: Self.range)
-            #expect([size.keys, size.keyBytes, size.valueBytes] == [7, 14, 7 * value.count])
+            expectEqual([size.keys, size.keyBytes, size.valueBytes], [7, 14, 7 * value.count])
             let page = try await snapshot.scan(Self.range, ScanLimit(entries: 9, valueBytes: 2, isReversed: true))
             #expect(entries.reversed().starts(with: page.entries.map(\.entry)))
             #expect((page.entries.count == keys.count) == (level == 6))
@@ -56,7 +56,7 @@ import Testing
                 for last in 0..<5 as Range<UInt8> { $0.put([1], at: [KeySpace.namespaces, last]) }
             }
             let pages = try await database.snapshot().scan(Array(repeating: Self.range, count: 100), limit: 9)
-            #expect(pages.count { $0.entries.count == 5 } == 100)
+            expectEqual(pages.count { $0.entries.count == 5 }, 100)
         }
     }
 
@@ -82,7 +82,7 @@ import Testing
                     try await expectEqual(transaction.bytes(key), [1, 2, 3])
                 }
             }
-            #expect(sizes == [3, 4])
+            expectEqual(sizes, [3, 4])
         }
     }
 }

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -24,7 +25,7 @@ import Testing
             try await service.open("shop").keys.put([1], at: [1])
             await cluster.sleep(.seconds(8))
             let usage = try await service.namespace("shop").usage
-            #expect(usage.keys == 1)
+            expectEqual(usage.keys, 1)
         }
     }
 }

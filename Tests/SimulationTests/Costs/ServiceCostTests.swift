@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -26,7 +27,7 @@ import Testing
                 let after = try #require(scaled[name])
                 let grows = after.exceeds(before)
                 let isException = Self.exceptions[name]?.contains(dimension) == true
-                #expect(grows == isException, "\(name), with ten times the \(dimension): \(before), then \(after)")
+                expectEqual(grows, isException, "\(name), with ten times the \(dimension): \(before), then \(after)")
             }
         }
     }

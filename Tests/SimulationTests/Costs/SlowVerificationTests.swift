@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVService
@@ -18,8 +19,8 @@ import Testing
             let snapshot = try await database.snapshot()
             cluster.tripDelay = .milliseconds(500)
             let verification = try await NamespaceVerification(snapshot)
-            #expect(verification.namespaces == 8)
-            #expect(verification.breaches == [])
+            expectEqual(verification.namespaces, 8)
+            expectEqual(verification.breaches, [])
 
             await verification.pin.release()
             await cluster.sleep(.seconds(2))

@@ -1,4 +1,5 @@
 import Simulation
+import TestAssertions
 import Testing
 
 @Suite("A history recorder")
@@ -13,8 +14,9 @@ struct HistoryRecorderTests {
         let second = recorder.begin(client: 2, operation: get, at: 20)
         recorder.finish(second, response: .value("1"), at: 30)
         recorder.finish(first, response: .done, at: 40)
-        #expect(
-            recorder.history.entries == [
+        expectEqual(
+            recorder.history.entries,
+            [
                 .init(client: 1, operation: put, callNs: 10, completion: .init(response: .done, returnNs: 40)),
                 .init(client: 2, operation: get, callNs: 20, completion: .init(response: .value("1"), returnNs: 30)),
             ]
@@ -25,8 +27,8 @@ struct HistoryRecorderTests {
     func unknown() {
         var recorder = HistoryRecorder<RegisterOperation>()
         _ = recorder.begin(client: 1, operation: put, at: 10)
-        #expect(recorder.history.entries.map(\.completion) == [nil])
-        #expect(recorder.history.unknownCount == 1)
+        expectEqual(recorder.history.entries.map(\.completion), [nil])
+        expectEqual(recorder.history.unknownCount, 1)
     }
 
     @Test("keeps the order of simultaneous events")
@@ -36,9 +38,9 @@ struct HistoryRecorderTests {
         recorder.finish(write, response: .done, at: 5)
         let read = recorder.begin(client: 1, operation: get, at: 5)
         recorder.finish(read, response: .value(nil), at: 5)
-        #expect(recorder.history.entries.map(\.callNs) == [5, 7])
-        #expect(recorder.history.entries.map { $0.completion?.returnNs } == [6, 8])
-        #expect(RegisterLinearizability(of: recorder.history).verdict == .notLinearizable)
+        expectEqual(recorder.history.entries.map(\.callNs), [5, 7])
+        expectEqual(recorder.history.entries.map { $0.completion?.returnNs }, [6, 8])
+        expectEqual(RegisterLinearizability(of: recorder.history).verdict, .notLinearizable)
     }
 
     @Test("rejects a client with a pending operation")

@@ -22,16 +22,16 @@ struct RegisterHistoryJSONLinesTests {
     @Test("are parsed correctly")
     func reads() throws {
         let entries = try read(Self.everyKind).entries
-        #expect(entries.count == 7)
-        #expect(entries[0].operation == .init(key: "x", action: .put("1")))
-        #expect(entries[0].completion == .init(response: .done, returnNs: 10))
-        #expect(entries[1].operation == .init(key: "x", action: .cas(expected: "1", new: "2")))
-        #expect(entries[1].completion == nil)
-        #expect(entries[2].completion == .init(response: .value("1"), returnNs: 30))
-        #expect(entries[3].completion == .init(response: .value(nil), returnNs: 32))
-        #expect(entries[4].operation == .init(key: "y", action: .cas(expected: nil, new: "3")))
-        #expect(entries[5].completion == .init(response: .swapped(false), returnNs: 36))
-        #expect(entries[6].operation == .init(key: "y", action: .del))
+        expectEqual(entries.count, 7)
+        expectEqual(entries[0].operation, .init(key: "x", action: .put("1")))
+        expectEqual(entries[0].completion, .init(response: .done, returnNs: 10))
+        expectEqual(entries[1].operation, .init(key: "x", action: .cas(expected: "1", new: "2")))
+        expectNil(entries[1].completion)
+        expectEqual(entries[2].completion, .init(response: .value("1"), returnNs: 30))
+        expectEqual(entries[3].completion, .init(response: .value(nil), returnNs: 32))
+        expectEqual(entries[4].operation, .init(key: "y", action: .cas(expected: nil, new: "3")))
+        expectEqual(entries[5].completion, .init(response: .swapped(false), returnNs: 36))
+        expectEqual(entries[6].operation, .init(key: "y", action: .del))
     }
 
     @Test("are written as they were read")
@@ -46,8 +46,8 @@ struct RegisterHistoryJSONLinesTests {
             + "\"op\": {\"f\": \"get\", \"k\": \"x\"}, \"out\": {\"v\": null}}\r\n\n"
             + #"{"p":1,"call":3,"ret":null,"op":{"f":"get","k":"x"}}"#
         let entries = try read(text).entries
-        #expect(entries.map(\.callNs) == [1, 3])
-        #expect(entries[1].completion == nil)
+        expectEqual(entries.map(\.callNs), [1, 3])
+        expectNil(entries[1].completion)
     }
 
     @Test(
@@ -62,8 +62,8 @@ struct RegisterHistoryJSONLinesTests {
             completion: nil
         )
         let entries = try RegisterHistory(jsonLines: RegisterHistory(entries: [entry]).jsonLines).entries
-        #expect(entries == [entry])
-        #expect(entries.first.map { Array($0.operation.key.utf8) } == Array(text.utf8))
+        expectEqual(entries, [entry])
+        expectEqual(entries.first.map { Array($0.operation.key.utf8) }, Array(text.utf8))
     }
 
     @Test("may escape any character")
@@ -96,9 +96,9 @@ struct RegisterHistoryJSONLinesTests {
     func malformedFields(line: String, field: String) throws {
         let good = #"{"p":9,"call":1,"ret":null,"op":{"f":"get","k":"x"}}"#
         let error = #expect(throws: HistoryFormatError.self) { try read("\(good)\n\n\(line)\n\(good)\n") }
-        #expect(error?.line == 3)
-        #expect(error?.location == .field(field))
-        #expect(error?.description.hasPrefix("line 3, field \(field): ") == true)
+        expectEqual(error?.line, 3)
+        expectEqual(error?.location, .field(field))
+        expectEqual(error?.description.hasPrefix("line 3, field \(field): "), true)
     }
 
     @Test(
@@ -112,13 +112,13 @@ struct RegisterHistoryJSONLinesTests {
     )
     func malformedJSON(line: String, column: Int) throws {
         let error = #expect(throws: HistoryFormatError.self) { try read("\n\(line)") }
-        #expect(error?.line == 2)
-        #expect(error?.location == .column(column), "\(String(describing: error))")
+        expectEqual(error?.line, 2)
+        expectEqual(error?.location, .column(column), "\(String(describing: error))")
     }
 
     @Test("are refused where a string is not UTF-8")
     func notUTF8() throws {
         let error = #expect(throws: HistoryFormatError.self) { try RegisterHistory(jsonLines: [0x22, 0xC3, 0x22]) }
-        #expect(error?.reason == "invalid UTF-8 in a string")
+        expectEqual(error?.reason, "invalid UTF-8 in a string")
     }
 }

@@ -22,7 +22,7 @@ import Testing
         var outcome: AdminOutcome?
         try cluster.loop(1).orderComparison(timeout: .seconds(5)) { outcome = $0 }
         cluster.run { outcome != nil }
-        #expect(outcome == .done)
+        expectEqual(outcome, .done)
         cluster.run { result(in: cluster)?.state != .running }
         return result(in: cluster)
     }
@@ -39,10 +39,10 @@ import Testing
 
     @Test func soundReplicasAreEqualUnderLoad() throws {
         let cluster = try cluster()
-        #expect(result(in: cluster)?.state == .unknown)
+        expectEqual(result(in: cluster)?.state, .unknown)
         let result = try compare(cluster)
-        #expect(result?.state == .equal)
-        #expect(result?.compared == [1, 2, 3])
+        expectEqual(result?.state, .equal)
+        expectEqual(result?.compared, [1, 2, 3])
         cluster.finish()
     }
 
@@ -67,7 +67,7 @@ import Testing
             maxRunning = max(maxRunning, loop.comparisonResults.count { $0.state == .running })
             return cluster.world.systemPartitions.allSatisfy { loop.membership?.comparisons[$0]?.began ?? 0 > start }
         }
-        #expect(maxRunning == 1)
+        expectEqual(maxRunning, 1)
     }
 
     @Test func aRepairIsReported() throws {
@@ -75,7 +75,7 @@ import Testing
         try change(3, to: 9, in: cluster)
         try expectComparison(compare(cluster)?.state, !=, .equal)
         cluster.run { result(in: cluster)?.state == .repaired }
-        #expect(result(in: cluster)?.outvoted == [3])
+        expectEqual(result(in: cluster)?.outvoted, [3])
         cluster.settle()
         try expectEqual(compare(cluster)?.state, .equal)
         cluster.finish()
@@ -86,8 +86,8 @@ import Testing
         try change(2, to: 9, in: cluster)
         try change(3, to: 10, in: cluster)
         let result = try compare(cluster)
-        #expect(result?.state == .different)
-        #expect(result?.outvoted == [])
+        expectEqual(result?.state, .different)
+        expectEqual(result?.outvoted, [])
         cluster.run(seconds: 5)
         expect(try cluster.topology.groups.allSatisfy { $0.generation == 0 })
     }

@@ -21,11 +21,11 @@ import Testing
         cluster.start(2)
         cluster.start(3)
         cluster.run(seconds: 3)
-        #expect(cluster[2].refusal == reason)
-        #expect(cluster.world.leader(of: cluster.partition) == nil)
+        expectEqual(cluster[2].refusal, reason)
+        expectNil(cluster.world.leader(of: cluster.partition))
         cluster.start(1)
         cluster.run(seconds: 2)
-        #expect(cluster.order(.replace(NodeID(2), ticket: 1)) == .success(NodeID(4)))
+        expectEqual(cluster.order(.replace(NodeID(2), ticket: 1)), .success(NodeID(4)))
         cluster.finish()
         for node: UInt64 in [1, 3, 4] { try expectEqual(cluster.value(at: node), 7) }
     }
@@ -78,7 +78,7 @@ import Testing
         cluster.world.network.cut(NodeID(3), NodeID(1))
         cluster.start(1)
         cluster.run { cluster[2].refusal != nil }
-        #expect(cluster[2].refusal == .olderCopy)
+        expectEqual(cluster[2].refusal, .olderCopy)
     }
 
     @Test("A node whose acknowledged entries are contradicted stops")
@@ -97,7 +97,7 @@ import Testing
         )
         try cluster.loop(follower).receive([.raft(envelope)])
         cluster.run(seconds: 0.5)
-        #expect(cluster[follower].refusal == .contradiction(cluster.partition))
+        expectEqual(cluster[follower].refusal, .contradiction(cluster.partition))
     }
 
     @Test("A node does not start on another node's directory")
@@ -106,7 +106,7 @@ import Testing
         cluster.kill(2)
         cluster.lose(2, .foreignDisk) { $0.restore(cluster[3].copy) }
         cluster.start(2)
-        #expect(cluster[2].refusal == .otherNode(NodeID(3)))
+        expectEqual(cluster[2].refusal, .otherNode(NodeID(3)))
     }
 
     @Test("The directory of another cluster's node is refused, and stops none of the nodes that it objects to")
@@ -117,7 +117,7 @@ import Testing
         cluster.lose(2, .wiped) { $0.restore(other[2].copy) }
         cluster.start(2)
         cluster.run(seconds: 2)
-        #expect(cluster.world.allMachines.map(\.refusal) == [nil, .otherDisk, nil])
+        expectEqual(cluster.world.allMachines.map(\.refusal), [nil, .otherDisk, nil])
         expect(try cluster.write(7, at: 1))
     }
 
@@ -134,7 +134,7 @@ import Testing
             cluster.start(node)
         }
         cluster.run(seconds: 3)
-        #expect(cluster.world.allMachines.map(\.refusal) == [isDeclared ? nil : .olderCopy, nil, nil])
+        expectEqual(cluster.world.allMachines.map(\.refusal), [isDeclared ? nil : .olderCopy, nil, nil])
         expect(try cluster.write(8, at: 2))
     }
 }

@@ -50,7 +50,7 @@ import Testing
         try expectComparison(ticks(until: 2, has: end, cluster), >=, bytes / rate * 8 / 10)
         try expectEqual(cluster.loop(2).store.status(of: cluster.partition)?.base.index, .zero, "it got no snapshot")
         cluster.settle()
-        #expect(cluster.state(of: 2) == .up)
+        expectEqual(cluster.state(of: 2), .up)
     }
 
     @Test func writesAfterTheLearnerWasAddedAreNotLimited() throws {

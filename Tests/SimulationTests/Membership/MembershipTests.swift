@@ -15,7 +15,7 @@ import Testing
         cluster[1].program = .newest
         cluster.start(1)
         cluster.run { cluster[1].process?.loop?.store.leader(of: StoreLoop.metaPartition) != nil }
-        #expect(cluster[1].process?.loop?.placementRecords.isEmpty == true)
+        expectEqual(cluster[1].process?.loop?.placementRecords.isEmpty, true)
         cluster[1].process?.loop?.orderUpgrade(patienceTicks: 500) { _ in }
         cluster.finish()
     }
@@ -24,13 +24,13 @@ import Testing
     func growth() throws {
         let cluster = ScriptedCluster(nodes: 1)
         expect(try cluster.write(7, at: 1))
-        #expect(cluster.join(1) == .success(NodeID(2)))
+        expectEqual(cluster.join(1), .success(NodeID(2)))
         cluster.settle()
-        #expect(cluster.voters == [[1], [1], [1]])
+        expectEqual(cluster.voters, [[1], [1], [1]])
         try expectEqual(cluster.value(at: 2), 7)
-        #expect(cluster.join(2) == .success(NodeID(3)))
+        expectEqual(cluster.join(2), .success(NodeID(3)))
         cluster.settle()
-        #expect(cluster.voters == [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
+        expectEqual(cluster.voters, [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
         cluster.kill(1)
         expect(try cluster.write(8, at: 3))
         cluster.finish()
@@ -43,13 +43,13 @@ import Testing
         cluster.join(1)
         cluster.join(2)
         cluster.settle()
-        #expect(cluster.voters.map(\.count) == [3, 3, 3])
-        #expect(Set(cluster.voters.joined()) == [1, 2, 3, 4, 5])
+        expectEqual(cluster.voters.map(\.count), [3, 3, 3])
+        expectEqual(Set(cluster.voters.joined()), [1, 2, 3, 4, 5])
         cluster.order(.decommission(NodeID(1)), at: 1)
         cluster.order(.decommission(NodeID(2)), at: 4)
         cluster.finish()
-        #expect(cluster.voters == [[3, 4, 5], [3, 4, 5], [3, 4, 5]])
-        #expect([cluster[1].refusal, cluster[2].refusal] == [.gone, .gone])
+        expectEqual(cluster.voters, [[3, 4, 5], [3, 4, 5], [3, 4, 5]])
+        expectEqual([cluster[1].refusal, cluster[2].refusal], [.gone, .gone])
         try expectEqual(cluster.value(at: 5), 7)
     }
 
@@ -61,7 +61,7 @@ import Testing
             cluster.world.order(.decommission(NodeID(node)), at: cluster[node + 2]) { results.append($0) }
         }
         cluster.run { results.count == 2 }
-        #expect(results.compactMap(\.refusal).count == 1)
+        expectEqual(results.compactMap(\.refusal).count, 1)
         cluster.finish()
         try expectEqual(cluster.topology.nodes.count, 4)
     }
@@ -100,7 +100,7 @@ import Testing
         loop.betweenTurns.append(.remove(ReplicaName(partition: cluster.partition, id: NodeID(3))))
         loop.learn(earlier)
         cluster.run(seconds: 1)
-        #expect(loop.store.replicaID(of: cluster.partition) == successor)
+        expectEqual(loop.store.replicaID(of: cluster.partition), successor)
         try expectEqual(cluster.value(at: 3), 7)
         cluster.finish()
     }
@@ -109,23 +109,23 @@ import Testing
     func orders() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.world.startsNewNodes = false
-        #expect(cluster.order(.decommission(NodeID(3))).refusal?.contains("needs 3 replicas") == true)
-        #expect(cluster.order(.replace(NodeID(3), ticket: 9)).refusal?.contains("is running") == true)
-        #expect(cluster.order(.decommission(NodeID(9))) == .failure(.init(outcome: .notFound("there is no node 9"))))
-        #expect(cluster.join(1) == .success(NodeID(4)))
-        #expect(cluster.join(1) == .success(NodeID(4)))
+        expectEqual(cluster.order(.decommission(NodeID(3))).refusal?.contains("needs 3 replicas"), true)
+        expectEqual(cluster.order(.replace(NodeID(3), ticket: 9)).refusal?.contains("is running"), true)
+        expectEqual(cluster.order(.decommission(NodeID(9))), .failure(.init(outcome: .notFound("there is no node 9"))))
+        expectEqual(cluster.join(1), .success(NodeID(4)))
+        expectEqual(cluster.join(1), .success(NodeID(4)))
         let sameAddress = MembershipOrder.join(NodeLocation(address: "host-1:1"), ticket: 2)
-        #expect(cluster.order(sameAddress).refusal?.contains("in use by node 4") == true)
+        expectEqual(cluster.order(sameAddress).refusal?.contains("in use by node 4"), true)
         // A node that has not started cannot take over.
         #expect(cluster.order(.decommission(NodeID(3))).refusal != nil)
-        #expect(cluster.order(.decommission(NodeID(4))) == .success(NodeID(4)))
-        #expect(cluster.state(of: 4) == .gone)
-        #expect(cluster.order(.replace(NodeID(4), ticket: 9)).refusal?.contains("is gone") == true)
-        #expect(cluster.order(.cancelDecommission(NodeID(4))).refusal?.contains("is gone") == true)
-        #expect(cluster.order(sameAddress) == .success(NodeID(5)))
+        expectEqual(cluster.order(.decommission(NodeID(4))), .success(NodeID(4)))
+        expectEqual(cluster.state(of: 4), .gone)
+        expectEqual(cluster.order(.replace(NodeID(4), ticket: 9)).refusal?.contains("is gone"), true)
+        expectEqual(cluster.order(.cancelDecommission(NodeID(4))).refusal?.contains("is gone"), true)
+        expectEqual(cluster.order(sameAddress), .success(NodeID(5)))
         cluster.start(4)
         cluster.finish()
-        #expect(cluster[4].refusal == .gone)
+        expectEqual(cluster[4].refusal, .gone)
     }
 
     @Test("A decommissioning that is cancelled halfway gives the node its replicas again")
@@ -137,9 +137,9 @@ import Testing
         cluster.run {
             cluster.world.nodes.topology?.groups.contains { $0.member(on: NodeID(4))?.goal == .absent } == true
         }
-        #expect(cluster.order(.cancelDecommission(NodeID(4))) == .success(NodeID(4)))
+        expectEqual(cluster.order(.cancelDecommission(NodeID(4))), .success(NodeID(4)))
         cluster.finish()
-        #expect(cluster.state(of: 4) == .up)
+        expectEqual(cluster.state(of: 4), .up)
         expect(try cluster.topology.groups.contains { $0.member(on: NodeID(4))?.id.generation == 1 })
     }
 
@@ -188,7 +188,7 @@ import Testing
             cluster.run { outcome != nil }
             return outcome
         }
-        #expect(cluster.join(1).refusal?.contains("Finalize the upgrade") == true)
+        expectEqual(cluster.join(1).refusal?.contains("Finalize the upgrade"), true)
         try expectEqual(
             finalize(lost: []),
             .refused("The cluster cannot go to level \(FeatureLevel.newest): node 3 is down: start it.")
@@ -199,7 +199,7 @@ import Testing
         try expectEqual(finalize(lost: [3]), .done)
         try expectEqual(finalize(lost: [3]), .done)
         cluster.finish()
-        #expect(cluster.state(of: 3) == .gone)
+        expectEqual(cluster.state(of: 3), .gone)
         try expectEqual(cluster.value(at: 4), 7)
     }
 }

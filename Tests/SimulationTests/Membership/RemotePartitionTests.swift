@@ -75,7 +75,7 @@ import Testing
         expect(try cluster.write(7, at: 1))
         let (source, target) = (try #require(cluster.world.leader(of: cluster.partition)).0.node, try outsider(cluster))
         let before = try #require(try cluster.loop(source.rawValue).store.replicaID(of: cluster.partition))
-        #expect(cluster.order(.move(cluster.partition, from: source, to: NodeID(target))) == .success(NodeID(target)))
+        expectEqual(cluster.order(.move(cluster.partition, from: source, to: NodeID(target))), .success(NodeID(target)))
         cluster.run { cluster[source.rawValue].process?.loop?.store.replicaID(of: cluster.partition) != before }
         try expectEqual(cluster.value(at: target), 7)
         expect(try cluster.write(8, at: source.rawValue))
@@ -120,6 +120,6 @@ import Testing
         cluster.run { cluster[2].process?.loop?.store.receiving.isEmpty == true }
         try expectComparison(cluster.loop(1).ticks - began, >=, bytes / rate * 9 / 10)
         cluster.settle()
-        #expect(cluster.state(of: 2) == .up)
+        expectEqual(cluster.state(of: 2), .up)
     }
 }

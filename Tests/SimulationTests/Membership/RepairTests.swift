@@ -20,7 +20,7 @@ import Testing
         cluster.finish()
         let store = try cluster.loop(3).store
         #expect(store.recovery.failures.isEmpty)
-        #expect(store.replicaID(of: cluster.partition) == NodeID(node: NodeID(3), generation: 1))
+        expectEqual(store.replicaID(of: cluster.partition), NodeID(node: NodeID(3), generation: 1))
         try expectEqual(cluster.value(at: 3), 8)
         try expectEqual(cluster.topology.nodes.count, 3)
     }
@@ -72,7 +72,7 @@ import Testing
         cluster.start(3)
         cluster.run(seconds: 5)
         try expectEqual(cluster.loop(3).store.replicaID(of: cluster.partition), NodeID(3))
-        #expect(cluster.world.leader(of: cluster.partition) == nil)
+        expectNil(cluster.world.leader(of: cluster.partition))
         cluster.finish()
     }
 
@@ -81,7 +81,7 @@ import Testing
         cluster.kill(3)
         cluster.lose(3, .lostFile) { $0.disk.delete("log", "members") }
         cluster.finish()
-        #expect(cluster[3].refusal == nil)
+        expectNil(cluster[3].refusal)
         try expectEqual(cluster.loop(3).store.replicaID(of: cluster.partition), NodeID(3))
     }
 }

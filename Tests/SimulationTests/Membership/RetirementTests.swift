@@ -34,7 +34,7 @@ import Testing
         var isRetiredEarly: Bool?
         try cluster.loop(second).retireReplicas { isRetiredEarly = $0 }
         cluster.run { isRetiredEarly != nil }
-        #expect(isRetiredEarly == false)
+        expectEqual(isRetiredEarly, false)
 
         discardData(of: retired[0])
         try expectEqual(retire([second]), [second])

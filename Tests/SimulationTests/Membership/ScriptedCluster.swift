@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -69,7 +70,7 @@ final class ScriptedCluster {
 
     func run(until isDone: () -> Bool, sourceLocation: SourceLocation = #_sourceLocation) {
         world.scheduler.run(until: world.scheduler.now + .seconds(30)) { world.violation != nil || isDone() }
-        #expect(world.violation == nil, "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
+        expectNil(world.violation, "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
         #expect(isDone(), "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
     }
 
@@ -146,7 +147,7 @@ final class ScriptedCluster {
     /// Lets the operator complete the cluster, waits for it to converge, and checks the clients' history.
     func finish(sourceLocation: SourceLocation = #_sourceLocation) {
         world.finish()
-        #expect(world.violation == nil, sourceLocation: sourceLocation)
+        expectNil(world.violation, sourceLocation: sourceLocation)
     }
 }
 

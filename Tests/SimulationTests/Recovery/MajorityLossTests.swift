@@ -14,12 +14,12 @@ import Testing
         expect(try cluster.write(7, at: 1))
         cluster.loseForGood([2, 3])
         let report = try cluster.recoverFully([3, 2])
-        #expect(report.lost == [2, 3])
-        #expect(report.survivors == [1])
-        #expect(report.partitions.map(\.id) == [1, 2, 3])
-        #expect(report.partitions.map(\.node) == [1, 1, 1])
-        #expect(cluster.voters == [[1], [1], [1]])
-        #expect([cluster.state(of: 2), cluster.state(of: 3)] == [.gone, .gone])
+        expectEqual(report.lost, [2, 3])
+        expectEqual(report.survivors, [1])
+        expectEqual(report.partitions.map(\.id), [1, 2, 3])
+        expectEqual(report.partitions.map(\.node), [1, 1, 1])
+        expectEqual(cluster.voters, [[1], [1], [1]])
+        expectEqual([cluster.state(of: 2), cluster.state(of: 3)], [.gone, .gone])
         try expectEqual(cluster.value(at: 1), 7)
         try expectEqual(cluster.loop(1).pinView?.pins.map(\.timestamp), [RecoveryPin.timestamp])
         try expectEqual(cluster.recover([2, 3], code: report.code).get().state, .done)
@@ -27,7 +27,7 @@ import Testing
         cluster.start(2)
         cluster.run { cluster[2].refusal == .gone }
         cluster.finish()
-        #expect(cluster.voters == [[1, 4, 5], [1, 4, 5], [1, 4, 5]])
+        expectEqual(cluster.voters, [[1, 4, 5], [1, 4, 5], [1, 4, 5]])
     }
 
     @Test("Two of five survive, and continue from the one that is further")
@@ -43,7 +43,7 @@ import Testing
         try expectEqual(cluster.recoverFully([3, 4, 5]).partitions.map(\.node), [2, 2, 2])
         try expectEqual(cluster.readPair(at: 1), [2, 2])
         cluster.settle()
-        #expect(cluster.voters == [[1, 2], [1, 2], [1, 2]])
+        expectEqual(cluster.voters, [[1, 2], [1, 2], [1, 2]])
         cluster.finish()
     }
 
@@ -60,7 +60,7 @@ import Testing
         cluster[1].calendarStart = kept.milliseconds - 3_600_000
         cluster.start(1)
         let report = try cluster.recoverFully([2, 3])
-        #expect(report.partitions[1].lastWrite == kept)
+        expectEqual(report.partitions[1].lastWrite, kept)
         try expectEqual(cluster.readPair(at: 1), [1, 1])
         try expectComparison(cluster.commit(3, at: 1), >, lost.advanced(by: .seconds(60)))
         cluster.finish()
@@ -120,7 +120,7 @@ import Testing
         cluster.loseForGood(lost)
         let report = try cluster.recoverFully(lost, at: survivor)
         let affected = voters.indices.filter { voters[$0].count(where: lost.contains) >= 2 }
-        #expect(report.partitions.map(\.id) == affected.map { UInt64($0 + 1) })
+        expectEqual(report.partitions.map(\.id), affected.map { UInt64($0 + 1) })
         try expectEqual(cluster.loop(survivor).store.term(of: StoreLoop.metaPartition)?.era, 0)
         try expectEqual(cluster.readPair(at: survivor), [1, 1])
         try expectComparison(cluster.commit(2, at: survivor), >, before.advanced(by: .seconds(60)))
@@ -135,11 +135,11 @@ import Testing
         cluster.kill(2)
         cluster.kill(3)
         let report = try cluster.recover([2, 3]).get()
-        #expect(report.state == .planned)
+        expectEqual(report.state, .planned)
         try expectEqual(cluster.recover([2, 3]).get(), report)
         expect(try cluster.recover([2, 3], code: "00000000").reason.contains("not that of the present report"))
         cluster.finish()
-        #expect(cluster.voters == [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
+        expectEqual(cluster.voters, [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
     }
 
     @Test("A code no longer holds once the survivor's log has changed")

@@ -32,7 +32,7 @@ import Testing
         loop.isDraining = false
         try expectEqual(cluster.recoverFully([2, 3]).partitions.map(\.id), [1, 2, 3])
         cluster.run { loop.topology?.change == nil }
-        #expect(loop.routing.descriptor(of: ScriptedCluster.rightKey)?.id == ScriptedCluster.parent)
+        expectEqual(loop.routing.descriptor(of: ScriptedCluster.rightKey)?.id, ScriptedCluster.parent)
         try expectEqual(cluster.get(ScriptedCluster.rightKey), .bytes([1]))
         try cluster.put(2, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
     }
@@ -84,7 +84,7 @@ import Testing
             for own in loop.routing.descriptors { #expect(!loop.store.hasRows(outside: own), "stage \(stage)") }
             outcomes.insert(loop.routing.descriptors.count)
         }
-        #expect(outcomes == [2, 3], "an early change is abandoned, and a late one is finished")
+        expectEqual(outcomes, [2, 3], "an early change is abandoned, and a late one is finished")
     }
 
     /// Changes with each step that a node logs, applies or learns of.
@@ -114,7 +114,7 @@ import Testing
         try RecoveryPlan.checkRanges(ranges, topology, [survey])
         survey.hasDependentStep = true
         let isAccepted = (try? RecoveryPlan.checkRanges(ranges, topology, [survey])) != nil
-        #expect(isAccepted == !isLocked)
+        expectEqual(isAccepted, !isLocked)
     }
 
     enum MissedStep: CaseIterable {

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -47,7 +48,7 @@ extension ScriptedCluster {
     func recoverFully(_ lost: [UInt64], at node: UInt64 = 1) throws -> RecoveryReport {
         let report = try recover(lost, at: node).get()
         let confirmed = try recover(lost, code: report.code, at: node).get()
-        #expect(confirmed.state == .done, "\(confirmed) \(world.statusReport)")
+        expectEqual(confirmed.state, .done, "\(confirmed) \(world.statusReport)")
         return report
     }
 

@@ -74,7 +74,7 @@ import Testing
         try cluster.put(1, at: (0..<250).map { start(5) + [1, $0] })
         cluster.run(seconds: 5)
         let partitions = try cluster.loop(1).routing.descriptors
-        #expect(partitions.map(\.range.lower).filter(NamespaceCut.isBoundary) == [start(5), start(6)])
+        expectEqual(partitions.map(\.range.lower).filter(NamespaceCut.isBoundary), [start(5), start(6)])
         cluster.run(seconds: 10)
         try expectEqual(cluster.loop(1).routing.descriptors, partitions)
     }

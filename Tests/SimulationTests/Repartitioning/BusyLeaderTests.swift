@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -22,7 +23,7 @@ import Testing
         #expect(Set(busy.map { loop.leader(of: $0.id) }).count == (program == 4 ? 2 : 1))
         let terms = loop.store.partitions.map(loop.store.term)
         try cluster.load(keys, seconds: 8)
-        #expect(loop.store.partitions.map(loop.store.term) == terms)
-        #expect(loop.leaderships.values.sorted() == [3, 3, 3])
+        expectEqual(loop.store.partitions.map(loop.store.term), terms)
+        expectEqual(loop.leaderships.values.sorted(), [3, 3, 3])
     }
 }

@@ -55,8 +55,8 @@ import Testing
         cluster.run { loop.readPool.runningCount == 1 }
         cluster.run { result != nil }
         let page = try #require(result).get()
-        #expect(page.entries.map(\.key) == [right] + keys)
-        #expect(page.next == nil)
+        expectEqual(page.entries.map(\.key), [right] + keys)
+        expectNil(page.next)
         #expect(page.entries.allSatisfy { $0.entry.content == .bytes([1]) })
     }
 }

@@ -65,11 +65,11 @@ extension ScriptedCluster {
         let epoch = try #require(cluster.facts(of: parent, at: 1)).epoch
         _ = try cluster.send(.commitOnce(cluster.addition(to: counter, in: parent, epoch: epoch)), to: parent)
         cluster.run(seconds: 1)
-        #expect(cluster.facts(of: parent, at: 3)?.epoch == 2)
+        expectEqual(cluster.facts(of: parent, at: 3)?.epoch, 2)
         follower.nextApplication = 0
         cluster.run { cluster.stored(counter, in: parent, at: 3) != nil }
         cluster.run(seconds: 1)
-        #expect(cluster.stored(counter, in: parent, at: 3) == .counter(10))
+        expectEqual(cluster.stored(counter, in: parent, at: 3), .counter(10))
         cluster.finish()
     }
 
@@ -86,7 +86,7 @@ extension ScriptedCluster {
         cluster.run { cluster.stored(counter, in: parent, at: 1) == .counter(5) }
         try cluster.merge(cluster.partition)
         cluster.run { (1...2).allSatisfy { cluster.facts(of: parent, at: $0) == nil } }
-        #expect(result == nil)
+        expectNil(result)
         cluster.world.network.healAll()
         cluster.run { result != nil }
         #expect(throws: Never.self) { try result?.get() }
@@ -107,7 +107,7 @@ extension ScriptedCluster {
         // No replica is left from which node 3 could learn of the fence.
         cluster.run { (1...2).allSatisfy { cluster.facts(of: child, at: $0) == nil } }
         cluster.start(3)
-        #expect(cluster.facts(of: child, at: 3)?.owns(right) == true)
+        expectEqual(cluster.facts(of: child, at: 3)?.owns(right), true)
         cluster.run { cluster.stored(right, in: PartitionID(5), at: 3) == .bytes([3]) }
         try expectEqual(cluster.get(right, through: 3), .bytes([3]))
         cluster.run { cluster.facts(of: child, at: 3) == nil }

@@ -17,7 +17,7 @@ import Testing
         let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }
         try cluster.splitKeepingRows()
         try cluster.put(2, at: [right])
-        #expect(cluster.stored(right, in: parent, at: 1) == .bytes([1]))
+        expectEqual(cluster.stored(right, in: parent, at: 1), .bytes([1]))
         return cluster
     }
 

@@ -53,9 +53,9 @@ import Testing
         let attempt = try cluster.loop(1).transactionAttempt(age: nil)
         try cluster.prepare([left, right], of: attempt, primary: left)
         _ = try cluster.order(.split(parent, at: cut)).get()
-        #expect(cluster.order(.move(parent, from: voters[0], to: spare)) == .success(spare))
+        expectEqual(cluster.order(.move(parent, from: voters[0], to: spare)), .success(spare))
         cluster.run(seconds: 3)
-        #expect(cluster.world.leader(of: parent)?.1.configuration.members.map(\.node).sorted() == voters.sorted())
+        expectEqual(cluster.world.leader(of: parent)?.1.configuration.members.map(\.node).sorted(), voters.sorted())
         _ = try cluster.send(.resolve(attempt.id, anchor: left, .rolledBack), to: parent)
         cluster.finish()
         try expectEqual(cluster.get(right), .bytes([1]))
@@ -70,8 +70,8 @@ import Testing
         _ = try cluster.order(.split(parent, at: cut)).get()
         cluster.run { cluster.world.nodes.topology?.group(child) != nil }
         cluster.kill(2)
-        #expect(cluster[2].engine == nil)
-        #expect(cluster.world.leader(of: child) == nil)
+        expectNil(cluster[2].engine)
+        expectNil(cluster.world.leader(of: child))
         try cluster[1].engine?.flush()
         cluster.run(seconds: 1)
         cluster.start(3)
@@ -112,7 +112,7 @@ import Testing
         cluster.kill(1)
         cluster.run(seconds: 5)
         #expect(slow.allSatisfy { $0.topology?.group(child) != nil })
-        #expect(cluster.world.leader(of: child) == nil)
+        expectNil(cluster.world.leader(of: child))
         for loop in slow { loop.repartitioning.copying?.isWorking = false }
         try expectEqual(cluster.get(right, through: 2), .bytes([1]))
         cluster.finish()
@@ -126,7 +126,7 @@ import Testing
         cluster.run { cluster.facts(of: child, at: node) != nil }
         cluster.kill(node)
         cluster.start(node)
-        #expect(cluster.stored(right, in: child, at: node) == .bytes([1]))
+        expectEqual(cluster.stored(right, in: child, at: node), .bytes([1]))
         cluster.finish()
     }
 
@@ -147,12 +147,12 @@ import Testing
             loop.store.replicas[parent]?.nextApplication = .max
             return cluster.stored(right, in: child, at: 3) == .bytes([2])
         }
-        #expect(cluster.facts(of: parent, at: 3)?.epoch == 1)
+        expectEqual(cluster.facts(of: parent, at: 3)?.epoch, 1)
         loop.store.replicas[parent]?.nextApplication = 0
         cluster.run { cluster.facts(of: parent, at: 3)?.epoch == 2 }
         cluster.run(seconds: 1)
-        #expect(cluster.stored(right, in: parent, at: 3) == .bytes([1]))
-        #expect(cluster.stored(right, in: child, at: 3) == .bytes([2]))
+        expectEqual(cluster.stored(right, in: parent, at: 3), .bytes([1]))
+        expectEqual(cluster.stored(right, in: child, at: 3), .bytes([2]))
         cluster.releaseRows()
         cluster.finish()
     }
@@ -168,7 +168,7 @@ import Testing
         cluster.run(seconds: 2)
         cluster.start(3)
         cluster.run { cluster.stored(left, in: parent, at: 3) == .bytes([2]) }
-        #expect(cluster.stored(right, in: child, at: 3) == .bytes([1]))
+        expectEqual(cluster.stored(right, in: child, at: 3), .bytes([1]))
         cluster.finish()
     }
 
@@ -181,7 +181,7 @@ import Testing
         try cluster.prepare([left, right], of: attempt, primary: primary)
         _ = try cluster.order(.split(parent, at: cut)).get()
         cluster.run(seconds: 2)
-        #expect(cluster.facts(of: parent, at: 1)?.epoch == 1)
+        expectEqual(cluster.facts(of: parent, at: 1)?.epoch, 1)
         let time = try cluster.timestamp()
         let commit = TransactionCommit(
             epoch: 1,
@@ -219,8 +219,8 @@ import Testing
             .outcome(.done)
         )
         let leader = try #require(cluster.world.leader(of: child)?.0.loop)
-        #expect(leader.store.machine(of: child)?.intents.isEmpty == true)
-        #expect(cluster.stored(right, in: child, at: leader.node.rawValue) == .bytes([2]))
+        expectEqual(leader.store.machine(of: child)?.intents.isEmpty, true)
+        expectEqual(cluster.stored(right, in: child, at: leader.node.rawValue), .bytes([2]))
         cluster.finish()
     }
 

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -20,7 +21,7 @@ struct Script {
             }
             world.take(choice)
         }
-        #expect(world.violation == nil, sourceLocation: sourceLocation)
+        expectNil(world.violation, sourceLocation: sourceLocation)
     }
 
     /// True if an event of this name may happen now.
@@ -28,7 +29,7 @@ struct Script {
 
     /// Delivers all messages in flight, and advances time as needed.
     mutating func finish(sourceLocation: SourceLocation = #_sourceLocation) {
-        #expect(world.violationAtTheEnd() == nil, sourceLocation: sourceLocation)
+        expectNil(world.violationAtTheEnd(), sourceLocation: sourceLocation)
         world.runToCompletion()
     }
 

@@ -93,7 +93,7 @@ import Testing
             for (route, operation) in routes where !isExcepted(route, operation) {
                 try await expectEqual(send(route, key).code, "forbidden", "\(route)")
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             #expect(server.store.state.withLockedValue { $0.values.isEmpty })
         }
     }
@@ -133,8 +133,8 @@ import Testing
                 try await expectEqual(scene.send(route, key).code, "not-found", "\(route)")
             }
             let refused = try await client.send(.post, "/v1/check-ins", key.headers, body: scan)
-            #expect(refused.json["result"].string == "wrong-event")
-            #expect(scene.server.backend.contents == before)
+            expectEqual(refused.json["result"].string, "wrong-event")
+            expectEqual(scene.server.backend.contents, before)
         }
     }
 
@@ -145,7 +145,7 @@ import Testing
                 let allowed = try #require(Self.routesOfClusterScopes[scope])
                 try await scene.expectRefused(key) { route, _ in allowed.contains(route.description) }
                 let routes = scene.routes.map(\.0).filter { allowed.contains($0.description) }
-                #expect(routes.map(\.description).sorted() == allowed.sorted())
+                expectEqual(routes.map(\.description).sorted(), allowed.sorted())
                 for route in routes {
                     expect(try await ![401, 403, 500].contains(scene.send(route, key).status), "\(route)")
                 }
@@ -175,7 +175,7 @@ import Testing
                 // A route may validate its body first.
                 expect(try await [403, 422].contains(scene.send(route, foreign).status), "\(route)")
             }
-            #expect(scene.server.backend.contents == before)
+            expectEqual(scene.server.backend.contents, before)
         }
     }
 }

@@ -24,8 +24,8 @@ import Testing
                 let method = try #require(HTTPRequest.Method(method))
                 for authorization in ["", "Bearer", "Bearer a.b.c", "Basic YTpi"] {
                     let answer = try await client.send(method, uri, [.authorization: authorization], body: "{}")
-                    #expect(answer.status == 401, "\(method) \(uri)")
-                    #expect(answer.code == "unauthenticated")
+                    expectEqual(answer.status, 401, "\(method) \(uri)")
+                    expectEqual(answer.code, "unauthenticated")
                     #expect(answer.headers[.wwwAuthenticate] != nil)
                 }
             }
@@ -52,8 +52,8 @@ import Testing
             for (method, uri) in Self.admins {
                 let method = try #require(HTTPRequest.Method(method))
                 let answer = try await client.send(method, uri, as: user, ifMatch: "\"1\"", body: "{}")
-                #expect(answer.status == 403)
-                #expect(answer.code == "forbidden")
+                expectEqual(answer.status, 403)
+                expectEqual(answer.code, "forbidden")
             }
         }
     }
@@ -64,15 +64,15 @@ import Testing
             let user = try await client.user("amelie")
             _ = try await client.user("berta")
             let list = try await client.send(.get, "/v1/users?limit=1")
-            #expect(list.json["items"].array?.map { $0["username"].string } == ["berta"])
+            expectEqual(list.json["items"].array?.map { $0["username"].string }, ["berta"])
             let cursor = try #require(list.json["nextCursor"].string)
             let rest = try await client.send(.get, "/v1/users?limit=1&cursor=\(cursor)")
-            #expect(rest.json["items"].array?.map { $0["username"].string } == ["amelie"])
-            #expect(rest.json["nextCursor"] == .null)
+            expectEqual(rest.json["items"].array?.map { $0["username"].string }, ["amelie"])
+            expectEqual(rest.json["nextCursor"], .null)
             try await expectEqual(client.send(.get, "/v1/users?cursor=%21").status, 422)
             try await expectEqual(client.send(.get, "/v1/users?limit=0").status, 422)
             let found = try await client.send(.get, "/v1/users?username=AMELIE")
-            #expect(found.json["items"].array?.first?["id"].string == user.id)
+            expectEqual(found.json["items"].array?.first?["id"].string, user.id)
 
             let uri = "/v1/users/\(user.id)"
             let tag = try #require(try await client.send(.get, uri).headers[.eTag])
@@ -86,7 +86,7 @@ import Testing
             try await expectEqual(client.send(.put, "/v1/users/77/roles", headers, body: body).status, 404)
             try await expectEqual(client.send(.put, "/v1/users/me2/roles", headers, body: body).status, 404)
             let changed = try await client.send(.put, uri + "/roles", headers, body: body)
-            #expect(changed.json["roles"] == .array([.string("donor"), .string("admin")]))
+            expectEqual(changed.json["roles"], .array([.string("donor"), .string("admin")]))
             try await expectEqual(client.send(.put, uri + "/roles", headers, body: body).status, 412)
             // The old token lacks the new role, and is revoked.
             try await expectEqual(client.send(.get, "/v1/users", as: user).status, 401)
@@ -100,15 +100,15 @@ import Testing
             let owner = try await client.user("olga")
             let guest = try await client.user("gus")
             let made = try await client.send(.post, "/v1/organizations", as: owner, body: #"{"name": "Clean Water"}"#)
-            #expect(made.status == 201)
+            expectEqual(made.status, 201)
             #expect(made.headers[.eTag] != nil)
             let uri = "/v1/organizations/" + (try #require(made.json["id"].string))
             let keyed: HTTPFields = [.authorization: owner.authorization, .idempotencyKey: "k"]
             let once = try await client.send(.post, "/v1/organizations", keyed, body: #"{"name": "Once"}"#)
             let again = try await client.send(.post, "/v1/organizations", keyed, body: #"{"name": "Once"}"#)
-            #expect(once.bytes == again.bytes)
-            #expect(again.headers[.idempotentReplayed] == "true")
-            #expect(made.headers[.location] == uri)
+            expectEqual(once.bytes, again.bytes)
+            expectEqual(again.headers[.idempotentReplayed], "true")
+            expectEqual(made.headers[.location], uri)
             try await expectEqual(client.send(.get, uri, as: guest).json, made.json)
             try await expectEqual(client.send(.get, uri + "/members", as: guest).status, 403)
             try await expectEqual(client.send(.get, "/v1/organizations/77/members", as: guest).status, 404)
@@ -116,14 +116,14 @@ import Testing
             try await expectEqual(client.send(.put, member, as: guest, body: #"{"role": "owner"}"#).status, 403)
             try await expectEqual(client.send(.put, member, as: owner, body: #"{"role": "boss"}"#).status, 422)
             let set = try await client.send(.put, member, as: owner, body: #"{"role": "manager"}"#)
-            #expect(set.json["role"] == .string("manager"))
+            expectEqual(set.json["role"], .string("manager"))
             let members = try await client.send(.get, uri + "/members", as: guest).json["items"].array
-            #expect(members?.map { $0["userId"].string } == [owner.id, guest.id])
+            expectEqual(members?.map { $0["userId"].string }, [owner.id, guest.id])
             let mine = try await client.send(.get, "/v1/organizations", as: guest).json["items"].array
-            #expect(mine?.first?["role"].string == "manager")
+            expectEqual(mine?.first?["role"].string, "manager")
             let last = try await client.send(.delete, uri + "/members/" + owner.id, as: owner)
-            #expect(last.status == 409)
-            #expect(last.code == "last-owner")
+            expectEqual(last.status, 409)
+            expectEqual(last.code, "last-owner")
             try await expectEqual(client.send(.delete, member, as: guest).status, 204)
             let tag = made.headers[.eTag]
             let name = #"{"name": "Cleaner Water"}"#
@@ -147,13 +147,13 @@ import Testing
             for _ in 0..<5 {
                 let answer = try await client.send(.get, "/v1/organizations", as: user)
                 statuses.append(answer.status)
-                #expect(answer.headers[.rateLimitPolicy] == #""user";q=3;w=1"#)
-                #expect(answer.headers[.rateLimit]?.hasPrefix(#""user";r="#) == true)
+                expectEqual(answer.headers[.rateLimitPolicy], #""user";q=3;w=1"#)
+                expectEqual(answer.headers[.rateLimit]?.hasPrefix(#""user";r="#), true)
                 guard answer.status == 429 else { continue }
-                #expect(answer.code == "rate-limited")
-                #expect(answer.headers[.retryAfter] == "1")
+                expectEqual(answer.code, "rate-limited")
+                expectEqual(answer.headers[.retryAfter], "1")
             }
-            #expect(statuses == [200, 200, 200, 429, 429])
+            expectEqual(statuses, [200, 200, 200, 429, 429])
             try await expectEqual(client.send(.get, "/v1/organizations", as: other).status, 200)
             server.advance(seconds: 1)
             try await expectEqual(client.send(.get, "/v1/organizations", as: user).status, 200)
@@ -167,8 +167,8 @@ import Testing
             try await expectEqual(client.signUp("a").headers[.rateLimit], #""sign-up";r=1;t=30"#)
             try await expectEqual(client.signUp("b").status, 201)
             let refused = try await client.signUp("c")
-            #expect(refused.status == 429)
-            #expect(refused.headers[.retryAfter] == "30")
+            expectEqual(refused.status, 429)
+            expectEqual(refused.headers[.retryAfter], "30")
         }
     }
 
@@ -176,12 +176,12 @@ import Testing
         let clock = TestClock()
         let limiter = RateLimiter(.init(name: "a", quota: 4, windowSeconds: 2), now: { clock.nanoseconds })
         let take = { limiter.take("x").isGranted }
-        #expect((0..<6).map { _ in take() } == [true, true, true, true, false, false])
+        expectEqual((0..<6).map { _ in take() }, [true, true, true, true, false, false])
         #expect(limiter.take("y").isGranted)
         clock.advance(500_000_000)
-        #expect((0..<2).map { _ in take() } == [true, false])
+        expectEqual((0..<2).map { _ in take() }, [true, false])
         clock.advance(60_000_000_000)
-        #expect((0..<6).map { _ in take() } == [true, true, true, true, false, false])
+        expectEqual((0..<6).map { _ in take() }, [true, true, true, true, false, false])
     }
 
     @Test func returnedTokensCanBeTakenAgain() {
@@ -189,13 +189,13 @@ import Testing
         clock.advance(10_000_000_000)
         let limiter = RateLimiter(.init(name: "a", quota: 2, windowSeconds: 2), now: { clock.nanoseconds })
         let take = { limiter.take("x").isGranted }
-        #expect((0..<3).map { _ in take() } == [true, true, false])
+        expectEqual((0..<3).map { _ in take() }, [true, true, false])
         limiter.giveBack("x")
         limiter.giveBack("nobody")
-        #expect((0..<2).map { _ in take() } == [true, false])
+        expectEqual((0..<2).map { _ in take() }, [true, false])
         clock.advance(60_000_000_000)
         for _ in 0..<5 { limiter.giveBack("x") }
-        #expect((0..<3).map { _ in take() } == [true, true, false])
+        expectEqual((0..<3).map { _ in take() }, [true, true, false])
     }
 
     @Test(arguments: [
@@ -204,7 +204,7 @@ import Testing
         ("no: address", "no: address"),
     ])
     func addressesOfOneNetworkCountTogether(address: String, name: String) {
-        #expect(ClientNetwork.name(of: address) == name)
+        expectEqual(ClientNetwork.name(of: address), name)
     }
 
     @Test func manyDistinctNamesUseBoundedMemory() {

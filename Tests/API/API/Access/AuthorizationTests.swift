@@ -26,12 +26,12 @@ import Testing
             for (method, uri) in Self.guarded {
                 let method = try #require(HTTPRequest.Method(method))
                 let answer = try await client.send(method, uri, [.authorization: authorization], body: "")
-                #expect(answer.status == credential.status, "\(method) \(uri)")
+                expectEqual(answer.status, credential.status, "\(method) \(uri)")
                 #expect((answer.headers[.wwwAuthenticate] != nil) == (credential.status == 401))
                 guard method != .head else { continue }
                 #expect(answer.code == (credential.status == 401 ? "unauthenticated" : "forbidden"))
             }
-            #expect(server.store.bytes("a") == [1])
+            expectEqual(server.store.bytes("a"), [1])
             #expect(server.cluster.state.withLockedValue { $0.orders.isEmpty })
         }
     }
@@ -56,7 +56,7 @@ import Testing
         let known = try await server.adminToken()
         await expectEqual(tokens.caller(known)?.role, .admin)
         let token = try await tokens.issue(to: server.admin, seconds: 10)
-        #expect(TokenHeader(of: token)?.kid == new["kid"].string)
+        expectEqual(TokenHeader(of: token)?.kid, new["kid"].string)
         await expectNil(server.tokens.caller(token))
     }
 }

@@ -132,7 +132,7 @@ import Testing
             try await world.recordGift(sendsReceipt: false)
             let (path, task) = isYearEnd ? ("/year-end", #", "task": "issue""#) : ("/statement-mailings", "")
             let begun = try await world.post(world.uri + path, #"{"year": 2024\#(task)}"#, as: carl)
-            #expect(begun.status == 202)
+            expectEqual(begun.status, 202)
             try await world.end(ending, for: carl)
             for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
             try await expectEqual(world.mails("yearly-statement", to: "grace").count, (ending == nil ? 1 : 0))
@@ -181,7 +181,7 @@ import Testing
             try await world.moderate("/v1/events/\(world.event)/show")
             try await expectEqual(listed(), 0)
             let hidden = try await world.client.send(.get, "/v1/moderation/hidden-organizations").json["items"].array
-            #expect(hidden?.map { $0["organizationId"].string } == [world.organization])
+            expectEqual(hidden?.map { $0["organizationId"].string }, [world.organization])
             let invitee = #"{"email": "ada@example.org", "role": "member"}"#
             try await expectEqual(world.post(world.uri + "/invitations", invitee).code, "organization-hidden")
 
@@ -222,7 +222,7 @@ import Testing
                 ifMatch: version,
                 body: #"{"location": "Pier"}"#
             )
-            #expect(moved.status == 200)
+            expectEqual(moved.status, 200)
             let message = #"{"audience": "ticket-holders", "eventId": "\#(site.event)", "subject": "A", "text": "B"}"#
             #expect(
                 try await site.post(organization + "/messages", message, as: site.olga).text.contains("hidden-event")

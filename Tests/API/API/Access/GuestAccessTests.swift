@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -103,13 +104,13 @@ import Testing
         let open = try await TestServer().service.chapters.flatMap(\.operations).compactMap { operation in
             operation.guestAccess.map { ("\(operation.method.rawValue) \(operation.path)", $0) }
         }
-        #expect(Dictionary(uniqueKeysWithValues: open) == Self.routes)
+        expectEqual(Dictionary(uniqueKeysWithValues: open), Self.routes)
     }
 
     @Test func onlyTheListedPagesAdmitGuests() async throws {
         let pages = try await Pages.routes(TestServer().service.pageServices)
         let open = pages.compactMap { page in page.guestAccess.map { (page.path, $0) } }
-        #expect(Dictionary(uniqueKeysWithValues: open) == Self.pages)
-        #expect(pages.filter(\.admitsGuests).map(\.path).sorted() == ["/causes/{event}", "/events/{event}"])
+        expectEqual(Dictionary(uniqueKeysWithValues: open), Self.pages)
+        expectEqual(pages.filter(\.admitsGuests).map(\.path).sorted(), ["/causes/{event}", "/events/{event}"])
     }
 }

@@ -77,7 +77,7 @@ import Testing
                 }
             }
             #expect(refused > 200)
-            #expect(scene.server.backend.contents == before)
+            expectEqual(scene.server.backend.contents, before)
         }
     }
 
@@ -102,7 +102,7 @@ import Testing
             for (name, access) in GuestAccessTests.routes where name.hasPrefix("GET ") {
                 guard case .object = access else { continue }
                 let answer = try await scene.send(.get, Self.uri(String(name.dropFirst(4)), ids), token)
-                #expect(answer.status == 200, "\(name): \(answer.text)")
+                expectEqual(answer.status, 200, "\(name): \(answer.text)")
             }
         }
     }
@@ -142,7 +142,7 @@ import Testing
                     try await expectEqual(request(method, uri, nil).status, answer.status, "\(method) \(uri)")
                 }
             }
-            #expect(scene.server.backend.contents == before)
+            expectEqual(scene.server.backend.contents, before)
             // The same requests do show the owner's records to the owner.
             let receipt = try await request(.get, "/me/gifts/\(ids["donation"] ?? "")/receipt", owner)
             #expect(receipt.text.contains(Self.secrets[0]))
@@ -158,16 +158,16 @@ import Testing
             // A donor's address, an account's, and an unused one.
             for address in [GuestScene.address, "olga@example.org", "nemo@example.org"] {
                 let answer = try await scene.send(.post, "/v1/guests", "", #"{"name": "M", "email": "\#(address)"}"#)
-                #expect(answer.status == 201)
-                #expect(answer.json.object?.keys.sorted() == ["accessToken"])
+                expectEqual(answer.status, 201)
+                expectEqual(answer.json.object?.keys.sorted(), ["accessToken"])
                 let token = try #require(answer.json["accessToken"].string)
                 let pass = try #require(scene.server.tokens.guests.pass(in: token[...]))
                 // A minted id would reveal the age of the guest user.
                 #expect(pass.user.isGuest)
-                #expect(pass.mark.name == "M")
+                expectEqual(pass.mark.name, "M")
                 #expect(!pass.mark.isConfirmed)
                 let asked = try await scene.send(.post, "/v1/guests/sign-in-links", "", #"{"email": "x\#(address)"}"#)
-                #expect(asked.status == 202)
+                expectEqual(asked.status, 202)
             }
         }
     }
@@ -184,12 +184,12 @@ import Testing
                 return ids
             }
             let first = try await ids()
-            #expect(Set(first.compactMap { $0 }).count == 2)
+            expectEqual(Set(first.compactMap { $0 }).count, 2)
             for _ in 0..<2 {
                 scene.server.backend.advance(by: .seconds(8 * 86_400))
                 try await scene.runJobs()
                 let later = try await ids()
-                #expect(later == first)
+                expectEqual(later, first)
             }
         }
     }
@@ -204,7 +204,7 @@ import Testing
             let link = try #require(try await scene.links("/guest/sign-in").last)
             let signedIn = try await scene.token(of: link)
             let issued = try await scene.send(.post, "/v1/reservations/\(free)/payment", signedIn, "{}")
-            #expect(issued.json["tickets"].array?.count == 3, "\(issued.text)")
+            expectEqual(issued.json["tickets"].array?.count, 3, "\(issued.text)")
         }
     }
 
@@ -214,7 +214,7 @@ import Testing
             let browser = Browser(scene.client.client)
             let typed = ["name": "Mallory", "email": GuestScene.address, "places1": "1", "code": "WRONG"]
             let page = try await browser.send(browser.open("/events/\(scene.event)").form(), typed)
-            #expect(page.status == 422)
+            expectEqual(page.status, 422)
             #expect(!page.html.contains(held))
             #expect(!page.text.contains("held for you"))
         }
@@ -248,10 +248,10 @@ import Testing
             for key in ["first", "second", "third"] {
                 statuses.append(try await scene.send(.post, "/v1/donations", stranger, declined, key: key).status)
             }
-            #expect(statuses == [402, 402, 429])
+            expectEqual(statuses, [402, 402, 429])
             _ = try await scene.make("/v1/reservations", scene.places(scene.seat, 3), stranger)
             let more = try await scene.send(.post, "/v1/reservations", stranger, scene.places(scene.seat, 1))
-            #expect(more.code == "limit-reached")
+            expectEqual(more.code, "limit-reached")
             let guess = String(scene.places(scene.free, 1).dropLast()) + #", "promoCode": "WRONG"}"#
             for _ in 0..<10 { _ = try await scene.send(.post, "/v1/reservations", stranger, guess) }
             try await expectEqual(scene.send(.post, "/v1/reservations", stranger, guess).status, 429)
@@ -265,15 +265,15 @@ import Testing
 
             let owner = try await scene.visit()
             let given = try await scene.send(.post, "/v1/donations", owner, scene.gift(), key: "first")
-            #expect(given.status == 201, "\(given.text)")
-            #expect(given.headers[.idempotentReplayed] == nil, "\(given.text)")
+            expectEqual(given.status, 201, "\(given.text)")
+            expectNil(given.headers[.idempotentReplayed], "\(given.text)")
             _ = try await scene.link(to: try #require(given.json["id"].string))
             _ = try await scene.make("/v1/reservations", scene.places(scene.seat, 3), owner)
             try await expectEqual(scene.send(.post, "/v1/reservations", owner, guess).status, 422)
             let free = try await scene.make("/v1/reservations", scene.places(scene.free, 3), owner)
             let signedIn = try await scene.token(of: scene.signInLink())
             let issued = try await scene.send(.post, "/v1/reservations/\(free)/payment", signedIn, "{}")
-            #expect(issued.json["tickets"].array?.count == 3, "\(issued.text)")
+            expectEqual(issued.json["tickets"].array?.count, 3, "\(issued.text)")
         }
     }
 
@@ -299,8 +299,8 @@ import Testing
             for index in bytes.indices.dropLast() where bytes[index + 1] != UInt8(ascii: ".") {
                 var changed = bytes
                 changed[index] = bytes[index] == UInt8(ascii: "A") ? UInt8(ascii: "B") : UInt8(ascii: "A")
-                #expect(tokens.pass(in: String(decoding: changed, as: UTF8.self)[...]) == nil, "\(index)")
-                #expect(tokens.pass(in: token.prefix(index)) == nil)
+                expectNil(tokens.pass(in: String(decoding: changed, as: UTF8.self)[...]), "\(index)")
+                expectNil(tokens.pass(in: token.prefix(index)))
             }
             // The direct handlers and an account's cookie know only access tokens.
             await expectNil(scene.server.tokens.caller(token))

@@ -1,4 +1,5 @@
 import DomainHarness
+import TestAssertions
 import Testing
 
 @testable import API
@@ -27,7 +28,7 @@ import Testing
     @Test func everyPageAndFormHasARow() async throws {
         let routes = try await Pages.routes(Self.server().service.pageServices)
         let differences = try Self.differences(routes)
-        #expect(differences == [], "update Tests/Support/PageAccess/pages.txt")
+        expectEqual(differences, [], "update Tests/Support/PageAccess/pages.txt")
         let scratch = PageRoute(sendingTo: "/raffles/{raffle}/draw") { _ in .redirect("/") }
         #expect(try Self.differences(routes + [scratch]).contains("POST /raffles/{raffle}/draw"))
     }

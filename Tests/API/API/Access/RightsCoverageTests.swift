@@ -1,5 +1,6 @@
 import Domain
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import API
@@ -38,7 +39,7 @@ import Testing
     @Test func everyCapabilityEndsItsRights() async throws {
         let jobs = try await TestServer().platform.registry.jobHandlers.map(\.kind)
         let gaps = try Self.gaps(Capabilities.complete.map { $0 }, jobs: jobs)
-        #expect(gaps == [])
+        expectEqual(gaps, [])
     }
 
     private enum Auctions: RightsProvider {
@@ -50,6 +51,6 @@ import Testing
 
     @Test func aCapabilityThatIgnoresBlockingIsFound() throws {
         let gaps = try Self.gaps([Auctions.self], jobs: [JobKind(255, "bid")])
-        #expect(gaps == ["job bid is not classified", "no test ends standing-bids by block"])
+        expectEqual(gaps, ["job bid is not classified", "no test ends standing-bids by block"])
     }
 }

@@ -83,7 +83,7 @@ import Testing
         func post(_ uri: String, _ body: String) async throws -> ReadJSON {
             let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: uri]
             let answer = try await client.send(.post, uri, headers, body: body)
-            #expect(answer.status == 201, "\(uri): \(answer.text)")
+            expectEqual(answer.status, 201, "\(uri): \(answer.text)")
             return answer.json
         }
         resources.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
@@ -140,8 +140,8 @@ import Testing
         let routes = try await Self.routes(server)
         let known = Set(RouteAccess.table.keys)
         let found = Set(routes.map(\.description))
-        #expect(found.subtracting(known) == [], "routes without a row in RouteAccess.table")
-        #expect(known.subtracting(found) == [], "rows without a route")
+        expectEqual(found.subtracting(known), [], "routes without a row in RouteAccess.table")
+        expectEqual(known.subtracting(found), [], "rows without a route")
         #expect(found.count > 40)
     }
 
@@ -162,12 +162,12 @@ import Testing
                     .authorization: authorization, .idempotencyKey: "k", .ifMatch: "\"1\"",
                 ]
                 let answer = try await client.send(route.method, resources.uri(route), headers, body: route.body)
-                #expect(answer.status == expected, "\(route)")
+                expectEqual(answer.status, expected, "\(route)")
                 guard expected == 401 else { continue }
-                #expect(answer.code == "unauthenticated", "\(route)")
+                expectEqual(answer.code, "unauthenticated", "\(route)")
                 #expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             Self.expectUntouched(server)
         }
     }
@@ -193,11 +193,11 @@ import Testing
                     .ifMatch: "\"1\"",
                 ]
                 let answer = try await client.send(route.method, resources.uri(route), headers, body: route.body)
-                #expect(answer.status == 401, "\(route)")
-                #expect(answer.code == "unauthenticated", "\(route)")
+                expectEqual(answer.status, 401, "\(route)")
+                expectEqual(answer.code, "unauthenticated", "\(route)")
                 #expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             Self.expectUntouched(server)
         }
     }
@@ -212,9 +212,9 @@ import Testing
             for route in try await Self.routes(server) {
                 if case .everybody = route.access { continue }
                 let answer = try await client.send(route.method, resources.uri(route), as: user, body: route.body)
-                #expect(answer.status == 401, "\(route)")
+                expectEqual(answer.status, 401, "\(route)")
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -234,10 +234,10 @@ import Testing
                     ifMatch: "\"1\"",
                     body: route.body
                 )
-                #expect(answer.status == 403, "\(route)")
-                #expect(answer.code == "forbidden", "\(route)")
+                expectEqual(answer.status, 403, "\(route)")
+                expectEqual(answer.code, "forbidden", "\(route)")
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             Self.expectUntouched(server)
         }
     }
@@ -259,11 +259,11 @@ import Testing
                     .authorization: stranger.authorization, .ifMatch: "\"1\"", .idempotencyKey: "k",
                 ]
                 let answer = try await client.send(route.method, uri, headers, body: route.body)
-                #expect(answer.status == foreign, "\(route): \(answer.text)")
+                expectEqual(answer.status, foreign, "\(route): \(answer.text)")
                 #expect(!answer.text.contains("\"\(owner.id)\""), "\(route)")
                 switch foreign {
-                case 403: #expect(answer.code == "forbidden", "\(route)")
-                case 404: #expect(answer.code == "not-found", "\(route)")
+                case 403: expectEqual(answer.code, "forbidden", "\(route)")
+                case 404: expectEqual(answer.code, "not-found", "\(route)")
                 default: break
                 }
                 // Confirms that the resource exists.
@@ -276,10 +276,10 @@ import Testing
                     try await expectEqual(client.send(.get, uri, as: owner).status, 200, "\(route)")
                 }
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             for uri in logged { try await expectEqual(client.send(.get, uri, as: owner).status, 200, "\(uri)") }
             let outcome = try await client.send(.get, "/v1/outcomes/\(resources.ids["outcomes"] ?? "")", as: stranger)
-            #expect(outcome.json["status"].string == "absent")
+            expectEqual(outcome.json["status"].string, "absent")
         }
     }
 
@@ -292,7 +292,7 @@ import Testing
                     let headers: HTTPFields = [.authorization: authorization]
                     let get = try await client.send(.get, resources.uri(route), headers)
                     let head = try await client.send(.head, resources.uri(route), headers)
-                    #expect(head.status == get.status, "\(route)")
+                    expectEqual(head.status, get.status, "\(route)")
                     #expect(head.bytes.isEmpty, "\(route)")
                 }
             }

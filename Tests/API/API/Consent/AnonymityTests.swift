@@ -47,7 +47,7 @@ import Testing
             var texts = [try await site.post("/v1/transactions/\(transaction)/refunds", as: site.olga).text]
             try await site.runJobs()
             texts += outside.posts.withLockedValue { $0.map { String(decoding: $0.body, as: UTF8.self) } }
-            #expect(texts.count == 3)
+            expectEqual(texts.count, 3)
             let shared = [
                 "/v1/events/\(site.event)/donations", "/v1/events/\(site.event)/refunds",
                 "/v1/transactions/\(transaction)",
@@ -55,12 +55,12 @@ import Testing
             for path in shared { texts.append(try await site.client.send(.get, path, as: site.olga).text) }
             for path in shared + ["/v1/deliveries"] { texts.append(try await site.client.send(.get, path).text) }
             for secret in [site.dora.id, given["id"].string, given["paymentId"].string].compactMap(\.self) {
-                #expect(texts.filter { $0.contains("\"\(secret)\"") } == [])
+                expectEqual(texts.filter { $0.contains("\"\(secret)\"") }, [])
             }
             let browser = try await site.browser(site.olga)
             for page in ["", "/gifts", "/gifts/\(transaction)", "/money"] {
                 let window = try await browser.open("/organize/\(site.event)" + page)
-                #expect(window.status == 200)
+                expectEqual(window.status, 200)
                 #expect(!window.text.contains("dora"))
             }
         }
@@ -76,7 +76,7 @@ import Testing
             try await expectEqual(site.post("/v1/events/\(site.event)/close", as: site.olga).status, 200)
             expect(try await site.notifications(of: site.dora).contains { $0.hasPrefix("recurring-gift-") })
             let items = try await site.client.send(.get, "/v1/deliveries?userId=\(site.dora.id)").json["items"].array
-            #expect(items?.contains { $0["kind"].string?.hasPrefix("recurring-gift-") == true } == !isAnonymous)
+            expectEqual(items?.contains { $0["kind"].string?.hasPrefix("recurring-gift-") == true }, !isAnonymous)
         }
     }
 
@@ -93,7 +93,7 @@ import Testing
             let items =
                 try await site.client.send(.get, "/v1/deliveries?userId=\(site.dora.id)").json["items"].array ?? []
             let kinds = items.compactMap { $0["kind"].string }
-            #expect(kinds.filter { $0 == "donation-receipt" || $0 == "refund" } == ["donation-receipt"])
+            expectEqual(kinds.filter { $0 == "donation-receipt" || $0 == "refund" }, ["donation-receipt"])
         }
     }
 }

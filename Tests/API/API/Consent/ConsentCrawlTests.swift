@@ -21,12 +21,12 @@ import Testing
             try await scene.create("case", "/v1/support/cases", "{\(question), \(scene.owner)}")
             try await scene.create("case", "/v1/support/cases", "{\(question)}", as: scene.zelda)
             let before = try await ConsentCrawl(scene)
-            #expect(before.found == [:])
+            expectEqual(before.found, [:])
             let expected: Set = [
                 "webhook", "mail", "mail attachment", "/v1/users/me/export", "/support", "/support/cases/{case}",
                 "/v1/support/cases/{case}",
             ]
-            #expect(expected.subtracting(before.sources) == [])
+            expectEqual(expected.subtracting(before.sources), [])
 
             try await scene.answerAll("accept")
             let after = try await ConsentCrawl(scene).found
@@ -35,9 +35,9 @@ import Testing
                 "/v1/meetings/{meeting}/attendees", "/organize/{event}/guests", "query tickets", "query answers",
                 "report csv", "report pdf", "guest search",
             ] {
-                #expect(after[source]?.contains("quixote") == true, "\(source)")
+                expectEqual(after[source]?.contains("quixote"), true, "\(source)")
             }
-            #expect(after["/v1/events/{event}/guests/export"]?.contains("lamancha") == true)
+            expectEqual(after["/v1/events/{event}/guests/export"]?.contains("lamancha"), true)
         }
     }
 

@@ -32,7 +32,7 @@ import Testing
                     _ = try await client.post(ConsentScene.invitations + "/decline", strings: choice, as: other)
                 }
             }
-            #expect(kinds == ["membership", "engagement", "meeting", "ticket", "ticket"])
+            expectEqual(kinds, ["membership", "engagement", "meeting", "ticket", "ticket"])
             try await expectEqual(scene.openKinds(), kinds)
         }
     }
@@ -130,7 +130,7 @@ import Testing
             try await Self.recordCheque(from: #"{"name": "A donor", \#(email)}"#, &scene)
             let found = try await ConsentCrawl(scene).found
             #expect(!found.isEmpty)
-            #expect(found.filter { !$0.value.isSubset(of: ["windmill", "lamancha"]) } == [:])
+            expectEqual(found.filter { !$0.value.isSubset(of: ["windmill", "lamancha"]) }, [:])
         }
     }
 

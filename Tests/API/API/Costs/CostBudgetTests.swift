@@ -76,7 +76,7 @@ import Testing
                 #expect(thanks.text.contains("Your $3 has arrived"), "\(thanks.text)")
             }
         }
-        #expect(world.mails("donation-receipt").count == 2)
+        expectEqual(world.mails("donation-receipt").count, 2)
     }
 
     private static func giveFromWallet(_ scene: inout CostScene) async throws {
@@ -92,7 +92,7 @@ import Testing
         for (number, (user, name)) in gifts.enumerated() {
             try await scene.measure(name) { try await post("/v1/donations", gift, number, as: user, world) }
         }
-        #expect(world.mails("donation-receipt").count == 3)
+        expectEqual(world.mails("donation-receipt").count, 3)
     }
 
     /// A reservation, and its payment from the wallet.
@@ -114,7 +114,7 @@ import Testing
                 )
             }
         }
-        #expect(world.mails("tickets").count == 2)
+        expectEqual(world.mails("tickets").count, 2)
     }
 
     private static func importGifts(_ scene: inout CostScene) async throws {
@@ -127,7 +127,7 @@ import Testing
         }
         try await scene.measure("the import of that file") {
             let begun = try await world.post(path + "/confirm")
-            #expect(begun.status == 202, "\(begun.text)")
+            expectEqual(begun.status, 202, "\(begun.text)")
         }
         try await expectEqual(world.offline(), 2_010_000)
     }

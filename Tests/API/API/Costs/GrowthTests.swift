@@ -5,6 +5,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -114,7 +115,7 @@ private struct GrowingSite {
             case .wait(let seconds): server.backend.advance(by: .seconds(seconds))
             case .visit(let address):
                 let page = try await scene.person("owner").browser.open(scene.filled(address))
-                #expect(page.status == 200, "\(address)")
+                expectEqual(page.status, 200, "\(address)")
             }
         }
     }

@@ -1,6 +1,7 @@
 import HTTPTypes
 import ModelStore
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -58,8 +59,9 @@ import Testing
                         body: Array(violation.body.text.utf8)
                     )
                     let pointers = answer.json["errors"].array?.compactMap { $0["pointer"].string } ?? []
-                    #expect(
-                        answer.status == 422,
+                    expectEqual(
+                        answer.status,
+                        422,
                         "\(operation.method) \(operation.path): \(violation.rule) at \(violation.pointer): \(answer.text)"
                     )
                     #expect(
@@ -69,7 +71,7 @@ import Testing
                     count += 1
                 }
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             return count
         }
         #expect(tried > 100)

@@ -50,12 +50,12 @@ import Testing
     @Test func operationAndSchemaNamesAreUnique() async throws {
         let chapters = try await TestServer().service.chapters
         let ids = chapters.flatMap(\.operations).map(\.id)
-        #expect(Set(ids).count == ids.count)
+        expectEqual(Set(ids).count, ids.count)
         var known: [String: String] = [:]
         let responses = chapters.flatMap(\.operations).flatMap(\.responses).compactMap(\.schema)
         for definition in (responses + chapters.flatMap(\.webhooks).map(\.body)).flatMap(\.definitions) {
             let text = String(buffer: definition.value.text)
-            #expect(known.updateValue(text, forKey: definition.name) ?? text == text, "\(definition.name)")
+            expectEqual(known.updateValue(text, forKey: definition.name) ?? text, text, "\(definition.name)")
         }
     }
 
@@ -64,20 +64,20 @@ import Testing
         let document = ReadJSON(Array(json.text.readableBytesView))
         for (name, response) in try #require(document["components"]["responses"].object) {
             let schema = response["content"]["application/problem+json"]["schema"]
-            #expect(schema.object == ["$ref": .string("#/components/schemas/Problem")], "\(name)")
+            expectEqual(schema.object, ["$ref": .string("#/components/schemas/Problem")], "\(name)")
         }
         let status = document["components"]["schemas"]["Webhook"]["properties"]["status"]
-        #expect(status["enum"] == .null)
-        #expect(status["x-extensible-enum"].array?.count == 2)
+        expectEqual(status["enum"], .null)
+        expectEqual(status["x-extensible-enum"].array?.count, 2)
         let change = document["paths"]["/v1/webhooks/{webhook}"]["patch"]["requestBody"]["content"]["application/json"]
-        #expect(change["schema"]["properties"]["status"]["enum"].array?.count == 2)
+        expectEqual(change["schema"]["properties"]["status"]["enum"].array?.count, 2)
     }
 
     @Test func bothDocumentsNameARoutesKeyScopes() async throws {
         try await TestServer().test { client async throws in
             let paths = try await client.send(.get, "/openapi.json").json["paths"]
             let security = paths["/v1/organizations/{id}/gifts"]["get"]["security"].array ?? []
-            #expect(security.compactMap { $0["apiKey"].array } == [[.string("gifts:read")]])
+            expectEqual(security.compactMap { $0["apiKey"].array }, [[.string("gifts:read")]])
             expect(try await client.send(.get, "/docs").text.contains("with the scope <code>gifts:read</code>"))
         }
     }
@@ -86,11 +86,11 @@ import Testing
         try await TestServer().test { client async throws in
             for (path, type) in [("/openapi.json", "application/json"), ("/docs", "text/html; charset=utf-8")] {
                 let first = try await client.send(.get, path, [.authorization: ""])
-                #expect(first.status == 200)
-                #expect(first.headers[.contentType] == type)
+                expectEqual(first.status, 200)
+                expectEqual(first.headers[.contentType], type)
                 let tag = try #require(first.headers[.eTag])
                 let again = try await client.send(.get, path, [.authorization: "", .ifNoneMatch: tag])
-                #expect(again.status == 304)
+                expectEqual(again.status, 304)
                 #expect(again.bytes.isEmpty)
             }
         }
@@ -112,12 +112,12 @@ import Testing
     @Test func textIsEscaped() {
         var page = HTMLText()
         page.paragraphs("a < b & `<c>` \"d\"")
-        #expect(page.text == "<p>a &lt; b &amp; <code>&lt;c&gt;</code> &quot;d&quot;</p>")
+        expectEqual(page.text, "<p>a &lt; b &amp; <code>&lt;c&gt;</code> &quot;d&quot;</p>")
     }
 
     @Test func markupBeforeACombiningMarkIsEscaped() {
         var page = HTMLText()
         page.escaped("\"\u{301}<\u{301}")
-        #expect(page.text == "&quot;\u{301}&lt;\u{301}")
+        expectEqual(page.text, "&quot;\u{301}&lt;\u{301}")
     }
 }

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestAssertions
 import Testing
 
 /// A generated page in `docs/reference`.
@@ -25,7 +26,7 @@ struct ReferencePage {
             case .remove(_, let line, _): "- \(line)"
             }
         }
-        #expect(changes == [], "If these changes are intended, run `make reference`.", sourceLocation: sourceLocation)
+        expectEqual(changes, [], "If these changes are intended, run `make reference`.", sourceLocation: sourceLocation)
     }
 
     static func table(_ head: [String], _ rows: [[String]]) -> String {

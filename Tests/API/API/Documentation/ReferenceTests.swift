@@ -1,5 +1,6 @@
 import Domain
 import DomainHarness
+import TestAssertions
 import Testing
 
 @testable import API
@@ -86,7 +87,7 @@ import Testing
         let listed = try ReferencePage("job-kinds").read().matches(of: /\| (\d+) \| \[`([a-z0-9-]+)`/)
             .map { "\($0.1) \($0.2)" }
         let mismatches = Set(handled).symmetricDifference(listed).sorted()
-        #expect(mismatches == [])
+        expectEqual(mismatches, [])
     }
 }
 

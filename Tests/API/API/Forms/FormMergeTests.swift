@@ -22,7 +22,7 @@ import Testing
     @Test func filesAndOtherBoxesMergeOneByOne() throws {
         let form = Self.sent(["file-2": "b", "file-3": "c"], shown: ["file-1": "a", "file-2": "b"])
         let merged = try form.merged(with: Self.stored(["file-1": "a", "file-4": "d"]))
-        #expect(merged.names(like: "file-*") == ["file-3", "file-4"])
+        expectEqual(merged.names(like: "file-*"), ["file-3", "file-4"])
     }
 
     @Test func aBrowsersLineEndingsAreNoChange() throws {
@@ -33,28 +33,28 @@ import Testing
     @Test func savingAfterAConflictOverwritesOnlyWhatWasShown() throws {
         let theirs = ["minutes": "theirs", "agenda": "new"]
         let refused = try Self.conflict(Self.sent(["minutes": "mine"], shown: [:]), theirs)
-        #expect(refused.faults.map(\.savedText) == ["theirs"])
+        expectEqual(refused.faults.map(\.savedText), ["theirs"])
         let again = Form(for: .nobody, refused.values)
         let merged = try again.merged(with: Self.stored(theirs))
-        #expect(merged.text("minutes") == "mine")
-        #expect(merged.text("agenda") == "new")
+        expectEqual(merged.text("minutes"), "mine")
+        expectEqual(merged.text("agenda"), "new")
         try expectEqual(Self.conflict(again, ["minutes": "later"]).faults.map(\.savedText), ["later"])
     }
 
     @Test func anotherRefusalDoesNotHideAConflict() throws {
         let theirs = ["minutes": "theirs", "agenda": "new"]
         let shown = Self.sent(["minutes": "mine"], shown: [:]).editing(stored: Self.stored(theirs))
-        #expect(shown.text("minutes") == "mine")
-        #expect(shown.text("agenda") == "new")
+        expectEqual(shown.text("minutes"), "mine")
+        expectEqual(shown.text("agenda"), "new")
         try expectEqual(Self.conflict(shown, theirs).faults.map(\.name), ["minutes"])
     }
 
     @Test func aCombinationOfCoupledFieldsIsReviewed() throws {
         let form = Self.sent(["start": "11", "zone": "UTC"], shown: ["start": "10", "zone": "UTC"])
         let refused = try Self.conflict(form, ["start": "10", "zone": "CET"])
-        #expect(refused.faults.map(\.name) == ["zone"])
-        #expect(refused.text("start") == "11")
-        #expect(refused.text("zone") == "CET")
+        expectEqual(refused.faults.map(\.name), ["zone"])
+        expectEqual(refused.text("start"), "11")
+        expectEqual(refused.text("zone"), "CET")
     }
 
     @Test func aPageOfAnEarlierReleaseOverwritesNothingUnseen() throws {
@@ -67,8 +67,8 @@ import Testing
         func rows(_ names: String...) -> FormRows {
             FormRows(names.map { ($0, $0) }, fields: ("zone", "zone"), from: 1, in: form)
         }
-        #expect(rows("Theirs", "B").stored == [4, 2])
-        #expect(rows("Theirs", "B").others == [1, 3])
-        #expect(rows("A", "Renamed", "Mine").stored == [1, 2, 3], "a repeated form adds nothing")
+        expectEqual(rows("Theirs", "B").stored, [4, 2])
+        expectEqual(rows("Theirs", "B").others, [1, 3])
+        expectEqual(rows("A", "Renamed", "Mine").stored, [1, 2, 3], "a repeated form adds nothing")
     }
 }

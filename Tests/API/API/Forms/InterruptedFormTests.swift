@@ -33,7 +33,7 @@ import Testing
             headers,
             body: fields.joined(separator: "&")
         )
-        #expect(response.status == 303)
+        expectEqual(response.status, 303)
     }
 
     @Test(arguments: [("/books/codes", "gifts", "tickets"), ("/profile", "terms", "legalName")])
@@ -63,8 +63,8 @@ import Testing
                 }
                 if remaining.withLockedValue({ $0 > 0 }) { break }
                 let stored = try await browser.open(address).editForm().fields
-                #expect(stored[theirs] == value)
-                #expect(stored[mine] == value)
+                expectEqual(stored[theirs], value)
+                expectEqual(stored[mine], value)
             }
             #expect(point > 3, "the request was hardly interrupted")
         }
@@ -111,8 +111,8 @@ import Testing
                 ["username": "ada", "password": "password of ada"]
             )
             let stored = try await browser.send(next.editForm()).editForm().fields
-            #expect(stored["terms"] == terms)
-            #expect(stored["legalName"] == "Wells Trust")
+            expectEqual(stored["terms"], terms)
+            expectEqual(stored["legalName"], "Wells Trust")
         }
     }
 
@@ -127,7 +127,7 @@ import Testing
             others[name] = "secret"
         }
         let texts = TypedEntries.builtIn.texts(of: Form(for: .nobody, typed.merging(others) { $1 }))
-        #expect(texts.sorted() == typed.values.sorted())
+        expectEqual(texts.sorted(), typed.values.sorted())
     }
 
     @Test func anErrorPageShowsTheTypedTextButNoPassword() async throws {
@@ -136,7 +136,7 @@ import Testing
             var gone = Browser.WebForm(head: "", body: "", on: "/organizations/5/profile")
             gone.fields = form.fields
             let page = try await browser.send(gone, ["terms": "Our <new> terms", "password": "a secret"])
-            #expect(page.status == 404)
+            expectEqual(page.status, 404)
             #expect(page.text.contains("Our <new> terms"))
             #expect(!page.html.contains("a secret"))
         }

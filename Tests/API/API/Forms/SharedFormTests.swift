@@ -1,5 +1,6 @@
 import DomainHarness
 import Foundation
+import TestAssertions
 import Testing
 
 @testable import API
@@ -13,7 +14,7 @@ import Testing
         _ = try await TestServer()
         let list = try FormList()
         let differences = list.differences(from: BuiltInFiles.all)
-        #expect(differences == [], "update Tests/Support/PageAccess/forms.txt")
+        expectEqual(differences, [], "update Tests/Support/PageAccess/forms.txt")
         let added = ["Templates/raffle.mustache": #"<form method="post"><input name="prize"></form>"#]
         #expect(list.differences(from: added).contains("raffle has a form that is not listed"))
     }
@@ -53,7 +54,7 @@ import Testing
         let opened = try await browser.open(address).editForm()
         let untouched = Form(for: .nobody, opened.fields)
         let altered = untouched.baseline?.digests.keys.filter(untouched.isChanged)
-        #expect(altered == [], "\(edit.address) does not send these stored values back")
+        expectEqual(altered, [], "\(edit.address) does not send these stored values back")
 
         let other = try await browser.open(scene.filled(edit.otherAddress ?? edit.address)).editForm()
         _ = try await save(other, [field: theirs], status: 200)
@@ -63,7 +64,7 @@ import Testing
             conflict.html.contains("saved-text\">\(theirs)<"), try conflict.editForm().fields[field]
         )
         #expect(showsTheirs, "\(edit.address) does not show both texts")
-        #expect(kept == edit.rival, "\(edit.address) does not show both texts")
+        expectEqual(kept, edit.rival, "\(edit.address) does not show both texts")
 
         let saved = try await save(opened, mine, status: 200)
         var missing = mine.merging([field: theirs]) { $1 }
@@ -74,7 +75,7 @@ import Testing
             // The record has a new address.
             missing = missing.filter { !saved.html.contains($0.value) }
         }
-        #expect(missing == [:], "\(edit.address) has lost these changes")
+        expectEqual(missing, [:], "\(edit.address) has lost these changes")
     }
 }
 

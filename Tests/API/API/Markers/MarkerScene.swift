@@ -1,6 +1,7 @@
 import Domain
 import Foundation
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -62,7 +63,7 @@ struct MarkerScene {
     func expectSignedIn(_ reader: Reader) async throws {
         for path in ["/v1/users/me", "/me/second-factor"] {
             let reply = try await client.send(.get, path, reader.headers(for: #require(map.route(of: path))))
-            #expect(reply.head.status == .ok, "\(reader.name) is not signed in for \(path)")
+            expectEqual(reply.head.status, .ok, "\(reader.name) is not signed in for \(path)")
         }
     }
 

@@ -25,31 +25,31 @@ import Testing
             let expected: Set<UInt8> = [
                 0x04, 0x10, 0x11, 0x21, 0x28, 0x2A, 0x2E, 0x33, 0x3B, 0x40, 0x41, 0x43, 0x44, 0x47, 0x63, 0x78,
             ]
-            #expect(expected.subtracting(world.markedTables) == [])
+            expectEqual(expected.subtracting(world.markedTables), [])
             try await expectComparison(Self.markedPages(world).count, >, 2)
 
             let answer = try await world.deleteAccount()
             try #require(answer.status == 204, "\(answer.text)")
 
-            #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
+            expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
             try await world.expectValid()
             let marked = try await Self.markedResponses(world, history) + Self.markedPages(world)
             let retained = #/payouts|^/organizations/\d+/(receipts|gifts/\d+/receipt)/#
             let unexpected = marked.filter { !$0.prefix { $0 != ":" }.contains(retained) }
-            #expect(unexpected == [])
+            expectEqual(unexpected, [])
 
             let after = try await world.client.send(.get, gifts, as: world.organizer).json["items"].array ?? []
-            #expect(after.map { $0["createdAt"] } == before.map { $0["createdAt"] })
-            #expect(after.map { $0["amount"] } == before.map { $0["amount"] })
+            expectEqual(after.map { $0["createdAt"] }, before.map { $0["createdAt"] })
+            expectEqual(after.map { $0["amount"] }, before.map { $0["amount"] })
             let own = try await world.client.send(.get, "/v1/events/\(history.ownEvent)")
-            #expect(own.json["status"].string == "closed")
+            expectEqual(own.json["status"].string, "closed")
             try await expectEqual(world.ids(in: "/v1/events/\(world.event)/waitlist", as: world.organizer), [])
 
             let charges = world.count(in: .payments)
             try await world.runJobs(after: .seconds(40 * 86_400))
-            #expect(world.count(in: .payments) == charges)
+            expectEqual(world.count(in: .payments), charges)
             try await expectEqual(Self.status(world), "finished")
-            #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
+            expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
             try await expectEqual(world.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
             try await world.expectValid()
         }
@@ -121,7 +121,7 @@ import Testing
             try await expectEqual(client.refresh(world.zelda.refreshToken).status, 401)
             try await expectEqual(client.login(World.username, World.password).status, 401)
             try await expectEqual(client.send(.get, "/v1/users/\(world.zelda.id)").status, 404)
-            #expect(world.markedTables == [])
+            expectEqual(world.markedTables, [])
 
             let successor = try await client.user(World.username)
             try await expectEqual(client.send(.delete, "/v1/users/\(world.zelda.id)").status, 204)
@@ -151,7 +151,7 @@ import Testing
                 let before = world.server.backend.contents
                 try await expectEqual(world.deleteAccount().code, code, sourceLocation: sourceLocation)
                 try await expectEqual(client.send(.delete, "/v1/users/\(zelda.id)").code, code)
-                #expect(world.server.backend.contents == before, sourceLocation: sourceLocation)
+                expectEqual(world.server.backend.contents, before, sourceLocation: sourceLocation)
             }
 
             try await world.topUp(500)
@@ -199,8 +199,8 @@ import Testing
             let uri = "/v1/users/\(world.zelda.id)/debt/write-off"
             try await expectEqual(world.client.send(.post, uri, [.idempotencyKey: "k"], body: order).status, 201)
             let export = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda).json
-            #expect(export["disputes"].array?.count == 1)
-            #expect(export["debtSettlements"].array?.count == 1)
+            expectEqual(export["disputes"].array?.count, 1)
+            expectEqual(export["debtSettlements"].array?.count, 1)
             try await expectEqual(world.deleteAccount().status, 204)
             try await world.expectValid()
         }
@@ -221,8 +221,8 @@ import Testing
             try await expectEqual(client.send(.delete, "/v1/users/\(world.zelda.id)").status, 204)
             try await world.runJobs()
             let webhook = try await client.send(.get, "/v1/webhooks/\(hook)", as: world.organizer)
-            #expect(webhook.json["status"].string == "disabled")
-            #expect(world.count(in: .userBlocks) + world.count(in: .blockList) == 0)
+            expectEqual(webhook.json["status"].string, "disabled")
+            expectEqual(world.count(in: .userBlocks) + world.count(in: .blockList), 0)
             try await world.expectValid()
         }
     }
@@ -247,11 +247,11 @@ import Testing
             backend.damage(held.key, nil)
             try await world.runJobs()
             try await expectEqual(world.deleteAccount().status, 204)
-            #expect(world.markedTables == [0x40])
+            expectEqual(world.markedTables, [0x40])
 
             backend.damage(held.key, held.entry.content)
             try await world.runJobs()
-            #expect(world.markedTables == [])
+            expectEqual(world.markedTables, [])
         }
     }
 
@@ -268,7 +268,7 @@ import Testing
                 try await world.expectValid()
             }
             #expect(commits > 10)
-            #expect(world.markedTables == [World.receiptsTable, World.payoutsTable])
+            expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
         }
     }
 
@@ -299,8 +299,8 @@ import Testing
             try await world.runJobs(after: .seconds(60))
 
             try await expectEqual(Self.status(world), "erased")
-            #expect(world.markedTables == [World.receiptsTable])
-            #expect(world.server.backend.contents.count { $0.key[3] == World.receiptsTable } == count)
+            expectEqual(world.markedTables, [World.receiptsTable])
+            expectEqual(world.server.backend.contents.count { $0.key[3] == World.receiptsTable }, count)
             try await world.expectValid()
         }
     }
@@ -318,14 +318,14 @@ import Testing
                 ("/v1/recurring-gifts", world.gift(500, card: "tok_ok", late + #", "interval": "monthly""#)),
             ] {
                 let answer = try await World.post(world.client, uri, body, as: world.zelda)
-                #expect(answer.json["detail"].string == DomainError.callerErased.detail, "\(uri): \(answer.text)")
+                expectEqual(answer.json["detail"].string, DomainError.callerErased.detail, "\(uri): \(answer.text)")
             }
-            #expect(world.count(in: .payments) == 0)
+            expectEqual(world.count(in: .payments), 0)
 
             try await world.create("/v1/users/me/devices", #"{"token": "zelda-phone"}"#, as: world.zelda)
-            #expect(world.markedTables == [0x43])
+            expectEqual(world.markedTables, [0x43])
             try await world.runJobs(after: Erasure.settlingTime + .seconds(5))
-            #expect(world.markedTables == [])
+            expectEqual(world.markedTables, [])
             try await expectEqual(Self.status(world), "finished")
         }
     }
@@ -340,18 +340,18 @@ import Testing
 
             let form = try await browser.open("/me/data/delete").form()
             let wrong = try await browser.send(form, ["password": "another"])
-            #expect(wrong.status == 403)
+            expectEqual(wrong.status, 403)
             #expect(wrong.text.contains("The password is incorrect"))
             try await world.topUp(500)
             let refused = try await browser.send(form, ["password": World.password])
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
             #expect(refused.text.contains("The wallet still holds money in USD"))
             _ = try await world.give(500)
 
             let done = try await browser.send(form, ["password": World.password])
             #expect(done.text.contains("Your account has been deleted"))
-            #expect(World.marks(in: done.html) == [])
-            #expect(browser.session == nil)
+            expectEqual(World.marks(in: done.html), [])
+            expectNil(browser.session)
         }
     }
 
@@ -365,7 +365,7 @@ import Testing
             let search = try await browser.open("/console/personal-data").form()
             expect(try await browser.send(search, ["user": "nobody"]).text.contains("There is no such user"))
             let found = try await browser.send(search, ["user": World.username])
-            #expect(found.address == page)
+            expectEqual(found.address, page)
             #expect(found.text.contains("Data of \(World.name)"))
             expect(try await browser.open(page + "/export.json").html.contains(World.email))
 

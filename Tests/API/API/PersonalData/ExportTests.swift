@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -13,20 +14,20 @@ import Testing
             let history = try await world.useEveryFeature()
             let answer = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda)
             try #require(answer.status == 200)
-            #expect(answer.headers[.cacheControl] == "no-store")
+            expectEqual(answer.headers[.cacheControl], "no-store")
             let export = answer.json
 
-            #expect(World.marks(in: answer.text) == World.marks)
-            #expect(export["profile"]["email"].string == World.email)
-            #expect(export["notificationPreferences"]["phone"].string == World.phone)
+            expectEqual(World.marks(in: answer.text), World.marks)
+            expectEqual(export["profile"]["email"].string, World.email)
+            expectEqual(export["notificationPreferences"]["phone"].string, World.phone)
             for section in [
                 "sessions", "passwordResets", "memberships", "devices", "notifications", "webhooks", "wallet",
                 "walletEntries", "events", "topUps", "payments", "refunds", "payouts", "donations", "receipts",
                 "recurringDonations", "reservations", "tickets", "waitlistEntries", "storedResponses",
             ] {
-                #expect(export[section].array?.isEmpty == false, "\(section)")
+                expectEqual(export[section].array?.isEmpty, false, "\(section)")
             }
-            #expect(export["donations"].array?.contains { $0["id"].string == history.anonymous } == true)
+            expectEqual(export["donations"].array?.contains { $0["id"].string == history.anonymous }, true)
             for secret in ["$scrypt$", "#token=", "amelie@", "berta@", "shortCode"] {
                 #expect(!answer.text.contains(secret))
             }
@@ -52,10 +53,10 @@ import Testing
             for trace in ["Secretly", ":777", ":-777", "7.77", ":888", "8.88"] {
                 #expect(own.text.contains(trace) && !foreign.text.contains(trace), "\(trace)")
             }
-            #expect(foreign.json["donations"].array?.map { $0["id"].string } == [named])
-            #expect(foreign.json["includesAnonymousDonations"] == .bool(false))
+            expectEqual(foreign.json["donations"].array?.map { $0["id"].string }, [named])
+            expectEqual(foreign.json["includesAnonymousDonations"], .bool(false))
             let routes = foreign.json["storedResponses"].array?.compactMap { $0["route"].string } ?? []
-            #expect(routes.count { $0 == "POST /v1/donations" } == 1)
+            expectEqual(routes.count { $0 == "POST /v1/donations" }, 1)
             #expect(!routes.contains("POST /v1/recurring-gifts"))
         }
     }
@@ -72,8 +73,8 @@ import Testing
             try await world.create("/v1/donations/\(gift)/refunds", "{}", as: world.organizer)
             let donated = try await response(to: "/donations", of: world.zelda)
             let refunded = try await response(to: "/refunds", of: world.organizer)
-            #expect(donated.string?.contains(gift) == true)
-            #expect(refunded.string == nil)
+            expectEqual(donated.string?.contains(gift), true)
+            expectNil(refunded.string)
         }
     }
 
@@ -87,8 +88,8 @@ import Testing
             let foreign = try await world.client.send(.get, "/v1/users/\(world.zelda.id)/export").json
             for (export, balance) in [(own, 4_679), (foreign, 9_000)] {
                 let entries = export["walletEntries"].array?.compactMap { $0["money"]["amount"].int }
-                #expect(export["wallet"].array?.first?["available"]["amount"].int == balance)
-                #expect(entries?.reduce(0, +) == balance)
+                expectEqual(export["wallet"].array?.first?["available"]["amount"].int, balance)
+                expectEqual(entries?.reduce(0, +), balance)
             }
         }
     }
@@ -98,8 +99,8 @@ import Testing
             try await world.topUp(230)
             for _ in 0..<230 { _ = try await world.give(1) }
             let export = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda).json
-            #expect(Set(export["donations"].array?.compactMap { $0["id"].string } ?? []).count == 230)
-            #expect(export["walletEntries"].array?.count == 231)
+            expectEqual(Set(export["donations"].array?.compactMap { $0["id"].string } ?? []).count, 230)
+            expectEqual(export["walletEntries"].array?.count, 231)
         }
     }
 }

@@ -84,7 +84,7 @@ import Testing
             }
             let browser = try await world.browser("amelie")
             let list = try await browser.open("/organize/\(world.event)/gifts").html
-            #expect(transactions.map { list.contains("/receipts/\($0)/receipt.pdf") } == [false, true])
+            expectEqual(transactions.map { list.contains("/receipts/\($0)/receipt.pdf") }, [false, true])
             expect(try await browser.open("/receipts/\(transactions[1])/receipt.pdf").html.hasPrefix("%PDF-"))
             for uri in anonymous {
                 try await expectEqual(client.send(.get, uri).status, 404)

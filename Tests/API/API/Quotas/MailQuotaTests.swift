@@ -95,8 +95,8 @@ extension DonorWorld {
                 }
             }
             try await world.runJobs()
-            #expect(world.mails("offline-gift-receipt").count == 20)
-            #expect(refusals.count == 10)
+            expectEqual(world.mails("offline-gift-receipt").count, 20)
+            expectEqual(refusals.count, 10)
             #expect(refusals.allSatisfy { $0.code == "daily-limit-reached" && $0.text.contains("confirm your e-mail") })
             try await expectEqual(world.quotas()["usedMails"].int, 20)
         }
@@ -115,7 +115,7 @@ extension DonorWorld {
                     try await world.client.send(.post, world.root + "/offline-gifts", key.headers, body: body).code
                 )
             }
-            #expect(codes.compactMap { $0 } == ["daily-limit-reached"])
+            expectEqual(codes.compactMap { $0 }, ["daily-limit-reached"])
             try await expectEqual(world.quotas()["usedMails"].int, 20)
         }
     }
@@ -152,7 +152,7 @@ extension DonorWorld {
                 300
             )
             try await world.runJobs()
-            #expect(world.mails("owner-added").count == 2)
+            expectEqual(world.mails("owner-added").count, 2)
             try await expectEqual(world.quotas()["usedMails"].int, 1)
         }
     }
@@ -176,7 +176,7 @@ extension DonorWorld {
                 try await world.post(path, #"{"attendees": [\#(guests.joined(separator: ","))]}"#)
             }
             try await world.runJobs()
-            #expect(world.outside.mails.count { $0.recipient.hasPrefix("g") } == 1_000)
+            expectEqual(world.outside.mails.count { $0.recipient.hasPrefix("g") }, 1_000)
 
             try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
             let rows = (0..<30).map { "D\($0),d\($0)@example.net,5,2024-05-01\n" }
@@ -187,12 +187,12 @@ extension DonorWorld {
                 300
             )
             for _ in 0..<5 { try await world.runJobs(after: .seconds(2)) }
-            #expect(world.outside.mails.count { $0.recipient.hasPrefix("d") } == 30)
+            expectEqual(world.outside.mails.count { $0.recipient.hasPrefix("d") }, 30)
             let usage = try await world.quotas()
-            #expect(usage["tier"].string == "approved")
-            #expect(usage["mailsPerDay"].int == 20_000)
-            #expect(usage["usedMails"].int == 1_030)
-            #expect(usage["delayedMails"].int == 0)
+            expectEqual(usage["tier"].string, "approved")
+            expectEqual(usage["mailsPerDay"].int, 20_000)
+            expectEqual(usage["usedMails"].int, 1_030)
+            expectEqual(usage["delayedMails"].int, 0)
         }
     }
 }

@@ -44,7 +44,7 @@ extension DonorWorld {
                 try await world.client.setPicture(SamplePicture.png, of: world.event, as: world.tess),
             ]
             for refusal in refusals {
-                #expect(refusal.code == "storage-quota-exceeded")
+                expectEqual(refusal.code, "storage-quota-exceeded")
                 #expect(refusal.text.contains("confirm your e-mail"))
             }
             try await expectEqual(world.usedBytes(), 2 << 20)
@@ -90,7 +90,7 @@ extension DonorWorld {
             try await browser.signUp("ada")
             let text = try await browser.open("/me/quotas").text
             #expect(text.contains(hasMail ? "0 bytes of 50 MB" : "0 bytes of 500 MB"), "\(text)")
-            #expect(text.contains("For larger quotas, confirm") == hasMail)
+            expectEqual(text.contains("For larger quotas, confirm"), hasMail)
         }
     }
 }

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestAssertions
 import Testing
 
 @testable import API
@@ -29,6 +30,6 @@ import Testing
         for (number, lines) in zip(1..., zip(actual.split(separator: "\n"), expected.split(separator: "\n"))) {
             try #require(lines.0 == lines.1, "\(name), line \(number) without the empty ones")
         }
-        #expect(actual == expected)
+        expectEqual(actual, expected)
     }
 }

@@ -17,7 +17,7 @@ import Testing
     @Test func everyExceptionNamesAResource() async throws {
         let service = try await TestServer(sandbox: SandboxWorld()).service
         let unknown = Set(AdminWriteException.all.keys.map(\.path)).subtracting(service.apiPaths + service.pagePaths)
-        #expect(unknown == [])
+        expectEqual(unknown, [])
     }
 
     @Test func everyRouteForAdminsRefusesAnOldLoginUnlessItIsExempt() async throws {

@@ -45,7 +45,7 @@ import Testing
             let paths = ["/dispatch/requests", "/meetings", "/users/me/export"]
             for path in paths {
                 let response = try await scene.send("GET \(path)", as: team.mia)
-                #expect(response.status == 200, "\(path)")
+                expectEqual(response.status, 200, "\(path)")
                 #expect(!response.text.contains("Zebra"), "\(path)")
             }
             try await scene.enroll(team.mia)
@@ -114,7 +114,7 @@ import Testing
             _ = try await client.send(.put, "/v1/users/\(ada.id)/roles", headers, body: #"{"roles": ["admin"]}"#)
             _ = try await client.post("/v1/support/cases", strings: ["subject": "Zebra", "text": "Hello"], as: rita)
             let mails = try await site.mails(to: "ada@example.org")
-            #expect(mails.contains { $0.text.contains("Zebra") } == !isRequired)
+            expectEqual(mails.contains { $0.text.contains("Zebra") }, !isRequired)
         }
     }
 

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -16,7 +17,7 @@ import Testing
 
             let text = "Dear friends,\n\n100% of <Wells> & more"
             var page = try await browser.send(letter, ["subject": "Thanks", "text": text])
-            #expect(page.status == 401)
+            expectEqual(page.status, 401)
             #expect(page.text.contains("Your session has ended"))
             for password in ["wrong", olga.password] {
                 page = try await browser.send(page.form("/sign-in"), ["username": "olga", "password": password])
@@ -26,8 +27,8 @@ import Testing
             }
             #expect(page.html.contains(#"class="account" href="/me""#))
             let repeated = try page.form(path)
-            #expect(repeated.fields["text"] == text)
-            #expect(repeated.fields["attempt"] == letter.fields["attempt"])
+            expectEqual(repeated.fields["text"], text)
+            expectEqual(repeated.fields["attempt"], letter.fields["attempt"])
             let sent = try await browser.send(repeated)
             #expect(sent.status != 403)
             #expect(sent.address.hasPrefix(path))

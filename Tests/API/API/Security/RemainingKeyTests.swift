@@ -32,7 +32,7 @@ import Testing
             let (ada, keys) = try await Self.admin(&scene)
             let (ben, link) = (try await scene.client.user("ben"), try #require(HTTPField.Name("Link")))
             let response = try await scene.send(request.replacing("ID", with: ada.user.id))
-            #expect(response.headers[link] == #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
+            expectEqual(response.headers[link], #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
             try await expectEqual(Self.listed(scene, of: ada.user), keys)
             try await expectEqual(scene.send("GET /api-keys?createdBy=\(ada.user.id)", as: ben).status, 403)
             try await expectNil(scene.send(request.replacing("ID", with: ben.id)).headers[link])
@@ -48,7 +48,7 @@ import Testing
                 #"DELETE /users/me {"password": "\#(ada.user.password)"}"#,
                 as: ada.user
             )
-            #expect(response.headers[link] == #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
+            expectEqual(response.headers[link], #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
             try await expectEqual(Self.listed(scene, of: ada.user), keys)
         }
     }
@@ -66,7 +66,7 @@ import Testing
             try await expectEqual(browser.send(page.form()).status, 422)
             for _ in 0..<2 {
                 let result = try await browser.send(page.form(), ["key-\(keys[0])": "on"])
-                #expect(result.status == 200)
+                expectEqual(result.status, 200)
                 #expect(result.text.contains("are revoked"))
             }
             try await expectEqual(Self.listed(scene, of: ada.user), [keys[1]])

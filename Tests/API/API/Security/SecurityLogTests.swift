@@ -40,12 +40,13 @@ import Testing
             }
             let written = lines.withLockedValue { $0 }
             let events = written.map { ReadJSON(Array($0.utf8)) }.filter { $0["security"].string != nil }
-            #expect(
-                events.map { $0["security"].string } == [
+            expectEqual(
+                events.map { $0["security"].string },
+                [
                     "login", "wrong-password", "unknown-account", "invitation-sent",
                 ]
             )
-            #expect(events.map { $0["account"].string } == [ada.id, ada.id, nil, ada.id])
+            expectEqual(events.map { $0["account"].string }, [ada.id, ada.id, nil, ada.id])
             #expect(!written.joined().contains("hunter2"))
         }
     }
@@ -59,16 +60,16 @@ import Testing
             for account in 1...1_000 {
                 server.users.securityLog.refused(.wrongPassword, account: "\(900_000 + account)", client: "192.0.2.1")
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
             let trips = await server.backend.trips { await server.users.securityLog.flush() }
-            #expect(trips.count { if case .commit = $0 { true } else { false } } == 1)
+            expectEqual(trips.count { if case .commit = $0 { true } else { false } }, 1)
 
             let all = try await Self.log("list=refusals", client)
-            #expect(all.count == SecurityMonitor.maxAccountsPerAction + 2)
-            #expect(all.compactMap { $0["count"].int }.reduce(0, +) == 1_020)
+            expectEqual(all.count, SecurityMonitor.maxAccountsPerAction + 2)
+            expectEqual(all.compactMap { $0["count"].int }.reduce(0, +), 1_020)
             let own = try await Self.log("list=refusals&userId=\(ada.id)", client)
-            #expect(own.map { $0["count"].int } == [5])
-            #expect(own.first?["username"].string == "ada")
+            expectEqual(own.map { $0["count"].int }, [5])
+            expectEqual(own.first?["username"].string, "ada")
             let browser = Browser(client.client)
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             expect(
@@ -96,7 +97,7 @@ import Testing
                 server.backend.advance(by: .seconds(86_400 * days))
                 try await SecurityLog(server.platform.services).removeExpired()
                 let left = try await Self.log("", client) + Self.log("list=refusals", client)
-                #expect(left.count == count)
+                expectEqual(left.count, count)
                 #expect(left.allSatisfy { $0["client"].string == nil && $0["username"].string == nil })
             }
             expect(try await Verification(server.platform.services.database).run().breaches.isEmpty)

@@ -71,7 +71,7 @@ import Testing
 
     @Test func everyActionHasAStep() {
         let tried = Self.steps.split(separator: "\n").map { String($0.prefix { $0 != " " }) }
-        #expect(Set(tried + Self.unchecked) == Set(SensitiveAction.all.map(\.activity.name)))
+        expectEqual(Set(tried + Self.unchecked), Set(SensitiveAction.all.map(\.activity.name)))
     }
 
     @Test(arguments: [false, true])
@@ -93,7 +93,7 @@ import Testing
                 let before = try await Self.entries(scene).count
                 if usesPages {
                     let refused = try await Self.visit(parts[2], in: stale.browser)
-                    #expect(refused.status == 403, "\(action): \(refused.text)")
+                    expectEqual(refused.status, 403, "\(action): \(refused.text)")
                     #expect(refused.html.contains("/sign-in/confirm"), "\(action): \(refused.text)")
                     #expect(!refused.html.contains("password%20of") && !refused.html.contains("password of"))
                 } else {
@@ -107,13 +107,13 @@ import Testing
                     : try await scene.send(parts[1], as: fresh.user).status
                 let log = try await Self.entries(scene)
                 #expect(status < 300, "\(action)")
-                #expect(log.count == before + 1, "\(action)")
-                #expect(log.first?["action"].string == action)
-                #expect(log.first?["userId"].string == fresh.user.id)
+                expectEqual(log.count, before + 1, "\(action)")
+                expectEqual(log.first?["action"].string, action)
+                expectEqual(log.first?["userId"].string, fresh.user.id)
             }
             // Two API keys, the end of the requirement, the bank details and the event.
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
-            #expect(mails.count == 5)
+            expectEqual(mails.count, 5)
         }
     }
 
@@ -161,7 +161,7 @@ import Testing
                 200
             )
             let entries = try await scene.log().filter { $0["action"].string == "namespace-exported" }
-            #expect(Set(entries.map { $0["apiKeyId"].string }) == [nil, key["id"].string])
+            expectEqual(Set(entries.map { $0["apiKeyId"].string }), [nil, key["id"].string])
         }
     }
 

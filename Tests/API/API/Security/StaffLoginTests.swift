@@ -51,11 +51,11 @@ import Testing
             let path = home + "/receipt-settings"
             let browser = try await scene.signIn(olga).browser
             let page = try await browser.send(browser.open(path).form(), ["signatory": "Bea", "bankDetails": "Theirs"])
-            #expect(page.status == 403)
+            expectEqual(page.status, 403)
             #expect(page.text.contains("saved, except for the bank details"))
             let saved = try await scene.send("GET \(path)", as: olga).json
-            #expect(saved["signatory"].string == "Bea")
-            #expect(saved["bankDetails"].string == nil)
+            expectEqual(saved["signatory"].string, "Bea")
+            expectNil(saved["bankDetails"].string)
 
             let change = #"PUT \#(path) {"bankDetails": "Ours 1"}"#
             try await scene.enroll(olga)
@@ -100,8 +100,8 @@ import Testing
                 try await expectEqual(scene.send("POST /users/\(olga.id)/\(step)", as: old).code, "recent-login-needed")
                 try await scene.must("POST /users/\(olga.id)/\(step)", as: recent)
                 let log = try await scene.log()
-                #expect(log.count == before + 1)
-                #expect(log.first?["action"].string == "user-\(step)ed")
+                expectEqual(log.count, before + 1)
+                expectEqual(log.first?["action"].string, "user-\(step)ed")
             }
         }
     }
@@ -148,7 +148,7 @@ import Testing
 
             let other = try await scene.payout(from: event, to: "Theirs", as: olga)
             let warnings = try await scene.send("GET /payouts/\(other)").json["warnings"].array ?? []
-            #expect(warnings.map { $0[isStrict ? "reason" : "code"].string } == ["other-bank-account"])
+            expectEqual(warnings.map { $0[isStrict ? "reason" : "code"].string }, ["other-bank-account"])
             try await expectEqual(scene.send("POST /payouts/\(other)/approve").status, isStrict ? 409 : 200)
             try await scene.must(#"POST /payouts/\#(other)/approve {"override": true}"#)
         }
@@ -198,7 +198,7 @@ import Testing
                 expect(try await manager.open(page).html.contains("requires a second factor"), "\(page)")
             }
             let home = try await door.open(path)
-            #expect(home.status == 200)
+            expectEqual(home.status, 200)
             #expect(!home.html.contains("second factor"))
             try await scene.enroll(mia)
             try await scene.must("GET \(path)/donors", as: mia)
@@ -234,7 +234,7 @@ import Testing
             for (password, code, status) in [(olga.password, "", 422), (olga.password, "1", 403), ("wrong", code, 403)]
             {
                 let refused = try await browser.send(form, ["password": password, "code": code])
-                #expect(refused.status == status)
+                expectEqual(refused.status, status)
                 form = try refused.form()
             }
             let confirmed = try await browser.send(form, ["password": olga.password, "code": code])
@@ -303,8 +303,8 @@ import Testing
     @Test func oneIPv6NetworkSharesItsFailures() {
         var backoff = LoginBackoff()
         for host in 1...5 { backoff.attemptBegins(.init(username: "ada", address: "2001:db8::\(host)"), now: 0) }
-        #expect(backoff.wait(.init(username: "ada", address: "2001:db8::6"), now: 0) == 1)
-        #expect(backoff.wait(.init(username: "ada", address: "2001:db8:0:1::6"), now: 0) == 0)
+        expectEqual(backoff.wait(.init(username: "ada", address: "2001:db8::6"), now: 0), 1)
+        expectEqual(backoff.wait(.init(username: "ada", address: "2001:db8:0:1::6"), now: 0), 0)
     }
 
     @Test func aPasswordIsNotTheNameOfTheSite() async throws {

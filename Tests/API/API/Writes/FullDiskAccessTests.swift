@@ -53,7 +53,7 @@ import Testing
                         headers,
                         body: #"{"status": "\#(status)"}"#
                     )
-                    #expect(response.status == expected, "\(response.text)")
+                    expectEqual(response.status, expected, "\(response.text)")
                 }
             }
         }
@@ -66,8 +66,8 @@ import Testing
             try await scene.site.advance(seconds: 2 * 86_400)
             scene.site.server.backend.fillDiskToReserve()
             let page = try await browser.open("/me/password")
-            #expect(page.status == 200)
-            #expect(page.address == "/me/password")
+            expectEqual(page.status, 200)
+            expectEqual(page.address, "/me/password")
         }
     }
 }

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -29,7 +30,7 @@ import Testing
         let covered = Set(steps.compactMap { writes.operation(of: $0)?.methodAndPath })
         let wanted = writes.all.filter { operation in !Self.exempt.contains { operation.path.hasPrefix($0) } }
         let missing = wanted.map(\.methodAndPath).filter { !covered.contains($0) }
-        #expect(missing == [], "These need a line in Tests/Support/WriteScripts.")
+        expectEqual(missing, [], "These need a line in Tests/Support/WriteScripts.")
     }
 
     @Test(arguments: try WriteStep.scriptNames())

@@ -32,8 +32,8 @@ import Testing
                 Self.sign().uppercased().replacing("T=", with: "t=").replacing("V1=", with: "v1="),
             ] {
                 let answer = try await client.send(.post, "/v1/inbound", Self.headers(signature), body: Self.mail)
-                #expect(answer.status == 200, "\(signature)")
-                #expect(answer.text == #"{"result":"ignored"}"#, "\(signature)")
+                expectEqual(answer.status, 200, "\(signature)")
+                expectEqual(answer.text, #"{"result":"ignored"}"#, "\(signature)")
             }
         }
     }
@@ -49,22 +49,25 @@ import Testing
                 Self.sign().replacing("t=", with: "t=-"),
             ] {
                 let answer = try await client.send(.post, "/v1/inbound", Self.headers(signature), body: Self.mail)
-                #expect(answer.status == 400, "\(signature ?? "none")")
-                #expect(answer.code == "bad-signature", "\(signature ?? "none")")
+                expectEqual(answer.status, 400, "\(signature ?? "none")")
+                expectEqual(answer.code, "bad-signature", "\(signature ?? "none")")
             }
             let json = Self.headers(Self.sign(), type: "application/json")
             try await expectEqual(client.send(.post, "/v1/inbound", json, body: Self.mail).status, 415)
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
     /// Generated with `printf '1772366400.hello' | openssl dgst -sha256 -hmac secret`.
     @Test func theSignatureMatchesOpenSSL() {
         let known = "t=1772366400,v1=aa4ee355b1e689c930c2e19f65e44d4619169321dad82c1e45f7e8fe53d5e35a"
-        #expect(BodySignature.value(for: Array("hello".utf8), secret: "secret", at: 1_772_366_400) == known)
+        expectEqual(BodySignature.value(for: Array("hello".utf8), secret: "secret", at: 1_772_366_400), known)
         for (age, holds) in [(0, true), (300, true), (-300, true), (301, false), (-301, false)] as [(Int64, Bool)] {
             let now = 1_772_366_400 + age
-            #expect(BodySignature.holds(known, over: Array("hello".utf8), secrets: ["a", "secret"], at: now) == holds)
+            expectEqual(
+                BodySignature.holds(known, over: Array("hello".utf8), secrets: ["a", "secret"], at: now),
+                holds
+            )
             #expect(!BodySignature.holds(known, over: Array("hello".utf8), secrets: [], at: now))
         }
     }

@@ -25,7 +25,7 @@ import Testing
             _ = try await browser.send(browser.open("/me/password").form(), change)
             try await server.platform.work.workers.drain()
             let marked = try await browser.send(inbox.form())
-            #expect(marked.html.ranges(of: ">New<").count == 1)
+            expectEqual(marked.html.ranges(of: ">New<").count, 1)
             #expect(marked.html.contains("(1<span"))
             let read = try await browser.send(marked.form())
             #expect(!read.html.contains(">New<") && !read.html.contains(" unread"))

@@ -18,23 +18,23 @@ import Testing
         try await server.test { client async throws in
             let user = try await client.user("amelie")
             let before = try await client.send(.get, Self.settings, as: user)
-            #expect(before.json["topics"]["events"].array?.count == 2)
+            expectEqual(before.json["topics"]["events"].array?.count, 2)
             let version = try #require(before.headers[.eTag])
             let german = #"{"language": "de", "phone": "+49 30 901820", "topics": {"events": []}}"#
             let changed = try await client.send(.patch, Self.settings, as: user, ifMatch: version, body: german)
-            #expect(changed.json["phone"].string == "+4930901820")
+            expectEqual(changed.json["phone"].string, "+4930901820")
             try await expectEqual(
                 client.send(.patch, Self.settings, as: user, ifMatch: version, body: german).status,
                 412
             )
             try await server.platform.work.workers.drain()
             let list = try await client.send(.get, "/v1/notifications?unread=true", as: user).json["items"]
-            #expect(list[0]["kind"].string == "welcome")
-            #expect(list[0]["title"].string == "Willkommen, Name of amelie")
+            expectEqual(list[0]["kind"].string, "welcome")
+            expectEqual(list[0]["title"].string, "Willkommen, Name of amelie")
             let read = #"{"upTo": "\#(list[0]["id"].string ?? "")"}"#
             try await expectEqual(client.send(.put, "/v1/notifications/read", as: user, body: read).status, 204)
             let unread = try await client.send(.get, "/v1/notifications?unread=true", as: user).json["items"]
-            #expect(unread.array?.isEmpty == true)
+            expectEqual(unread.array?.isEmpty, true)
         }
     }
 
@@ -45,8 +45,8 @@ import Testing
             let version = try #require(try await client.send(.get, Self.settings, as: user).headers[.eTag])
             let change = #"{"topics": {"account": ["inbox"]}}"#
             let answer = try await client.send(.patch, Self.settings, as: user, ifMatch: version, body: change)
-            #expect(answer.status == 422)
-            #expect(answer.json["errors"][0]["pointer"].string == "/topics/account")
+            expectEqual(answer.status, 422)
+            expectEqual(answer.json["errors"][0]["pointer"].string, "/topics/account")
         }
     }
 
@@ -56,21 +56,21 @@ import Testing
             let user = try await client.user("amelie")
             let path = "/v1/organizations/\(user.id)/webhooks"
             let made = try await client.send(.post, path, as: user, body: #"{"url": "https://example.org/a"}"#)
-            #expect(made.status == 201)
-            #expect(made.json["secret"].string?.hasPrefix("whsec_") == true)
+            expectEqual(made.status, 201)
+            expectEqual(made.json["secret"].string?.hasPrefix("whsec_"), true)
             let id = made.json["id"].string ?? ""
             let seen = try await client.send(.get, "/v1/webhooks/\(id)", as: user)
-            #expect(seen.status == 200)
+            expectEqual(seen.status, 200)
             #expect(!seen.text.contains("secret"))
             for (url, code) in [("https://10.0.0.1/", "private-address"), ("ftp://example.org", "invalid-url")] {
                 let refused = try await client.send(.post, path, as: user, body: #"{"url": "\#(url)"}"#)
-                #expect(refused.status == 422)
-                #expect(refused.json["errors"][0]["code"].string == code)
+                expectEqual(refused.status, 422)
+                expectEqual(refused.json["errors"][0]["code"].string, code)
             }
             let test = try await client.send(.post, "/v1/webhooks/\(id)/test", as: user)
-            #expect(test.status == 202)
+            expectEqual(test.status, 202)
             let deliveries = try await client.send(.get, "/v1/webhooks/\(id)/deliveries?status=waiting", as: user)
-            #expect(deliveries.json["items"].array?.count == 1)
+            expectEqual(deliveries.json["items"].array?.count, 1)
         }
     }
 
@@ -84,12 +84,12 @@ import Testing
                 let answer = try await client.send(.post, "/v1/password-resets", [.authorization: ""], body: body)
                 answers.insert("\(answer.status) \(answer.text)")
             }
-            #expect(answers == ["202 {}"])
+            expectEqual(answers, ["202 {}"])
             let token = String(repeating: "A", count: 43)
             let body = #"{"token": "\#(token)", "password": "a new password"}"#
             let over = try await client.send(.post, "/v1/password-resets/complete", [.authorization: ""], body: body)
-            #expect(over.status == 410)
-            #expect(over.code == "reset-expired")
+            expectEqual(over.status, 410)
+            expectEqual(over.code, "reset-expired")
         }
     }
 
@@ -98,7 +98,7 @@ import Testing
         try await server.test { client async throws in
             _ = try await client.user("amelie")
             let jobs = try await client.send(.get, "/v1/jobs?kind=user-signed-up").json["items"]
-            #expect(jobs.array?.count == 1)
+            expectEqual(jobs.array?.count, 1)
             let id = jobs[0]["id"].string ?? ""
             try await expectEqual(client.send(.post, "/v1/jobs/\(id)/replay").status, 204)
             try await expectEqual(client.send(.delete, "/v1/jobs/17").status, 404)

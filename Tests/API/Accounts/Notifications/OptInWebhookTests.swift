@@ -144,7 +144,7 @@ import Testing
             site.server.backend.level = 4
             let body = #"{"url": "https://example.org/a", "events": ["payout.paid"]}"#
             let refused = try await site.post("/v1/organizations/\(site.olga.id)/webhooks", body, as: site.olga)
-            #expect(refused.code == "upgrade-not-finished")
+            expectEqual(refused.code, "upgrade-not-finished")
         }
     }
 }

@@ -16,7 +16,7 @@ import Testing
         try await TestServer().test { client async throws in
             let ada = try await client.user("ada")
             let key = try await client.send(.get, "/v1/push-key", as: ada).json["publicKey"].string
-            #expect(key?.count == 87)
+            expectEqual(key?.count, 87)
             let body = SamplePush.subscription("https://push.example.org/a")
             let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
             let made = try await client.send(.post, SamplePush.path, headers, body: body)
@@ -49,10 +49,10 @@ import Testing
             ]
             for (body, pointer) in cases {
                 let answer = try await client.send(.post, SamplePush.path, as: ada, body: body)
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"].array?.map { $0["pointer"].string } == [pointer])
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"].array?.map { $0["pointer"].string }, [pointer])
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -66,9 +66,9 @@ import Testing
             let on = try await browser.send(browser.open("/me/settings").form("/me/push"), fields)
             #expect(on.text.contains("On in this browser"))
             let ticks = try on.form().fields
-            #expect(ticks["orders-push"] == "on")
-            #expect(ticks["account-push"] == "on")
-            #expect(ticks["orders-sms"] == nil)
+            expectEqual(ticks["orders-push"], "on")
+            expectEqual(ticks["account-push"], "on")
+            expectNil(ticks["orders-sms"])
             let action = try #require(on.html.firstMatch(of: #/action="(/me/push/[0-9]+)"/#)?.1)
             expect(try await !browser.send(on.form(String(action))).text.contains("On in this browser"))
 

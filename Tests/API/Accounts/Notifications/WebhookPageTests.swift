@@ -12,20 +12,20 @@ import Testing
             let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
             expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
             var form = try await browser.open(home + "/webhooks").form()
-            #expect(form.fields["event.updated"] == "on")
-            #expect(form.fields["payout.paid"] == nil)
+            expectEqual(form.fields["event.updated"], "on")
+            expectNil(form.fields["payout.paid"])
             form.fields = form.fields.filter { $0.value != "on" }
             let wrong = try await browser.send(form, ["url": "example", "payout.paid": "on"])
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.html.contains("url-error"))
             let added = try await browser.send(wrong.form(), ["url": Self.url])
             #expect(added.text.contains("whsec_"))
-            #expect(added.headers[.cacheControl] == "no-store")
+            expectEqual(added.headers[.cacheControl], "no-store")
             let reloaded = try await browser.send(wrong.form(), ["url": Self.url])
-            #expect(reloaded.status == 409)
+            expectEqual(reloaded.status, 409)
             #expect(!reloaded.html.contains("whsec_"))
             let stored = try await world.get(world.uri + "/webhooks").json["items"].array ?? []
-            #expect(stored.map { $0["events"].array?.compactMap(\.string) } == [["payout.paid"]])
+            expectEqual(stored.map { $0["events"].array?.compactMap(\.string) }, [["payout.paid"]])
         }
     }
 
@@ -49,11 +49,11 @@ import Testing
 
             var form = try await browser.open(path).form()
             let ticked = form.fields.removeValue(forKey: "event.updated")
-            #expect(ticked == "on")
+            expectEqual(ticked, "on")
             form = try await browser.send(form, ["url": Self.url + "2"]).form()
             let changed = try await world.get(uri).json
-            #expect(changed["url"].string == Self.url + "2")
-            #expect(changed["events"].array == nil)
+            expectEqual(changed["url"].string, Self.url + "2")
+            expectNil(changed["events"].array)
             expect(try await browser.send(form, ["step": "secret"]).text.contains("whsec_"))
             try await expectEqual(browser.send(form, ["step": "secret"]).status, 412)
             expect(try await press("disable").contains("Webhook Disabled"))

@@ -28,10 +28,10 @@ import Testing
             let client = scene.client
             let deletion =
                 try await hasAccount ? client.send(.delete, donor) : client.send(.delete, donor, as: scene.tess)
-            #expect(deletion.status == 204)
+            expectEqual(deletion.status, 204)
             try await scene.runJobs()
             try await table.reload()
-            #expect(table.rows.map(\.text) == [Self.erased, Self.erased, "Ben Müller"])
+            expectEqual(table.rows.map(\.text), [Self.erased, Self.erased, "Ben Müller"])
 
             // The line may be a namesake's, so its file restores the text that is needed to decide it.
             try await expectEqual(scene.bankTable(with: rows).rows.first?.text, "MUELLER D · ROOF")

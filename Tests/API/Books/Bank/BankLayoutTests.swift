@@ -37,7 +37,7 @@ import Testing
         try await TreasurerScene.run { scene in
             var table = try await scene.bankTable()
             try await table.upload(file, to: scene.event)
-            #expect(table.rows.map(\.amount) == [-20_000, 100])
+            expectEqual(table.rows.map(\.amount), [-20_000, 100])
             table.page.text.expect(has: "We could not read 2 rows")
         }
     }
@@ -49,7 +49,7 @@ import Testing
             try await table.upload(file, to: scene.event, layout: ["dateOrder": "day-month-year", "description": "2"])
             try await table.upload(file + "04/02/2031,CREDIT,BIRCH B,20.00\n", to: scene.event)
             let shown = table.rows.map { "\($0.day) \($0.text)" }
-            #expect(shown == ["1 February 2031 SHAW T", "3 February 2031 ALDER A ROOF", "4 February 2031 BIRCH B"])
+            expectEqual(shown, ["1 February 2031 SHAW T", "3 February 2031 ALDER A ROOF", "4 February 2031 BIRCH B"])
         }
     }
 
@@ -60,11 +60,11 @@ import Testing
             let form = try await table.browser.send(table.page.form(), ["event": scene.event], file: file).form()
             for _ in 0..<2 {
                 let read = try await table.browser.send(form, ["dateOrder": "day-month-year", "description": "2"])
-                #expect(read.status == 200, "\(read.text)")
+                expectEqual(read.status, 200, "\(read.text)")
             }
             for choice in [["dateOrder": "month-day-year"], ["certifiedElsewhere": "yes"], ["giftList": "on"]] {
                 let late = try await table.browser.send(form, choice)
-                #expect(late.status == 409, "\(late.text)")
+                expectEqual(late.status, 409, "\(late.text)")
                 #expect(late.text.contains("already read with other choices"), "\(late.text)")
             }
         }

@@ -48,8 +48,8 @@ import Testing
                 "2031-03-02,Ada Alder,,40.00,,40.00", "2031-03-06,Tom Shaw,,250.00,,290.00",
             ])
             try await table.confirm()
-            #expect(table.rows.count == 1)
-            #expect(table.unexplained.count == 1)
+            expectEqual(table.rows.count, 1)
+            expectEqual(table.unexplained.count, 1)
             try await table.decideFirst(as: "Recorded")
             table.page.text.expect(has: "correct it first")
             try await scene.create(scene.uri + "/offline-payments/\(wrong)/correct", #"{"amount": 25000}"#)
@@ -58,7 +58,7 @@ import Testing
             #expect(table.isReconciled)
             try await scene.void(wrong)
             try await table.reload()
-            #expect(table.outdated.count == 1)
+            expectEqual(table.outdated.count, 1)
         }
     }
 
@@ -82,11 +82,11 @@ import Testing
             var table = try await scene.bankTable(with: [
                 "2031-03-05,Ada Alder,,40.00,,40.00", "2031-03-06,Ada Alder,,40.00,,80.00",
             ])
-            #expect(table.rows.map(\.decision) == ["", ""])
+            expectEqual(table.rows.map(\.decision), ["", ""])
             for row in table.rows { try table.choose("Recorded", for: row) }
             try await table.confirm()
-            #expect(table.page.status == 422)
-            #expect(table.rows.count == 1)
+            expectEqual(table.page.status, 422)
+            expectEqual(table.rows.count, 1)
         }
     }
 
@@ -96,7 +96,7 @@ import Testing
             for (decision, status) in [("A new gift", 200), ("A new gift", 200), ("Not for", 422)] {
                 var table = shown
                 try await table.decideFirst(as: decision)
-                #expect(table.page.status == status)
+                expectEqual(table.page.status, status)
             }
             try await expectEqual(scene.validGifts(), ["Ada Alder 4000"])
         }
@@ -133,7 +133,7 @@ import Testing
         try await TreasurerScene.run { scene in
             let order = try await scene.invoiceTable(to: "Ben Alder")
             var table = try await scene.bankTable(with: ["2031-03-10,\(text),2500.00,,2500.00"])
-            #expect(table.rows.map(\.decision) == [""])
+            expectEqual(table.rows.map(\.decision), [""])
             try await table.decideFirst(as: "Pays")
             try await expectEqual(scene.json(.get, "/v1/reservations/\(order)/sale")["due"]["amount"].int, 0)
         }
@@ -159,7 +159,7 @@ import Testing
             try await scene.give(20_000)
             try await scene.payOut(15_000, reference: "PO-4711")
             var table = try await scene.bankTable(with: ["2031-03-10,Gala,PO-4711,150.00,,150.00"])
-            #expect(table.unexplained.count == 1)
+            expectEqual(table.unexplained.count, 1)
             try await table.confirm()
             #expect(table.isReconciled)
         }
@@ -172,7 +172,7 @@ import Testing
             _ = try scene.runPayoutSchedule()
             try await scene.reconcile()
             var table = try await scene.bankTable(with: ["2031-03-10,STRIPE PAYMENTS UK LTD,RIVER HOMES,99.00,,99.00"])
-            #expect(table.unexplained.count == 1)
+            expectEqual(table.unexplained.count, 1)
             try await table.confirm()
             #expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 9_900)
@@ -196,7 +196,7 @@ import Testing
             try await table.confirm()
             #expect(table.isReconciled)
             let accounts = try await world.get(world.uri + "/books").json["accounts"].elements
-            #expect(accounts.first { $0["account"].string == "bank" }?["closing"].int == 110_00)
+            expectEqual(accounts.first { $0["account"].string == "bank" }?["closing"].int, 110_00)
         }
     }
 }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -18,11 +19,11 @@ import Testing
             try await table.upload(Self.file([first, Self.ada]), to: scene.event)
             let answers = isNew ? ["separate-2": "on"] : [:]
             try await table.upload(Self.file([Self.ada, second]), to: scene.event, layout: answers)
-            #expect(table.rows.map(\.amount) == expected)
+            expectEqual(table.rows.map(\.amount), expected)
             for other in [first, second] { try await table.upload(Self.file([other, Self.ada]), to: scene.event) }
-            #expect(table.rows.map(\.amount) == expected)
+            expectEqual(table.rows.map(\.amount), expected)
             try await table.upload(Self.file([Self.ben, Self.ada, Self.ada, Self.tom]), to: scene.event)
-            #expect(table.rows.count == 4)
+            expectEqual(table.rows.count, 4)
         }
     }
 
@@ -34,7 +35,7 @@ import Testing
             try await table.upload(Self.file([Self.ada, Self.tom]), to: scene.event, layout: ["separate-2": "on"])
             try await scene.undoStatement("/v1/imports/\(first)")
             try await table.upload(Self.file([Self.ada, Self.tom]), to: scene.event)
-            #expect(table.rows.map(\.amount) == [5_000, 6_000])
+            expectEqual(table.rows.map(\.amount), [5_000, 6_000])
         }
     }
 }

@@ -25,10 +25,10 @@ import Testing
             let march = ["2031-03-03,Ada Alder,ROOF,50.00,,5100.00", "2031-03-04,Tom Shaw,,60.00,,5160.00"]
             var table = try await scene.bankTable(with: Self.february + march)
             try #require(table.rows.map(\.text) == ["Ada Alder · ROOF", "Tom Shaw"])
-            #expect(table.rows[1].options.map(\.text) == ["Decide later", "A new gift", "Not for these books"])
+            expectEqual(table.rows[1].options.map(\.text), ["Decide later", "A new gift", "Not for these books"])
             table.page.text.expect(has: "New gifts $50.00", "Decide later $60.00", "you asked to remember this payer")
             try await table.confirm()
-            #expect(table.rows.map(\.text) == ["Tom Shaw"])
+            expectEqual(table.rows.map(\.text), ["Tom Shaw"])
             try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "Ada Alder 5000"])
         }
     }
@@ -54,8 +54,8 @@ import Testing
             for row in table.rows { table.set("decision", of: row, to: "gift") }
             table.set("donor", of: try #require(table.rows.last), to: "nobody@example.org")
             try await table.confirm()
-            #expect(table.page.status == 422)
-            #expect(table.rows.map { [$0.decision, $0.donor] } == [["gift", "nobody@example.org"]])
+            expectEqual(table.page.status, 422)
+            expectEqual(table.rows.map { [$0.decision, $0.donor] }, [["gift", "nobody@example.org"]])
             try await expectEqual(scene.validGifts(), ["Ada Alder 5000"])
         }
     }
@@ -69,7 +69,7 @@ import Testing
                 table.set("decision", of: row, to: "gift")
                 table.set("donor", of: row, to: name)
                 try await table.confirm()
-                #expect(table.page.text.contains("decided this line differently") == isRefused)
+                expectEqual(table.page.text.contains("decided this line differently"), isRefused)
             }
             try await expectEqual(scene.validGifts(), ["Ada Alder 5000"])
         }

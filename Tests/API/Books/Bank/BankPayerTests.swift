@@ -53,13 +53,13 @@ import Testing
             table.set("remember", of: table.rows[2], to: nil)
             try await table.confirm()
             let gifts = try await scene.items("/gifts").filter { $0["donor"]["name"].string == "Ada Alder" }
-            #expect(gifts.map { $0["eventId"].string } == [boats, boats])
+            expectEqual(gifts.map { $0["eventId"].string }, [boats, boats])
             try await expectEqual(scene.items("/imports").first?["certifiedElsewhere"], .bool(true))
 
             // This may be Ada's money under another name, and the council is forgotten.
             try await scene.recordTransfer(5_000, from: "Ben Birch")
             try await table.upload(file(3, lines), to: scene.event)
-            #expect(table.rows.map(\.decision) == ["", "", "", "", ""])
+            expectEqual(table.rows.map(\.decision), ["", "", "", "", ""])
         }
     }
 

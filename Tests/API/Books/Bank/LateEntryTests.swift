@@ -43,7 +43,7 @@ import Testing
             let upload = try await scene.confirmStatement(scene.previewStatement(rows))
             try await Self.record(entry, scene)
             var table = try await scene.bankTable()
-            #expect(table.unexplained.count == 1)
+            expectEqual(table.unexplained.count, 1)
             let gifts = try await scene.validGifts().count
 
             _ = try await table.browser.send(table.browser.open(scene.importPage(upload) + "/decisions").form())

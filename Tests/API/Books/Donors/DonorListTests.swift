@@ -18,15 +18,15 @@ import Testing
             try await world.runJobs()
 
             let gifts = try await world.items("/gifts")
-            #expect(gifts.map { $0["net"].int } == [9_000, 7_000, 300, 600])
-            #expect(gifts.map { $0["donor"]["id"].string } == [nil, nil, ada.id, ada.id])
+            expectEqual(gifts.map { $0["net"].int }, [9_000, 7_000, 300, 600])
+            expectEqual(gifts.map { $0["donor"]["id"].string }, [nil, nil, ada.id, ada.id])
             for query in ["q=AMELIE", "prefix=true&q=AMELIE", "donorId=\(ada.id)"] {
                 try await expectEqual(world.items("/gifts?\(query)").map { $0["amount"].int }, [300, 1_000])
             }
             let donors = try await world.items("/donors")
-            #expect(donors.count == 1)
-            #expect(donors.first?["gifts"].int == 2)
-            #expect(donors.first?["given"].array?.first?["amount"].int == 900)
+            expectEqual(donors.count, 1)
+            expectEqual(donors.first?["gifts"].int, 2)
+            expectEqual(donors.first?["given"].array?.first?["amount"].int, 900)
             for path in [
                 "/gifts?q=berta", "/donors?q=berta", "/gifts?prefix=true&q=berta", "/donors?prefix=true&q=berta",
                 "/gifts?donorId=\(bo.id)",
@@ -107,8 +107,8 @@ import Testing
                 )
             )
             let sample = try await world.upload(export.bytes, to: world.cause()).json["samples"].array?.first
-            #expect(sample?["name"].string == #"=1+1, "Zoë""#)
-            #expect(sample?["amount"].int == 125_050)
+            expectEqual(sample?["name"].string, #"=1+1, "Zoë""#)
+            expectEqual(sample?["amount"].int, 125_050)
         }
     }
 

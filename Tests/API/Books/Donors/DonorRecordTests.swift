@@ -27,7 +27,7 @@ import Testing
             try await expectEqual(world.post(world.root + "/contacts", hull).status, 201)
             try await expectEqual(world.post(world.root + "/contacts", hull).code, "contact-exists")
             let pairs = try await world.items("/duplicate-donors")
-            #expect(pairs.count == 5)
+            expectEqual(pairs.count, 5)
             try await expectEqual(world.oneByOne("/duplicate-donors?"), pairs)
         }
     }
@@ -43,14 +43,14 @@ import Testing
                 pairs.append([try await world.cheque(1, one), try await world.cheque(1, other)])
             }
             let found = try await world.items("/duplicate-donors")
-            #expect(
-                Set(found.map { Set([$0["donor"]["id"].string, $0["other"]["id"].string]) })
-                    == Set(pairs.map { Set($0) })
+            expectEqual(
+                Set(found.map { Set([$0["donor"]["id"].string, $0["other"]["id"].string]) }),
+                Set(pairs.map { Set($0) })
             )
             try await expectEqual(world.oneByOne("/duplicate-donors?"), found)
             for pair in pairs + pairs.map({ $0.reversed() }) {
                 let own = try await world.get(world.root + "/donors/\(pair[0])/profile").json["duplicates"].array
-                #expect(own?.map { $0["other"]["id"].string } == [pair[1]])
+                expectEqual(own?.map { $0["other"]["id"].string }, [pair[1]])
             }
             try await world.regroup("separate", pairs[0][0], pairs[0][1])
             try await world.regroup("merge", pairs[1][0], pairs[1][1])
@@ -99,7 +99,7 @@ import Testing
                 as: world.tess,
                 body: body
             ).json
-            #expect(profile["records"].array?.count == 2)
+            expectEqual(profile["records"].array?.count, 2)
             #expect(profile["consentAt"].string != nil)
             try await expectEqual(world.sums(), ["Margaret 120"])
         }
@@ -172,7 +172,7 @@ import Testing
             let other = try await world.cheque(7, "Bo")
             try await world.runJobs()
             let merge = try await world.post(world.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
-            #expect(merge.code == "upgrade-not-finished")
+            expectEqual(merge.code, "upgrade-not-finished")
             try await expectEqual(world.sums("?prefix=true&q=roth"), ["Amy Roth 90", "Amy Roth 500"])
             #expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
             let before = try await world.get(world.root + "/contacts/\(contact)")
@@ -186,8 +186,8 @@ import Testing
             }
             try await expectEqual(world.sums(), ["Amy Roth 590", "Bo 8"])
             let after = try await world.get(world.root + "/contacts/\(contact)")
-            #expect(after.json == before.json)
-            #expect(after.headers[.eTag] == before.headers[.eTag])
+            expectEqual(after.json, before.json)
+            expectEqual(after.headers[.eTag], before.headers[.eTag])
             _ = try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess)
             try await expectEqual(world.get(world.root + "/contacts/\(contact)").status, 404)
             try await expectEqual(world.sums("?prefix=true&q=roth"), ["Amy Roth 90"])

@@ -3,6 +3,7 @@ import Foundation
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import TestTier
 import Testing
 
@@ -74,8 +75,9 @@ import Testing
                     "/v1/organizations/\(tess.id)/donors?limit=50&prefix=true&q=" + query,
                     as: tess
                 ).json
-                #expect(
-                    page["items"].array?.map { $0["donor"]["email"].string } == numbers.map { "a\($0)@example.org" }
+                expectEqual(
+                    page["items"].array?.map { $0["donor"]["email"].string },
+                    numbers.map { "a\($0)@example.org" }
                 )
                 #expect((page["nextCursor"].string == nil) == (numbers.count < 50 && !continues))
                 return (model.reads - reads, model.rowsRead - rows, page["nextCursor"].string)

@@ -1,5 +1,6 @@
 import Foundation
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -57,7 +58,7 @@ extension DonorWorld {
     @discardableResult
     func importLines(_ lines: String...) async throws -> [Int?] {
         let done = try await finish(upload(lines.joined(separator: "\n").utf8))
-        #expect(done["status"].string == "done")
+        expectEqual(done["status"].string, "done")
         return ["booked", "updated", "skipped"].map { done["progress"][$0].int.map { Int($0) } }
     }
 
@@ -65,7 +66,7 @@ extension DonorWorld {
     func causeInNewYork(currency: String) async throws -> String {
         try await runJobs(after: .seconds(365 * 86_400))
         let moved = try await client.send(.put, root + "/profile", as: tess, body: #"{"timeZone": "America/New_York"}"#)
-        #expect(moved.status == 200, "\(moved.text)")
+        expectEqual(moved.status, 200, "\(moved.text)")
         let body = #"{"name": "A roof", "currency": "\#(currency)", "organizationId": "\#(organization)"}"#
         return try #require(try await post("/v1/events", body).json["id"].string)
     }

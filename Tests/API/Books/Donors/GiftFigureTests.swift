@@ -35,8 +35,8 @@ import Testing
                 try await scene.asOrganizer("/v1/events/\(scene.event)/analytics").json["days"].array?.first,
             ]
             for found in figures {
-                #expect(["raised", "offline", "total"].map { found?[$0]["amount"].int } == [14_000, 50_000, 64_000])
-                #expect(found?["totalGifts"].int == 2)
+                expectEqual(["raised", "offline", "total"].map { found?[$0]["amount"].int }, [14_000, 50_000, 64_000])
+                expectEqual(found?["totalGifts"].int, 2)
             }
             let (browser, event) = (try await scene.organizerBrowser(), "/organize/\(scene.event)")
             for (path, part) in [
@@ -56,7 +56,7 @@ import Testing
             try await expectEqual(scene.rows("\(sums) all_gifts where currency = 'USD'"), [[.int(2), .int(64_000)]])
             for zone in ["America/Los_Angeles", "Asia/Tokyo"] {
                 let days = try await scene.rows("select day(at) from all_gifts where source = 'cheque'", in: zone)
-                #expect(days == [[.string("\(scene.currentDay)")]])
+                expectEqual(days, [[.string("\(scene.currentDay)")]])
             }
             let file = try await scene.report("donations", "csv").text
             #expect(
@@ -137,7 +137,7 @@ import Testing
                 if reads.count == 2 { try await world.record(7) }
                 let before = world.server.backend.rowsRead
                 let day = try await world.get("/v1/events/\(world.event)/analytics").json["days"].array?.first
-                #expect(day?["offline"]["amount"].int == expected)
+                expectEqual(day?["offline"]["amount"].int, expected)
                 reads.append(world.server.backend.rowsRead - before)
             }
             #expect(reads.allSatisfy { $0 < 150 }, "\(reads)")

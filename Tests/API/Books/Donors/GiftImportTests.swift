@@ -33,10 +33,10 @@ import Testing
                 """
             let preview = try await world.upload(file.utf8)
             for json in [preview.json, try await world.finish(preview)] {
-                #expect(json["errors"].array?.map { $0["line"].int } == [3, 4, 5])
-                #expect(json["errors"].array?.map { $0["column"].string } == ["status", "amount", "status"])
-                #expect(json["errorCount"].int == 3)
-                #expect(json["leftOut"].int == 1)
+                expectEqual(json["errors"].array?.map { $0["line"].int }, [3, 4, 5])
+                expectEqual(json["errors"].array?.map { $0["column"].string }, ["status", "amount", "status"])
+                expectEqual(json["errorCount"].int, 3)
+                expectEqual(json["leftOut"].int, 1)
             }
             try await expectEqual(world.offline(), 600)
         }
@@ -45,30 +45,30 @@ import Testing
     @Test func aFileIsBookedOnceHoweverOftenItComes() async throws {
         try await DonorWorld.run { world in
             let preview = try await world.upload(Self.file.utf8, key: "k")
-            #expect(preview.status == 201)
-            #expect(preview.json["rows"].int == 3)
-            #expect(preview.json["sum"]["amount"].int == 2_500)
-            #expect(preview.json["errors"].array?.map { $0["line"].int } == [4])
+            expectEqual(preview.status, 201)
+            expectEqual(preview.json["rows"].int, 3)
+            expectEqual(preview.json["sum"]["amount"].int, 2_500)
+            expectEqual(preview.json["errors"].array?.map { $0["line"].int }, [4])
             try await expectEqual(world.upload(Self.file.utf8, key: "k").bytes, preview.bytes)
             try await expectEqual(world.upload((Self.file + "\n").utf8, key: "k").code, "idempotency-key-reused")
-            #expect(world.storedParts == 1)
+            expectEqual(world.storedParts, 1)
             try await expectEqual(world.offline(), 0)
             try await world.runJobs()
             let mails = world.outside.mails.count
 
             for _ in 0..<2 { try await expectEqual(world.finish(preview)["progress"]["booked"].int, 3) }
             let again = try await world.upload(Self.file.utf8)
-            #expect(again.json["duplicateOf"] == preview.json["id"])
+            expectEqual(again.json["duplicateOf"], preview.json["id"])
             try await expectEqual(world.finish(again)["progress"]["skipped"].int, 3)
             try await expectEqual(world.offline(), 2_500)
 
             let corrected = Self.file.replacing("oops", with: "7").replacing(",", with: ";")
             let progress = try await world.finish(world.upload(corrected.utf8))["progress"]
-            #expect(progress["booked"].int == 1)
-            #expect(progress["skipped"].int == 3)
+            expectEqual(progress["booked"].int, 1)
+            expectEqual(progress["skipped"].int, 3)
             try await expectEqual(world.offline(), 3_200)
-            #expect(world.outside.mails.count == mails)
-            #expect(world.storedParts == 0)
+            expectEqual(world.outside.mails.count, mails)
+            expectEqual(world.storedParts, 0)
         }
     }
 
@@ -90,14 +90,14 @@ import Testing
             let first = try await world.upload(Self.file.utf8)
             try await world.finish(first)
             let second = try await world.finish(world.upload(extended.utf8))["progress"]
-            #expect(second["booked"].int == 1)
-            #expect(second["skipped"].int == 3)
+            expectEqual(second["booked"].int, 1)
+            expectEqual(second["skipped"].int, 3)
             try await world.finish(first, "undo")
             try await expectEqual(world.offline(), 2_700)
 
             let third = try await world.finish(world.upload(extended.utf8))["progress"]
-            #expect(third["booked"].int == 0)
-            #expect(third["skipped"].int == 4)
+            expectEqual(third["booked"].int, 0)
+            expectEqual(third["skipped"].int, 4)
             try await expectEqual(world.offline(), 2_700)
         }
     }
@@ -124,8 +124,8 @@ import Testing
             try await expectEqual(answer(#"{"dateOrder": "day-month-year", "decimalMark": "comma"}"#), [])
             try await world.finish(preview)
             let gift = try await world.items("/gifts").first
-            #expect(gift?["amount"].int == 125_000)
-            #expect(gift?["date"].string == "2024-04-03")
+            expectEqual(gift?["amount"].int, 125_000)
+            expectEqual(gift?["date"].string, "2024-04-03")
         }
     }
 
@@ -137,7 +137,7 @@ import Testing
             try await expectEqual(world.upload(Self.file.utf8).status, 201)
             try await world.runJobs(after: .seconds(86_401))
             try await expectEqual(world.items("/imports"), [])
-            #expect(world.storedParts == 0)
+            expectEqual(world.storedParts, 0)
         }
     }
 
@@ -162,8 +162,8 @@ import Testing
             }
             world.server.backend.settle()
             let done = try await world.get(path).json
-            #expect(done["status"].string == "done")
-            #expect(done["progress"]["booked"].int == 700)
+            expectEqual(done["status"].string, "done")
+            expectEqual(done["progress"]["booked"].int, 700)
             try await expectEqual(world.offline(), 700 * 4 * 100)
             try await expectEqual(world.items("/donors").count, 90)
         }

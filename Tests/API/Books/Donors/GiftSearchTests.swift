@@ -30,9 +30,9 @@ import Testing
             )
             let amount = Int(payment.money.amount)
             #expect(amount > 5_000, "\(gift)")
-            #expect(gift["coveredFee"].int == amount - 5_000, "\(gift)")
+            expectEqual(gift["coveredFee"].int, amount - 5_000, "\(gift)")
             #expect(gift["fee"].int ?? 0 > 0, "\(gift)")
-            #expect(gift["returns"].array?.map { $0["date"].string } == ["\(scene.currentDay)"])
+            expectEqual(gift["returns"].array?.map { $0["date"].string }, ["\(scene.currentDay)"])
             #expect((gift["receiptNumber"].string == nil) == isAnonymous)
 
             let file = try await scene.asOrganizer(scene.organizationPath + "/gifts.csv").text
@@ -89,7 +89,7 @@ import Testing
             try await world.importLines("Name,Email,Amount,Date,Note", rows.joined(separator: "\n"))
             for list in ["/donors", "/gifts"] {
                 let all = try await world.items(list + "?limit=5")
-                #expect(all.count == 5)
+                expectEqual(all.count, 5)
                 for word in ["example", "xampl"] {
                     try await expectEqual(world.items(list + "?limit=5&q=" + word), all, "\(list) \(word)")
                 }

@@ -20,13 +20,13 @@ import Testing
                 try await scene.give(amount, as: name)
             }
             let derived = try await scene.donors()
-            #expect(derived.map(\.donorSum) == ["Ann Lee 300", "Bob Lee 100"])
+            expectEqual(derived.map(\.donorSum), ["Ann Lee 300", "Bob Lee 100"])
             try await scene.backfill()
             try await expectEqual(scene.donors(), derived)
             try await expectEqual(scene.donors("?prefix=true&q=bob"), derived.suffix(1))
             let mails = try await scene.statements()
-            #expect(mails.count == 2)
-            for sum in ["$3", "$1"] { #expect(mails.count { $0.contains(sum) } == 1) }
+            expectEqual(mails.count, 2)
+            for sum in ["$3", "$1"] { expectEqual(mails.count { $0.contains(sum) }, 1) }
         }
     }
 
@@ -41,9 +41,9 @@ import Testing
                 try await scene.runJobs()
             }
             let donors = try await scene.donors()
-            #expect(donors.map(\.donorSum) == ["Carl 750", "Vera 550", "Mallory 50"])
-            #expect(donors.map { $0["donor"]["allowContact"] == .bool(true) } == [false, false, true])
-            #expect(donors.map { $0["donor"]["address"].string != nil } == [false, false, true])
+            expectEqual(donors.map(\.donorSum), ["Carl 750", "Vera 550", "Mallory 50"])
+            expectEqual(donors.map { $0["donor"]["allowContact"] == .bool(true) }, [false, false, true])
+            expectEqual(donors.map { $0["donor"]["address"].string != nil }, [false, false, true])
         }
     }
 
@@ -92,8 +92,8 @@ import Testing
             try await expectEqual(scene.staff(.get, donor + "/profile")["bounced"], .bool(true))
 
             let corrected = try await scene.staff(.patch, donor, #"{"email": "\#(GuestScene.address)"}"#)
-            #expect(corrected["bounced"] == .bool(false))
-            #expect(corrected["recurringGifts"].array?.map { $0["id"].string } == [series])
+            expectEqual(corrected["bounced"], .bool(false))
+            expectEqual(corrected["recurringGifts"].array?.map { $0["id"].string }, [series])
             let number = try #require(
                 try await scene.staff(.get, "/gifts")["items"].array?.first?["receiptNumber"].string
             )
@@ -139,8 +139,8 @@ import Testing
                 try await expectEqual(scene.send(.delete, path + id, scene.organizer.accessToken).status, status)
             }
             let rest = try await scene.send(.get, "/v1/recurring-gifts/\(series)", visit).json
-            #expect(rest["status"].string == "active")
-            #expect(rest["allocations"].array?.map { $0["amount"].int } == [700])
+            expectEqual(rest["status"].string, "active")
+            expectEqual(rest["allocations"].array?.map { $0["amount"].int }, [700])
             try await expectEqual(scene.donors().map { $0["recurring"].string }, ["ended"])
             try await expectEqual(scene.mails().count { $0.contains("recurring-gift-ended") }, 1)
         }

@@ -19,9 +19,9 @@ import Testing
             let path = "/v1/imports/\(preview.json["id"].string ?? "")"
             let values = try #require(preview.json["values"].array)
             let lines = values.map { "\($0["value"].string ?? "") \($0["count"].int ?? 0) \($0["sum"].int ?? 0)" }
-            #expect(lines == ["Paid 2 3000", "Failed 1 4000", "Maksettu 1 8000"])
-            #expect(values.map { $0["include"] } == [.bool(true), .bool(false), .null])
-            #expect(preview.json["unusedColumns"].array?.map(\.int) == [4])
+            expectEqual(lines, ["Paid 2 3000", "Failed 1 4000", "Maksettu 1 8000"])
+            expectEqual(values.map { $0["include"] }, [.bool(true), .bool(false), .null])
+            expectEqual(preview.json["unusedColumns"].array?.map(\.int), [4])
             try await expectEqual(world.post(path + "/confirm").code, "import-has-questions")
             try await expectEqual(
                 world.correctImport(preview, #"{"values": [{"id": "x", "include": true}]}"#).status,
@@ -31,13 +31,13 @@ import Testing
             _ = try await world.answerImport(preview, ticking: ["Maksettu"])
             _ = try await world.correctImport(preview, #"{"lines": [{"line": 3, "include": false}]}"#)
             let rows = try await world.get(path + "/rows").json["items"].array
-            #expect(rows?.map { $0["outcome"].string } == ["gift", "left-out", "left-out", "gift"])
+            expectEqual(rows?.map { $0["outcome"].string }, ["gift", "left-out", "left-out", "gift"])
             try await expectEqual(world.finish(preview)["values"].array, [])
             try await expectEqual(world.offline(), 9_000)
             try await expectEqual(world.get(path + "/rows").code, "illegal-transition")
 
             let again = try await world.answerImport(world.upload(Self.file.utf8), ticking: ["Maksettu"])
-            #expect(again.json["excludedLines"].array?.map(\.int) == [3])
+            expectEqual(again.json["excludedLines"].array?.map(\.int), [3])
             try await world.finish(world.correctImport(again, #"{"lines": [{"line": 3, "include": true}]}"#))
             try await expectEqual(world.offline(), 11_000)
         }
@@ -70,8 +70,8 @@ import Testing
 
             let next = try #require(page.html.firstMatch(of: #/name="next" value="([^"]*)"/#))
             var rows = try form("confirm", in: await browser.send(page.form(), ["next": String(next.1)]))
-            #expect(rows.fields.removeValue(forKey: "line-60") == "on")
-            #expect(rows.fields["line-51"] == nil)
+            expectEqual(rows.fields.removeValue(forKey: "line-60"), "on")
+            expectNil(rows.fields["line-51"])
             page = try await browser.send(rows)
             #expect(page.text.contains("You have unticked this row."))
             _ = try await browser.send(form("confirm", in: page))

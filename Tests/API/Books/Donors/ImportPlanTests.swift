@@ -49,12 +49,12 @@ import Testing
                 """
             let preview = try await upload(world, Self.header, rows)
             try await expectEqual(standings(world, preview), ["known", "replacing", "probably-known", "new"])
-            #expect(preview.json["questions"].array == [])
-            #expect(warnings(preview) == ["probablyKnown", "replacing"])
+            expectEqual(preview.json["questions"].array, [])
+            expectEqual(warnings(preview), ["probablyKnown", "replacing"])
 
             var (browser, page) = try await open(preview, world)
             page.text.expect(has: "Probably known as: Cora Cedar · €30 · 1 March 2024")
-            #expect(form("confirm", in: page) == nil)
+            expectNil(form("confirm", in: page))
             page = try await browser.send(#require(form("answer", in: page)), ["answer-3": "skip", "answer-4": "skip"])
             page.text.expect(has: "Import 1 gift")
             _ = try await browser.send(#require(form("confirm", in: page)))
@@ -90,10 +90,10 @@ import Testing
             )
             try await expectEqual(standings(world, preview), ["probably-known", "new", "probably-known"])
             let refused = try await world.correctImport(preview, #"{"answers": [{"line": 2, "answer": "replace"}]}"#)
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             let done = try await world.finish(preview)
-            #expect(done["progress"]["booked"].int == 3)
-            #expect(done["plan"]["warnings"].array?.first?["count"].int == 2)
+            expectEqual(done["progress"]["booked"].int, 3)
+            expectEqual(done["plan"]["warnings"].array?.first?["count"].int, 2)
         }
     }
 
@@ -130,7 +130,7 @@ import Testing
             let rows = try #require(
                 try await scene.client.send(.get, "/v1/imports/\(id)/rows", as: scene.tess).json["items"].array
             )
-            #expect(rows.map { $0["standing"].string } == ["known", "known", "new"])
+            expectEqual(rows.map { $0["standing"].string }, ["known", "known", "new"])
             #expect(rows.allSatisfy { $0["gift"]["id"].string == nil })
             try await scene.create("/v1/imports/\(id)/confirm")
             try await expectEqual(scene.items("/gifts?source=offline").map { $0["amount"].int }, [700])
@@ -145,7 +145,7 @@ import Testing
             let file = "Name,Amount,Date\n\(name),50,2031-03-09\n\(name),60,2031-03-10\n"
             let id = try await scene.create(scene.uri + "/imports?eventId=\(scene.event)", file)
             let rows = try await scene.client.send(.get, "/v1/imports/\(id)/rows", as: scene.tess).json["items"].array
-            #expect(rows?.map { $0["standing"].string } == ["probably-known", "new"])
+            expectEqual(rows?.map { $0["standing"].string }, ["probably-known", "new"])
         }
     }
 
@@ -175,10 +175,10 @@ import Testing
             let roof = try #require(try await world.post("/v1/events", body).json["id"].string)
             let file = try DonorWorld.sampleExport("two-funds.csv")
             let first = try await world.upload(file)
-            #expect(warnings(first) == ["funds"])
+            expectEqual(warnings(first), ["funds"])
             var (browser, page) = try await open(first, world)
             let funds = try #require(first.json["plan"]["funds"].array)
-            #expect(funds.map { $0["suggestedEventId"].string } == [roof, nil])
+            expectEqual(funds.map { $0["suggestedEventId"].string }, [roof, nil])
             let choices = zip(funds, [roof, world.event]).map { ("fund-\($0["id"].string ?? "")", $1) }
             page = try await browser.send(#require(form("answer", in: page)), Dictionary(uniqueKeysWithValues: choices))
             _ = try await browser.send(#require(form("confirm", in: page)))
@@ -186,8 +186,8 @@ import Testing
             try await expectEqual([world.offline(), world.offline(of: roof)], [16_000, 20_000])
 
             let second = try await world.upload(file, to: roof)
-            #expect(second.json["plan"]["known"].int == 4)
-            #expect(second.json["plan"]["probablyKnown"].int == 4)
+            expectEqual(second.json["plan"]["known"].int, 4)
+            expectEqual(second.json["plan"]["probablyKnown"].int, 4)
             try await world.finish(first, "undo")
             try await expectEqual(world.items("/gifts"), [])
         }
@@ -197,7 +197,7 @@ import Testing
         try await DonorWorld.run { world in
             try await world.runJobs(after: .seconds(2 * 365 * 86_400))
             let bank = try await world.upload(DonorWorld.sampleExport("bank-own-name.csv"))
-            #expect(warnings(bank) == ["columns", "bank"])
+            expectEqual(warnings(bank), ["columns", "bank"])
             try await open(bank, world).1.text.expect(has: "Does “Empfänger/Zahlungspflichtiger” hold the donors?")
             try await expectEqual(
                 warnings(world.correctImport(bank, #"{"columns": {"date": 0, "name": 2, "amount": 3}}"#)),
@@ -205,7 +205,7 @@ import Testing
             )
             for (name, topics) in [("WELLS", ["columns"]), ("DE00123456780000000210", ["columns"]), ("Ada", [])] {
                 let preview = try await upload(world, "Name,Amount,Date", "\(name),5,2024-01-01\n\(name),5,2024-02-01")
-                #expect(warnings(preview) == topics)
+                expectEqual(warnings(preview), topics)
             }
         }
     }
@@ -218,8 +218,8 @@ import Testing
                 "Ada,50,2024-01-01,",
                 "Ada,-50,2024-02-01,Travel expenses"
             )
-            #expect(warnings(preview) == ["refund"])
-            #expect(preview.json["rows"].int == 0)
+            expectEqual(warnings(preview), ["refund"])
+            expectEqual(preview.json["rows"].int, 0)
             try await world.finish(world.correctImport(preview, #"{"otherAnswers": {"refund": "skip"}}"#))
             try await expectEqual(world.offline(), 5_000)
         }
@@ -244,7 +244,7 @@ import Testing
                 let third = try await upload(world, Self.header, later)
                 try await world.finish(third)
                 let refused = try await world.post("/v1/imports/\(second.json["id"].string ?? "")/undo")
-                #expect(refused.code == "import-changed-since")
+                expectEqual(refused.code, "import-changed-since")
                 refused.text.expect(has: "by import \(third.json["id"].string ?? "")")
                 try await world.finish(third, "undo")
             }
@@ -277,7 +277,7 @@ import Testing
                 "HMRC CHARITIES,250,2024-01-01",
                 "Ada,5,2024-01-01"
             )
-            #expect(warnings(preview) == ["giftAid"])
+            expectEqual(warnings(preview), ["giftAid"])
             try await expectEqual(warnings(world.answerRows(preview, [2: "skip"])), [])
             try await expectEqual(world.finish(preview)["progress"]["booked"].int, 1)
         }
@@ -290,11 +290,11 @@ import Testing
             try await world.finish(world.answerImport(preview, ticking: [""]))
             let id = try #require(try await world.items("/gifts").first?["id"].string)
             let gift = try await world.get(world.root + "/offline-gifts/\(id)").json
-            #expect(gift["valueReceived"].int == 15_000)
-            #expect(gift["benefit"].string == "A table")
+            expectEqual(gift["valueReceived"].int, 15_000)
+            expectEqual(gift["benefit"].string, "A table")
             let donor = try await world.get(world.root + "/contacts/\(gift["contactId"].string ?? "")").json
-            #expect(donor["language"].string == "de")
-            #expect(donor["company"] == .bool(true))
+            expectEqual(donor["language"].string, "de")
+            expectEqual(donor["company"], .bool(true))
         }
     }
 

@@ -71,7 +71,7 @@ import Testing
             for columns in ["Paid in,Paid out", "Haben,Soll", "Deposits,Withdrawals"] {
                 let rows = "2024-01-15,Ada,5.00,\n2024-01-16,Gas Ltd,,7.00\n2024-01-17,Rent Ltd,0.00,-9.00"
                 let preview = try await world.upload("Date,Name,\(columns)\n\(rows)".utf8).json
-                #expect(["rows", "errorCount", "leftOut"].map { preview[$0].int } == [1, 0, 2], "\(columns)")
+                expectEqual(["rows", "errorCount", "leftOut"].map { preview[$0].int }, [1, 0, 2], "\(columns)")
             }
         }
     }
@@ -81,8 +81,8 @@ import Testing
             let file = Array("Name;Amount;Date\nMicha".utf8) + [0xB3] + Array(" Nowak;5;2024-01-15\n".utf8)
             try await world.finish(world.correctImport(world.upload(file), #"{"encoding": "windows-1252"}"#))
             let again = try await world.upload(file + [10])
-            #expect(again.json["samples"].array?.first?["name"].string == "Michał Nowak")
-            #expect(again.json["plan"]["known"].int == 1)
+            expectEqual(again.json["samples"].array?.first?["name"].string, "Michał Nowak")
+            expectEqual(again.json["plan"]["known"].int, 1)
         }
     }
 }

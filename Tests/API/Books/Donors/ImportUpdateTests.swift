@@ -89,8 +89,8 @@ import Testing
             let header = "Name,Email,Amount,Date,Street,Town,May contact"
             try await world.importLines(header, (isReversed ? rows.reversed() : rows).joined(separator: "\n"))
             let donors = try await world.items("/donors").map { $0["donor"] }
-            #expect(donors.map { $0["address"].string } == ["New Road\nYork"])
-            #expect(donors.first?["allowContact"] == .bool(false))
+            expectEqual(donors.map { $0["address"].string }, ["New Road\nYork"])
+            expectEqual(donors.first?["allowContact"], .bool(false))
         }
     }
 

@@ -64,18 +64,18 @@ import Testing
             for end: [UInt8] in [[], [10]] {
                 var preview = try await world.upload(DonorWorld.sampleExport(sample.file) + end, to: cause)
                 if let answer = sample.answer {
-                    #expect(preview.json["questions"].array?.isEmpty == false)
+                    expectEqual(preview.json["questions"].array?.isEmpty, false)
                     preview = try await world.correctImport(preview, answer)
                 }
                 if let ticks = sample.ticks {
-                    #expect(preview.json["questions"].array?.map { $0["member"].string } == ["values"])
+                    expectEqual(preview.json["questions"].array?.map { $0["member"].string }, ["values"])
                     preview = try await world.answerImport(preview, ticking: ticks)
                 }
                 try await expectEqual(world.finish(preview)["progress"]["updated"].int, 0)
                 let gifts = try await world.items("/gifts").reversed().map {
                     "\($0["donor"]["name"].string ?? "-") \(($0["amount"].int ?? 0) - ($0["refunded"].int ?? 0))"
                 }
-                #expect(gifts == sample.gifts)
+                expectEqual(gifts, sample.gifts)
                 try await expectEqual(world.offline(of: cause), preview.json["sum"]["amount"].int.map { Int64($0) })
             }
         }

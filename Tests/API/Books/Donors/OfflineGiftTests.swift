@@ -15,14 +15,14 @@ import Testing
     @Test func aGiftCountsOnlyOfflineUntilItIsVoided() async throws {
         try await DonorWorld.run { world in
             let first = try await world.record(5_000, Self.ada, key: "k")
-            #expect(first.status == 201)
+            expectEqual(first.status, 201)
             try await expectEqual(world.record(5_000, Self.ada, key: "k").bytes, first.bytes)
             let second = try await world.record(700, #", "donor": {"name": "ada muller", "email": "ADA@example.org"}"#)
-            #expect(second.json["contactId"] == first.json["contactId"])
+            expectEqual(second.json["contactId"], first.json["contactId"])
             let totals = try await world.get("/v1/events/\(world.event)/totals").json
-            #expect(totals["offline"]["amount"].int == 5_700)
-            #expect(totals["raised"]["amount"].int == 0)
-            #expect(totals["count"].int == 0)
+            expectEqual(totals["offline"]["amount"].int, 5_700)
+            expectEqual(totals["raised"]["amount"].int, 0)
+            expectEqual(totals["count"].int, 0)
             let payout = #"{"from": "gifts", "amount": 1, "bankAccount": "A"}"#
             try await expectEqual(
                 world.post("/v1/events/\(world.event)/payouts", payout, key: "p").code,
@@ -56,9 +56,9 @@ import Testing
                 ("/sendReceipt", try await world.record(1, #", "sendReceipt": true"#)),
             ]
             for (pointer, answer) in answers {
-                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             }
-            #expect(world.server.backend.contents == before)
+            expectEqual(world.server.backend.contents, before)
         }
     }
 
@@ -68,7 +68,7 @@ import Testing
             try await world.record(200, Self.ada + #", "sendReceipt": true"#)
             try await world.runJobs()
             let mails = world.mails("offline-gift-receipt")
-            #expect(mails.map(\.to) == ["ada@example.org"])
+            expectEqual(mails.map(\.to), ["ada@example.org"])
             #expect(mails.allSatisfy { $0.text.contains("=E2=82=AC2") && $0.text.contains("application/pdf") })
         }
     }

@@ -34,7 +34,7 @@ import Testing
             }
             try await world.runJobs()
             let mails = world.mails("message-to-donors")
-            #expect(mails.map(\.to).sorted() == ["amelie@example.org", "cy@example.net"])
+            expectEqual(mails.map(\.to).sorted(), ["amelie@example.org", "cy@example.net"])
             #expect(mails.allSatisfy { $0.text.contains("We built &lt;b&gt;{sender}&lt;/b&gt;.") })
 
             let mail = try #require(mails.first { $0.to == "cy@example.net" })
@@ -43,7 +43,7 @@ import Testing
             try await expectEqual(world.items("/donors?q=cy").map { $0["donor"]["allowContact"] }, [.bool(false)])
             try await world.post(world.root + "/messages", Self.thanks)
             try await world.runJobs()
-            #expect(world.mails("message-to-donors").dropFirst(2).map(\.to) == ["amelie@example.org"])
+            expectEqual(world.mails("message-to-donors").dropFirst(2).map(\.to), ["amelie@example.org"])
         }
     }
 
@@ -55,11 +55,14 @@ import Testing
             let path = try #require(try await world.post(world.root + "/messages", Self.thanks).headers[.location])
             try await world.runJobs()
             try await expectEqual(world.get(path).json["status"].string, "waiting")
-            #expect(world.mails("message-to-donors").count == 2)
+            expectEqual(world.mails("message-to-donors").count, 2)
             try await expectEqual(world.post(world.root + "/messages", Self.thanks).code, "daily-limit-reached")
             try await world.runJobs(after: .seconds(86_401))
             try await expectEqual(world.get(path).json["status"].string, "sent")
-            #expect(world.mails("message-to-donors").map(\.to).sorted() == ["a", "b", "c"].map { $0 + "@example.net" })
+            expectEqual(
+                world.mails("message-to-donors").map(\.to).sorted(),
+                ["a", "b", "c"].map { $0 + "@example.net" }
+            )
         }
     }
 
@@ -78,7 +81,7 @@ import Testing
             try await expectEqual(world.post(world.root + "/messages", message).status, 422)
             try await world.post(world.root + "/messages", message.dropLast() + #", "eventId": "\#(world.event)"}"#)
             try await world.runJobs()
-            #expect(world.mails("message-to-ticket-holders").map(\.to) == ["amelie@example.org"])
+            expectEqual(world.mails("message-to-ticket-holders").map(\.to), ["amelie@example.org"])
         }
     }
 }

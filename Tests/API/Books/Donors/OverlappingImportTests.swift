@@ -112,11 +112,11 @@ import Testing
                     preview = try await world.answerRows(preview, Dictionary(uniqueKeysWithValues: answers))
                 }
                 let new = file.rows.count { booked.insert($0.gift.number).inserted }
-                #expect(preview.json["plan"]["bookable"].int == new)
+                expectEqual(preview.json["plan"]["bookable"].int, new)
                 try await expectEqual(world.finish(preview)["progress"]["booked"].int, new)
                 history.append((preview, before))
             }
-            #expect(booked.count == gifts.count)
+            expectEqual(booked.count, gifts.count)
             try await expectEqual(world.items("/gifts?limit=100").count, gifts.count)
             try await expectEqual(world.offline(), Int64(gifts.reduce(0) { $0 + 100 * ($1.amount - $1.refund) }))
 

@@ -36,7 +36,7 @@ import Testing
             _ = try await record(["name": "Ben Birch", "name-id": "\(grace) \(label)", "sameAs": grace])
             _ = try await record(["name": "Ben Birch"])
             let donors = try await scene.items("/donors").map { "\($0["donor"]["name"].plain) \($0["gifts"].plain)" }
-            #expect(donors.sorted() == ["Ben Birch 2", "G Hopper 1", "Grace Hopper 2"])
+            expectEqual(donors.sorted(), ["Ben Birch 2", "G Hopper 1", "Grace Hopper 2"])
         }
     }
 

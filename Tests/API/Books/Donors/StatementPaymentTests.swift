@@ -86,7 +86,7 @@ import Testing
                     headers,
                     body: bytes
                 )
-                #expect(sent.json["plan"]["known"].int == 3)
+                expectEqual(sent.json["plan"]["known"].int, 3)
                 try await scene.expectNoEffect(of: "/v1/imports/\(sent.json["id"].string ?? "")")
             }
         }
@@ -110,7 +110,7 @@ import Testing
             try await expectEqual(Self.due(order, scene), [0, 400_000])
             try await expectEqual(scene.validGifts(), [])
             let sales = try await scene.json(.get, "/v1/events/\(scene.event)/offline-sales")["items"].elements
-            #expect(sales.map { $0["amountDueBack"].int } == [10_000, 0])
+            expectEqual(sales.map { $0["amountDueBack"].int }, [10_000, 0])
         }
     }
 

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -34,23 +35,23 @@ extension TreasurerScene {
     @discardableResult
     func confirmStatement(_ upload: String, _ answers: String = #""acceptProposals": true"#) async throws -> String {
         let preview = try await json(.patch, upload, #"{"bank": true, \#(answers)}"#)
-        #expect(preview["plan"]["warnings"].array == [])
+        expectEqual(preview["plan"]["warnings"].array, [])
         try await create(upload + "/confirm")
         let status = try await json(.get, upload)["status"].string
-        #expect(status == "done")
+        expectEqual(status, "done")
         return upload
     }
 
     /// Confirms an import that must ask nothing and change nothing.
     func expectNoEffect(of upload: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
         let (preview, before) = try await (json(.get, upload), everything(Self.march))
-        #expect(preview["questions"].array == [], sourceLocation: sourceLocation)
-        #expect(preview["plan"]["warnings"].array == [], sourceLocation: sourceLocation)
-        #expect(preview["plan"]["bookable"].int == 0, sourceLocation: sourceLocation)
-        #expect(preview["errorCount"].int == 0, sourceLocation: sourceLocation)
+        expectEqual(preview["questions"].array, [], sourceLocation: sourceLocation)
+        expectEqual(preview["plan"]["warnings"].array, [], sourceLocation: sourceLocation)
+        expectEqual(preview["plan"]["bookable"].int, 0, sourceLocation: sourceLocation)
+        expectEqual(preview["errorCount"].int, 0, sourceLocation: sourceLocation)
         try await create(upload + "/confirm")
         let after = try await everything(Self.march)
-        #expect(after == before, sourceLocation: sourceLocation)
+        expectEqual(after, before, sourceLocation: sourceLocation)
     }
 
     /// Returns the amount and the reason of each payment that stays.
@@ -58,7 +59,7 @@ extension TreasurerScene {
     func undoStatement(_ upload: String) async throws -> [String] {
         try await create(upload + "/undo")
         let undone = try await json(.get, upload)
-        #expect(undone["status"].string == "undone")
+        expectEqual(undone["status"].string, "undone")
         return (undone["kept"].array ?? []).map { "\($0["amount"].int ?? 0) \($0["reason"].string ?? "")" }.sorted()
     }
 

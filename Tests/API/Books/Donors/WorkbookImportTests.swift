@@ -50,7 +50,7 @@ import Testing
         try await DonorWorld.run { world in
             for (index, variant) in variants.enumerated() {
                 let preview = try await world.upload(variant.bytes)
-                #expect(preview.json["rows"].int == 1, "\(index): \(preview.text)")
+                expectEqual(preview.json["rows"].int, 1, "\(index): \(preview.text)")
                 try await expectEqual(rows(preview, world), ["Zoë & Al 2024-12-31 01234 125010"], "\(index)")
             }
         }
@@ -75,7 +75,7 @@ import Testing
                 "2024-12-29 4000",
             ]
             try await expectEqual(rows(preview, world), expected)
-            #expect(preview.json["errors"].array?.map { $0["line"].int } == [5])
+            expectEqual(preview.json["errors"].array?.map { $0["line"].int }, [5])
         }
     }
 
@@ -83,7 +83,7 @@ import Testing
         try await DonorWorld.run { world in
             let path = "../../../../EndToEnd/Imports/gifts"
             let expected = try await rows(world.upload(DonorWorld.sampleExport(path + ".csv")), world)
-            #expect(expected?.count == 5)
+            expectEqual(expected?.count, 5)
             try await expectEqual(rows(world.upload(DonorWorld.sampleExport(path + ".xlsx")), world), expected)
         }
     }
@@ -92,7 +92,7 @@ import Testing
         try await DonorWorld.run { world in
             let book = Self.plain.with { $0.sheets.append((#"name="More""#, Self.header + Self.gift(name: "Bo"))) }
             let refused = try await world.upload(book.bytes)
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("“Gifts”, “More”"))
             let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
             try await expectEqual(rows(chosen, world), ["Bo 2024-12-31 01234 125010"])
@@ -110,9 +110,9 @@ import Testing
 
         try await DonorWorld.run { world in
             let refused = try await world.upload(Self.plain.with { $0.declaredSize = 201 << 20 }.bytes)
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("must unpack to at most 200 MiB"))
-            #expect(world.storedParts == 0)
+            expectEqual(world.storedParts, 0)
         }
     }
 

@@ -26,8 +26,8 @@ import Testing
             for (doubt, details) in doubts {
                 try await expectEqual(world.put("/gift-aid/declarations/\(id)/details", details).status, 200)
                 let next = try await world.get(scene.uri + "/next-claim").json
-                #expect(next["gifts"].array == [])
-                #expect(next["held"].array?.map { $0["doubt"].string } == [doubt])
+                expectEqual(next["gifts"].array, [])
+                expectEqual(next["held"].array?.map { $0["doubt"].string }, [doubt])
             }
             let (browser, root) = (
                 try await world.browser(world.owner), "/organizations/\(world.organization)/gift-aid"
@@ -44,8 +44,8 @@ import Testing
             for (more, isDeclared) in [("", false), (scene.declaring("gift"), true)] {
                 let gift = try await scene.give(900, as: berta, more)
                 let text = try await world.get("/v1/donations/\(gift)/receipt", as: berta).pdfText
-                #expect(text.contains("Gift Aid") == isDeclared)
-                #expect(text.contains("2 Hill, Bath, BA1 1AA") == isDeclared)
+                expectEqual(text.contains("Gift Aid"), isDeclared)
+                expectEqual(text.contains("2 Hill, Bath, BA1 1AA"), isDeclared)
             }
             try await scene.declare(scene.cheque(700).donor)
             let number = try await world.get(world.uri + "/gifts/\(scene.cheque(800).gift)/receipt").json["number"]
@@ -63,14 +63,15 @@ import Testing
             try await scene.declare(scene.cheque(20_000).donor)
             try await expectEqual(scene.claim(), ["Grace 20000", "Berta 1001"])
             let file = try await world.get(scene.uri + "/claims/1/schedule.csv").text
-            #expect(
-                file.split(separator: "\r\n").dropFirst() == [
+            expectEqual(
+                file.split(separator: "\r\n").dropFirst(),
+                [
                     ",Grace,Lee Roy,2 Hill,BA1 1AA,,,01/03/26,200.00", ",Berta,Lee Roy,2 Hill,BA1 1AA,,,10/06/26,10.01",
                 ]
             )
             let totals = try await world.get(scene.uri + "/claims/1").json["claim"]
-            #expect(totals["tax"].int == 5_250)
-            #expect(totals["earliestDate"].string == "2026-03-01")
+            expectEqual(totals["tax"].int, 5_250)
+            expectEqual(totals["earliestDate"].string, "2026-03-01")
             try await expectEqual(world.post(scene.uri + "/claims", "{}").code, "nothing-to-claim")
             try await scene.cheque(300, on: "2025-01-01")
             try await expectEqual(scene.claim(), ["Grace 300"])
@@ -169,12 +170,12 @@ import Testing
             let headers: HTTPFields = [.authorization: world.owner.authorization, .idempotencyKey: "claim"]
             for _ in 0..<2 {
                 let made = try await world.client.send(.post, scene.uri + "/claims", headers, body: "{}")
-                #expect(made.json["id"].string == "1", "\(made.text)")
+                expectEqual(made.json["id"].string, "1", "\(made.text)")
             }
             let error = await #expect(throws: DomainError.self) {
                 try await service.store(overtaken, after: [], once: nil, answer: GiftAidSchemas.claimed)
             }
-            #expect(error?.code == "later-claim")
+            expectEqual(error?.code, "later-claim")
         }
     }
 
@@ -215,7 +216,7 @@ import Testing
             try await finish(first, "undo")
             try await finish(world.create(uploads, file + "\n"), "confirm")
             let after = try #require(try await world.get(world.uri + "/gifts").json["items"].array)
-            #expect(after.map { $0["donor"]["id"] } == [before?["donor"]["id"]])
+            expectEqual(after.map { $0["donor"]["id"] }, [before?["donor"]["id"]])
             #expect((after.first?["id"] == before?["id"]) == isClaimed)
         }
     }
@@ -297,11 +298,11 @@ import Testing
             postalCode: "69001",
             country: "France"
         )
-        #expect([details.scheduleFirstName, details.scheduleLastName] == ["Sárka", "O'Neil Müller"])
-        #expect(details.scheduleHouse == "1 Rue Haute Lyon France 69001")
+        expectEqual([details.scheduleFirstName, details.scheduleLastName], ["Sárka", "O'Neil Müller"])
+        expectEqual(details.scheduleHouse, "1 Rue Haute Lyon France 69001")
         (details.firstName, details.lastName) = ("明", String(repeating: "a", count: 95))
         details.street = details.lastName
-        #expect(details.nonLatinParts == ["firstName"])
-        #expect([details.scheduleLastName.count, details.scheduleHouse.count] == [35, 40])
+        expectEqual(details.nonLatinParts, ["firstName"])
+        expectEqual([details.scheduleLastName.count, details.scheduleHouse.count], [35, 40])
     }
 }

@@ -55,7 +55,7 @@ import Testing
                 let history = try await world.post("\(GiftAidScene.own)/\(series)/cancel", "", as: berta).json[
                     "history"
                 ]
-                #expect(history.array?.map { $0["byDonor"] } == [.bool(true)])
+                expectEqual(history.array?.map { $0["byDonor"] }, [.bool(true)])
             }
             try await world.advance(to: "2026-08-11T12:00:00Z")
             try await expectEqual(world.get(world.uri + "/gifts").json["items"].array?.count, 3)
@@ -73,7 +73,7 @@ import Testing
             try await scene.claim()
             try await scene.post("/gift-aid/declarations/\(first)/cancel", #"{"from": "2026-06-11"}"#)
             let all = try await world.get(GiftAidScene.own, as: berta).json["items"].array
-            #expect(all?.map { $0["status"].string } == ["cancelled", "cancelled"])
+            expectEqual(all?.map { $0["status"].string }, ["cancelled", "cancelled"])
             try await scene.give(300, as: berta)
             try await scene.give(400, as: berta, scene.declaring("gift"))
             try await expectEqual(scene.pending(), ["Berta 400", "Berta 200 undeclared"])
@@ -99,7 +99,7 @@ import Testing
             let id = try await scene.declare(scene.cheque(700).donor)
             try await scene.claim()
             let changed = try await world.put("/gift-aid/declarations/\(id)/details", GiftAidScene.home("Gracie")).json
-            #expect(changed["declaredDetails"]["firstName"].string == "Grace")
+            expectEqual(changed["declaredDetails"]["firstName"].string, "Grace")
             try await scene.cheque(800)
             try await expectEqual(scene.claim(), ["Gracie 800"])
             try await scene.post("/gift-aid/declarations/\(id)/void")

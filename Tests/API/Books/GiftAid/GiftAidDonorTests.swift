@@ -52,7 +52,7 @@ import Testing
             let accounts = try await world.get(world.uri + "/books?from=2026-01-01&to=2026-12-31").json["accounts"]
                 .array
             let bank = try #require(accounts?.first { $0["account"].string == "bank" })
-            #expect(bank["closing"].int == -25_00)
+            expectEqual(bank["closing"].int, -25_00)
             try await expectEqual(
                 world.put("/gift-aid/claims/1/payment", #"{"date": "2026-06-10", "amount": -1}"#).status,
                 422

@@ -36,7 +36,7 @@ import Testing
                 browser.open("/causes/\(scene.event)").form(),
                 ["own": "9", "giftAid": "all"]
             )
-            #expect(page.status == 422)
+            expectEqual(page.status, 422)
             page = try await browser.send(page.form(), Self.home.merging(["postalCode": "BA1"]) { $1 })
             let request = GiftAidWording.request(.all, to: "River Homes Trust")
             page.text.expect(has: "a full UK postcode", request, GiftAidWording.liability, lacks: "tax receipt")

@@ -25,7 +25,7 @@ import Testing
             let draft = try await scene.journal(march)
             try await scene.close("2031-03")
             let closed = try await scene.everything(march)
-            #expect(closed.last == draft)
+            expectEqual(closed.last, draft)
 
             try await scene.refund(1_000, of: donation)
             try await scene.void(cheque)
@@ -84,7 +84,7 @@ import Testing
                 ("2031-03", "/early"), ("2031-04", "/month"), ("1969-12", "/month"), ("2031-13", "/month"),
             ] {
                 let response = try await scene.post(scene.uri + "/closed-months", #"{"month": "\#(month)"}"#)
-                #expect(response.status == 422, "\(response.text)")
+                expectEqual(response.status, 422, "\(response.text)")
                 #expect(response.text.contains(field), "\(response.text)")
             }
             try await scene.give(1_000)
@@ -107,7 +107,7 @@ import Testing
                 let error = await #expect(throws: DomainError.self) {
                     try await books.close(through: day, isEarly: false, asOf: snapshot)
                 }
-                #expect(error?.code == "books-changed")
+                expectEqual(error?.code, "books-changed")
             }
         }
     }
@@ -126,13 +126,13 @@ import Testing
             while batched.hasMore { lines += try await batched.next() }
             try await expectEqual(whole.next(), lines)
             expectEqual(lines.count, 20)
-            #expect(lines.map(\.bookedOn) == lines.map(\.bookedOn).sorted())
+            expectEqual(lines.map(\.bookedOn), lines.map(\.bookedOn).sorted())
             let gifts = try await GiftReader(of: period.organization, in: period.snapshot).all().collect()
             let listed = gifts.map { "\($0.id) \($0.date) \($0.money) \($0.method) \($0.gatewayID ?? "")" }
             let booked = lines.filter { $0.kind == .gift }.map {
                 "\($0.subject ?? 0) \($0.date) \($0.money) \($0.method ?? "") \($0.gatewayID ?? "")"
             }
-            #expect(listed.sorted() == booked.sorted())
+            expectEqual(listed.sorted(), booked.sorted())
         }
     }
 
@@ -142,7 +142,7 @@ import Testing
             try await scene.cheque(1_000, to: scene.cause("Yen", currency: "JPY"))
             try await scene.cheque(1_000, on: "2031-02-01", to: scene.cause("Euro", currency: "EUR"))
             let balances = try await Hledger.balances(scene.journal(march), "assets")
-            #expect(balances == ["assets:undeposited": "10.00 EUR, 1000 JPY, 1.000 KWD"])
+            expectEqual(balances, ["assets:undeposited": "10.00 EUR, 1000 JPY, 1.000 KWD"])
             expect(try await scene.get("/books.csv").text.contains("\"'=1+1,"))
         }
     }

@@ -24,7 +24,7 @@ import Testing
                 "2031-03-10 gifts undeposited 5.00",
                 "2031-03-10 undeposited bank 5.00", "2031-03-31 undeposited 0.70",
             ]
-            #expect(rows == expected)
+            expectEqual(rows, expected)
         }
     }
 
@@ -36,8 +36,8 @@ import Testing
             #expect(first.items.isEmpty)
             let after = try #require(first.next)
             let second = try await scene.books.undepositedGifts(PageRequest(limit: 10, after: after), examining: 50)
-            #expect(second.items.map { "\($0.id)" } == [old])
-            #expect(second.next == nil)
+            expectEqual(second.items.map { "\($0.id)" }, [old])
+            expectNil(second.next)
         }
     }
 
@@ -52,7 +52,7 @@ import Testing
             try await expectEqual(scene.deposit([gift], on: "2031-02-03").status, 201)
             try await expectEqual(scene.everything("from=2031-02-01"), closed)
             let rows = try await scene.rows(TreasurerScene.march, "Date", "Debit", "Credit").dropFirst().dropLast()
-            #expect(rows == ["2031-02-02 undeposited bank", "2031-02-03 bank undeposited"])
+            expectEqual(rows, ["2031-02-02 undeposited bank", "2031-02-03 bank undeposited"])
         }
     }
 
@@ -101,8 +101,9 @@ import Testing
             let (snapshot, id) = (try await scene.services.database.snapshot(), try scene.books.organization)
             let bookings = try await snapshot.allRecords(Booking.self, under: Table.bookings.rows(ownedBy: id))
             let deposits = try await snapshot.allRecords(Deposit.self, under: BookKeys.deposits(of: id))
-            #expect(
-                bookings.flatMap(\.record.lines).map(\.reference) + deposits.map(\.record.reference) == [nil, nil, nil]
+            expectEqual(
+                bookings.flatMap(\.record.lines).map(\.reference) + deposits.map(\.record.reference),
+                [nil, nil, nil]
             )
             expect(try await snapshot.allEntries(under: BookKeys.closedMonths(of: id)).collect().isEmpty)
         }

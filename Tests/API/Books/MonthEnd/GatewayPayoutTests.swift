@@ -28,9 +28,9 @@ import Testing
                 "/v1/organizations/\(scene.owner.id)" + path,
                 as: scene.owner
             )
-            #expect(own.json["net"].int == 2_981)
-            #expect(theirs.json["net"].int == 5_919)
-            #expect(payout.amount == 8_900)
+            expectEqual(own.json["net"].int, 2_981)
+            expectEqual(theirs.json["net"].int, 5_919)
+            expectEqual(payout.amount, 8_900)
             #expect(!own.text.contains("whole"))
             try await expectEqual(scene.rows(TreasurerScene.march, "Amount").last, "29.81", "the ledger divides alike")
             try await expectEqual(
@@ -49,7 +49,7 @@ import Testing
             expect(try await !scene.get(path).text.contains("whole"))
             _ = try await scene.client.send(.post, scene.uri + "/approve", body: "{}")
             let whole = try await scene.get(path).json["whole"]
-            #expect(["amount", "unassigned", "unexplained"].map { whole[$0].int } == [5_940, 4_950, 0])
+            expectEqual(["amount", "unassigned", "unexplained"].map { whole[$0].int }, [5_940, 4_950, 0])
         }
     }
 
@@ -112,7 +112,7 @@ import Testing
             )
             let booked = ["tickets 45.50", "gift 10.50", "fee 0.46", "fee 0.10", "refund 4.55", "refund 1.05"]
             let rows = try await scene.rows(TreasurerScene.march, "Kind", "Amount", "Gateway ID").dropFirst().dropLast()
-            #expect(rows.sorted() == booked.map { "\($0) \(scene.lastIntent)" }.sorted())
+            expectEqual(rows.sorted(), booked.map { "\($0) \(scene.lastIntent)" }.sorted())
         }
     }
 
@@ -125,8 +125,8 @@ import Testing
             try await scene.backfill()
             try await scene.reconcile()
             let found = try #require(try await scene.items("/gateway-payouts").first)
-            #expect(found["whole"]["amount"].int == 990)
-            #expect(found["returned"] == .bool(true))
+            expectEqual(found["whole"]["amount"].int, 990)
+            expectEqual(found["returned"], .bool(true))
         }
     }
 
@@ -156,7 +156,7 @@ import Testing
             try await scene.reconcile()
             try await expectEqual(scene.lines(of: payout), ["gift 1000 10", "gift 2000 20", "gift 4000 40"])
             let whole = try await scene.get("/gateway-payouts/" + payout.id).json["whole"]
-            #expect(["amount", "unassigned", "unexplained"].map { whole[$0].int } == [6_930, 0, 0])
+            expectEqual(["amount", "unassigned", "unexplained"].map { whole[$0].int }, [6_930, 0, 0])
         }
     }
 
@@ -197,8 +197,9 @@ import Testing
                     [entry["transfer"]["value"], entry["eventName"], entry["gatewayId"], entry["bankReference"]]
                         .compactMap(\.string).joined(separator: " ")
                 }
-            #expect(
-                entries.sorted() == [
+            expectEqual(
+                entries.sorted(),
+                [
                     "100.00 Roofs \(intent)", "204.93 \(payout.id)", "40.00 Roofs TR-1", "50.00 Roofs",
                     "50.00 \(topUp)",
                 ]

@@ -34,7 +34,7 @@ import Testing
             try await expectEqual(tess.open("/console/reconciliation").status, 403)
             expect(try await tess.open(root + "/payouts").html.contains("\(root)/payouts/\(payout.id)"))
             let explained = try await tess.open(root + "/payouts/\(payout.id)").text
-            #expect(payout.amount == 16_811)
+            expectEqual(payout.amount, 16_811)
             for text in [
                 "chargebacks $185.33 Card fees −$17.15 Your lines $168.18 Stripe’s account fees −$0.07 Sent to the bank $168.11",
                 "$100.33 −$1.00 $99.33 Refund", "−$10.00 $0.00 −$10.00", "−$20.00 −$15.00 −$35.00 Tickets",

@@ -33,9 +33,9 @@ import Testing
 
             try await expectEqual(scene.everything("from=2031-02-01"), closed)
             let rows = try await scene.rows(march, "Debit", "Amount", "Cause", "Refund of").dropFirst().dropLast()
-            #expect(rows == ["undeposited 100.00 Wells", "gifts 100.00 Roofs", "refunds 25.00 Wells gift"])
+            expectEqual(rows, ["undeposited 100.00 Wells", "gifts 100.00 Roofs", "refunds 25.00 Wells gift"])
             let totals = try await scene.client.send(.get, "/v1/events/\(wells)/analytics", as: scene.tess).json
-            #expect(totals["days"].array?.map { $0["offline"]["amount"].int } == [10_000, -2_500])
+            expectEqual(totals["days"].array?.map { $0["offline"]["amount"].int }, [10_000, -2_500])
             try await expectEqual(scene.offlineDays(), [])
             try await expectEqual(scene.items("/receipts").count, 3, "each change replaces the receipt")
             try await scene.expectSumsToMatchLines()

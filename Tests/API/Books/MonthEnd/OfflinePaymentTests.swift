@@ -71,8 +71,9 @@ import Testing
             let rows = try file.columns("at", "amount", "returned", "donor").map {
                 [String($0[0].prefix(10))] + $0[1...]
             }
-            #expect(
-                rows == [
+            expectEqual(
+                rows,
+                [
                     ["2031-02-11", "200.00", "50.00", "Margaret Okafor"],
                     ["2031-03-02", "-200.00", "0.00", "Margaret Okafor"],
                 ]
@@ -126,7 +127,7 @@ import Testing
             try await expectEqual(scene.deposit([gift, other]).status, 201)
             try await scene.void(gift)
             let early = try await scene.post("/v1" + scene.page(of: other) + "/bounce", #"{"date": "2031-03-10"}"#)
-            #expect(early.code == "upgrade-not-finished")
+            expectEqual(early.code, "upgrade-not-finished")
             scene.server.backend.level = .newest
             try await expectEqual(scene.get("/offline-payments/\(gift)").json["bouncedOn"].string, "2031-03-10")
             try await expectEqual(scene.breaches(), [])

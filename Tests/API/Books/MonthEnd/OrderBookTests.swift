@@ -119,7 +119,7 @@ import Testing
             var backfills = Backfills(treasurer.services.database, capabilities: Capabilities.all)
             expect(try await !backfills.step())
             let closing = try await treasurer.post(treasurer.uri + "/closed-months", #"{"month": "2031-04"}"#)
-            #expect(closing.code == "upgrade-not-finished")
+            expectEqual(closing.code, "upgrade-not-finished")
             try await treasurer.backfill()
             try await expectEqual(treasurer.everything(march), closed)
             // Reading a closed month has booked nothing.
@@ -161,7 +161,7 @@ import Testing
             let others = "/v1/organizations/\(scene.api.rita.id)/order-tax"
             expect(try await scene.api.list("month", others, as: scene.api.rita).isEmpty)
             let all = try await scene.api.client.send(.get, "/v1/dispatch/order-tax").json["items"].array ?? []
-            #expect(all.map { $0["organizationName"].string } == ["Helping Hands", "Helping Hands"])
+            expectEqual(all.map { $0["organizationName"].string }, ["Helping Hands", "Helping Hands"])
             try await scene.browser().open("/dispatch/\(treasurer.organization)/tax").text.expect(
                 has: "March $40.00",
                 "Total $37.00"
@@ -170,8 +170,8 @@ import Testing
             try await treasurer.ownSite()
             try await treasurer.reconcile()
             let balances = try await scene.balances("from=2031-03-01&to=2031-04-30")
-            #expect(balances["tax"] == -3_700)
-            #expect(balances["unassigned"] == nil)
+            expectEqual(balances["tax"], -3_700)
+            expectNil(balances["unassigned"])
         }
     }
 

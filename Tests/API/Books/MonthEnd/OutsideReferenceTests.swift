@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -35,7 +36,7 @@ import Testing
             let result = try await scene.client.send(.post, "/v1/queries", as: scene.tess, body: body)
             let rows = result.json["rows"].array?.compactMap(\.array) ?? []
             let ends = rows.map { $0.suffix(2).compactMap(\.string).joined(separator: " ") }
-            #expect(ends.sorted() == ["donation", "gateway-fee", "payout TR-1"])
+            expectEqual(ends.sorted(), ["donation", "gateway-fee", "payout TR-1"])
         }
     }
 }

@@ -32,7 +32,7 @@ import Testing
                 "income:gifts": "-150.00 USD",
             ]
             try await expectEqual(Hledger.balances(scene.journal(march)), expected)
-            #expect(scene.sandbox.balance(usd, at: scene.now) == 4_950)
+            expectEqual(scene.sandbox.balance(usd, at: scene.now), 4_950)
             expect(try await scene.rows(march, "Debit", "Amount", "Gateway ID").contains("bank 97.00 \(payout.id)"))
             expect(try await scene.accounts("payout=" + failed).contains("online 0 16000 11050"))
         }
@@ -54,8 +54,8 @@ import Testing
             let payout = try scene.runPayoutSchedule()
             for _ in 0..<2 { try await scene.reconcile() }
 
-            #expect(payout.amount == 75_500)
-            #expect(scene.gatewayBalances == ["USD": 4_950])
+            expectEqual(payout.amount, 75_500)
+            expectEqual(scene.gatewayBalances, ["USD": 4_950])
             let expected = [
                 "assets:online": "804.50 USD", "equity:opening": "-495.00 USD", "expenses:fees": "3.50 USD",
                 "income:gifts": "-150.00 USD", "income:otherIncome": "-170.00 USD",
@@ -72,7 +72,7 @@ import Testing
             scene.sandbox.perform(.convert(currency: "USD", to: "EUR", rate: 870_000))
             try await scene.refund(2_000, of: scene.give(10_055))
             for _ in 0..<2 { try await scene.reconcile() }
-            #expect(scene.gatewayBalances == ["EUR": 6_921])
+            expectEqual(scene.gatewayBalances, ["EUR": 6_921])
             try await expectEqual(scene.balances(of: "online", march), scene.gatewayBalances)
             try await expectEqual(scene.balances(of: "conversions", march), ["EUR": -6_921, "USD": 7_955])
             try await expectEqual(scene.balances(of: "unassigned", march), [:])
@@ -143,8 +143,9 @@ import Testing
             for _ in 0..<2 { try await scene.reconcile() }
             try await expectEqual(scene.everything(march), closed)
             let rows = try await scene.rows(april, "Booked on", "Debit", "Credit", "Amount", "Reference")
-            #expect(
-                rows.filter { $0.contains("closed") } == ["2031-04-01 bank online 198.00 Adjustment for closed months"]
+            expectEqual(
+                rows.filter { $0.contains("closed") },
+                ["2031-04-01 bank online 198.00 Adjustment for closed months"]
             )
             let both = try await scene.journal(march) + scene.journal(april)
             try expectEqual(Hledger.balances(both, "assets"), ["assets:bank": "326.70 USD"])

@@ -61,7 +61,7 @@ import Testing
             let rows = "T1,Ada,10,2030-02-11,cash,Paid,4,2031-03-02\nT2,Bo,20,2031-03-01,transfer,Paid,,"
             try await scene.create("/v1/imports/\(scene.importFile(Self.header + rows))/undo")
             try await expectEqual(scene.offlineDays() + scene.accounts(march), [])
-            #expect(scene.keys(in: .offlineGiftSums) + scene.keys(in: .bookingSums) == [])
+            expectEqual(scene.keys(in: .offlineGiftSums) + scene.keys(in: .bookingSums), [])
         }
     }
 
@@ -74,7 +74,7 @@ import Testing
                 guard case .commit(let keys) = trip else { return nil }
                 return keys.count { (try? KeyReader($0))?.table == .offlineGiftSums }
             }
-            #expect(written.max() == 5, "\(written)")
+            expectEqual(written.max(), 5, "\(written)")
             #expect(written.count { $0 > 0 } <= 5, "\(written)")
             try await expectEqual(scene.offlineDays(), days.sorted().map { "\($0) 1 100" })
             try await scene.expectSumsToMatchLines()
@@ -95,7 +95,7 @@ import Testing
             try await scene.close("2031-02")
             try await scene.cheque(900, on: "2031-02-02")
             let closed = try await scene.everything(february)
-            #expect(scene.keys(in: .offlineGiftSums) + scene.keys(in: .dailyBookings) == [])
+            expectEqual(scene.keys(in: .offlineGiftSums) + scene.keys(in: .dailyBookings), [])
 
             scene.server.backend.level = 5
             var backfills = Backfills(scene.services.database, capabilities: Capabilities.all)
@@ -118,10 +118,10 @@ import Testing
             try await scene.advance(to: "2031-05-03T12:00:00Z")
             scene.server.backend.level = 4
             let scanned = try await scene.everything(march) + scene.everything(TreasurerScene.april)
-            #expect(scene.keys(in: .ledgerCheckpoints) == [])
+            expectEqual(scene.keys(in: .ledgerCheckpoints), [])
             scene.server.backend.level = 5
             try await scene.accounts(march)
-            #expect(scene.keys(in: .ledgerSegments).count == 3)
+            expectEqual(scene.keys(in: .ledgerSegments).count, 3)
             try await expectEqual(scene.everything(march) + scene.everything(TreasurerScene.april), scanned)
             try await expectEqual(scene.accounts(TreasurerScene.april).first, "online 9900 30000 300")
             try await scene.expectBatchesToMatch(TreasurerScene.april, lines: 60)
@@ -129,7 +129,7 @@ import Testing
             try await scene.refund(500, of: scene.give(2_500))
             let trips = try await scene.server.backend.trips {
                 let june = try await scene.accounts("from=2031-06-01")
-                #expect(june == ["online 42565 0 0"])
+                expectEqual(june, ["online 42565 0 0"])
             }
             let entries = trips.flatMap { trip -> [[UInt8]] in if case .scan(_, let keys) = trip { keys } else { [] } }
             expectComparison(entries.count { (try? KeyReader($0))?.table == .entries }, <, 20)

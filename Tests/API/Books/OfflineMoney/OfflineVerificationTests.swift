@@ -22,7 +22,7 @@ import Testing
 
     private func warnings(_ scene: TreasurerScene) async throws -> [String] {
         let report = try await scene.client.send(.post, "/v1/verify").json
-        #expect(report["holds"] == .bool(true))
+        expectEqual(report["holds"], .bool(true))
         return (report["warnings"].array ?? []).compactMap { $0["rule"].string }.sorted()
     }
 

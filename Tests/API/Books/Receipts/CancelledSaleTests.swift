@@ -21,7 +21,7 @@ import Testing
             try await scene.post(cancelsEvent ? scene.event + "/cancel" : order + "/refunds", cancelsEvent ? "" : "{}")
             try await expectEqual(scene.deductions(), ["cancelled 180000"])
             let mails = try await scene.world.mails("receipt-cancelled", to: "vera")
-            #expect(mails.map(\.attachedFiles.count) == [1])
+            expectEqual(mails.map(\.attachedFiles.count), [1])
             try await scene.world.get(order + "/receipt").pdfText.lowercased().expect(has: "cancelled")
         }
     }

@@ -108,12 +108,12 @@ import Testing
                 as: world.owner,
                 body: #"{"certifiedElsewhere": false}"#
             )
-            #expect(answer.json["certifiedElsewhere"] == .bool(false))
+            expectEqual(answer.json["certifiedElsewhere"], .bool(false))
             try await world.create(path + "/confirm", "")
             try await expectEqual(world.register().count, 2)
             for gift in try await world.get(world.uri + "/gifts").json["items"].array ?? [] {
                 let receipt = try await world.get(world.uri + "/gifts/\(gift["id"].string ?? "")/receipt").json
-                #expect(receipt["taxReceipt"] == .bool(gift["amount"].int == 900))
+                expectEqual(receipt["taxReceipt"], .bool(gift["amount"].int == 900))
             }
         }
     }
@@ -121,7 +121,7 @@ import Testing
     @Test func aProfileNamesTheFieldsThatAreMissing() async throws {
         try await CharityWorld.run { world in
             let errors = try await world.put("/receipt-settings", #"{"country": "CA"}"#).json["errors"].array
-            #expect(errors?.map { $0["pointer"].string } == ["/country", "/signatory", "/placeOfIssue"])
+            expectEqual(errors?.map { $0["pointer"].string }, ["/country", "/signatory", "/placeOfIssue"])
             try await world.put("/profile", CharityWorld.profile)
             let browser = try await world.browser(world.owner)
             let form = try await browser.open("/organizations/\(world.organization)/receipt-settings").form()
@@ -158,7 +158,7 @@ import Testing
             try await expectEqual(world.get(world.uri + "/receipts/R-1").json["taxReceipt"], .bool(true))
             let hidden = world.cardGift(500, CharityWorld.taxDetails + #", "anonymous": true"#)
             let refused = try await world.post("/v1/donations", hidden, as: berta)
-            #expect(refused.json["errors"].array?.first?["pointer"].string == "/taxReceipt")
+            expectEqual(refused.json["errors"].array?.first?["pointer"].string, "/taxReceipt")
         }
     }
 

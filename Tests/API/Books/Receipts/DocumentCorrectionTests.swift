@@ -27,7 +27,7 @@ import Testing
             try await world.deliverYear()
             for gift in gifts { try await world.create(world.uri + "/offline-gifts/\(gift)/void", "") }
             let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
-            #expect(mailed.map { $0.contains("Cancelled on") } == [true, true])
+            expectEqual(mailed.map { $0.contains("Cancelled on") }, [true, true])
             try await expectEqual(world.corrections(), ["Otto Post to-post", "Otto Post to-post"])
 
             let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
@@ -196,7 +196,7 @@ import Testing
             try await world.choose(country: "US")
             let first = try await world.importAndDeliver()
             let documents = try await world.register()
-            #expect(documents == ["R-000001 valid 30000", "R-000002 valid 30000"])
+            expectEqual(documents, ["R-000001 valid 30000", "R-000002 valid 30000"])
             if isFromLevel5 { try await world.upgrade() }
             try await expectComparison(world.post(first + "/undo", "").status, <, 300)
             try await world.runJobs()
@@ -228,8 +228,8 @@ import Testing
                 has: "29 December 2025"
             )
             let gift = try await scene.post("/v1" + path, #"{"eventId": "\#(scene.id)"}"#)
-            #expect(gift["postmarkedOn"].string == "2025-12-29")
-            #expect(gift["date"].string == "2026-01-04")
+            expectEqual(gift["postmarkedOn"].string, "2025-12-29")
+            expectEqual(gift["date"].string, "2026-01-04")
         }
     }
 
@@ -491,7 +491,7 @@ extension CharityWorld {
         }
         try await Backfills(database, capabilities: Capabilities.all).complete()
         try await expectEqual(register(), documents)
-        #expect(sentMails.count == mails)
+        expectEqual(sentMails.count, mails)
         #expect(try await Verification(database).run().breaches.isEmpty)
     }
 }

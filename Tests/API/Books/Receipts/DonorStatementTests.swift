@@ -54,7 +54,7 @@ import Testing
             )
             try await expectEqual(world.mailStatements(), 1)
             let texts = try await world.attachedTexts("yearly-statement", to: "berta")
-            #expect(texts.count == 1)
+            expectEqual(texts.count, 1)
             texts.joined().expect(has: "590.00", "R-000005", "Replaces R-000003, R-000004", "does not certify")
             try await world.get(own, as: berta).pdfText.expect(has: "90.00", lacks: "500.00", "2 Hill", "R-0")
 

@@ -64,7 +64,7 @@ import Testing
     private static func expectNumbers(_ count: Int, _ world: CharityWorld) async throws {
         let receipts = try #require(try await world.get(world.uri + "/receipts?limit=100").json["items"].array)
         let numbers = receipts.compactMap { Int($0["number"].string?.dropFirst(2) ?? "") }
-        #expect(numbers.sorted() == Array(1...count))
+        expectEqual(numbers.sorted(), Array(1...count))
     }
 
     @Test func oneCommitEnrollsTheDonorsNumbersTheirReceiptsAndReleasesTheirMails() async throws {
@@ -79,10 +79,10 @@ import Testing
             }
             try #require(commits.count == 2)
             // The first ends six jobs, and schedules the organization's two. No mail can run before the second.
-            #expect(commits.map { $0.count { $0 == "jobs" } } == [6 + 2, 1 + 6])
-            #expect(["donor-records", "receipt-register"].map { name in commits[1].count { $0 == name } } == [6, 6])
+            expectEqual(commits.map { $0.count { $0 == "jobs" } }, [6 + 2, 1 + 6])
+            expectEqual(["donor-records", "receipt-register"].map { name in commits[1].count { $0 == name } }, [6, 6])
             try await Self.runJobs(world)
-            #expect(Self.receiptMails(world) == 6)
+            expectEqual(Self.receiptMails(world), 6)
         }
     }
 
@@ -101,7 +101,7 @@ import Testing
             }
             try await world.runJobs(after: .seconds(20))
             try await Self.expectNumbers(12, world)
-            #expect(Self.receiptMails(world) == 12)
+            expectEqual(Self.receiptMails(world), 12)
         }
     }
 
@@ -109,8 +109,8 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<80, world)
             let counts = try await Self.runJobs(world)
-            #expect(counts.failed == 0)
-            #expect(Self.rows("donor-records", world).count == 80)
+            expectEqual(counts.failed, 0)
+            expectEqual(Self.rows("donor-records", world).count, 80)
             #expect(Set(Self.rows("receipt-register", world).map(\.entry.version)).count > 1)
             try await Self.expectNumbers(80, world)
         }
@@ -122,7 +122,7 @@ import Testing
             let broken = try #require(Self.rows("donations", world).first)
             world.server.backend.damage(broken.key, .bytes([0xFF]))
             try await expectEqual(Self.runJobs(world).failed, 1)
-            #expect(Self.receiptMails(world) == 4)
+            expectEqual(Self.receiptMails(world), 4)
             world.server.backend.damage(broken.key, broken.entry.content)
             try await world.runJobs(after: .seconds(5))
             try await Self.expectNumbers(5, world)
@@ -163,7 +163,7 @@ import Testing
             try await Self.give(6..<9, world)
             try await Self.runJobs(world)
             try await Self.expectNumbers(9, world)
-            #expect(Self.receiptMails(world) == 9)
+            expectEqual(Self.receiptMails(world), 9)
         }
     }
 
@@ -177,7 +177,7 @@ import Testing
             try await expectEqual(Self.jobs("mail", world).count - earlier, isUpgraded ? 0 : 2)
             world.server.backend.level = .newest
             try await Self.runJobs(world)
-            #expect(Self.receiptMails(world) == 2)
+            expectEqual(Self.receiptMails(world), 2)
         }
     }
 
@@ -192,7 +192,7 @@ import Testing
             }
             try await Self.runJobs(world)
             try await Self.expectNumbers(4, world)
-            #expect(Self.receiptMails(world) == 4)
+            expectEqual(Self.receiptMails(world), 4)
         }
     }
 
@@ -207,7 +207,7 @@ import Testing
                 if case .bytes(let value) = row.entry.content { row.key + value } else { row.key }
             }
             let text = String(decoding: stored, as: UTF8.self).lowercased()
-            #expect(donors.map { text.contains($0.username) } == [false, true])
+            expectEqual(donors.map { text.contains($0.username) }, [false, true])
         }
     }
 
@@ -240,8 +240,8 @@ import Testing
             try await Self.give(0..<2, world)
             try await Self.give(2..<5, world, anonymous: true)
             try await Self.runJobs(world)
-            #expect(Self.rows("donor-records", world).count == 2)
-            #expect(Self.receiptMails(world) == 5)
+            expectEqual(Self.rows("donor-records", world).count, 2)
+            expectEqual(Self.receiptMails(world), 5)
             try await Self.expectNumbers(2, world)
         }
     }

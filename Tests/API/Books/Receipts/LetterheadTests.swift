@@ -43,8 +43,8 @@ import Testing
                 "ticket-transferred", "meeting-invited", "report-ready",
             ] {
                 let mail = try #require(world.sentMails.first { $0.value("Gala-Notice") == kind }, "\(kind)")
-                #expect(mail.value("From") == "River Homes via Gala <gala@localhost>", "\(kind)")
-                #expect(mail.value("Reply-To") == "<help@river.example>", "\(kind)")
+                expectEqual(mail.value("From"), "River Homes via Gala <gala@localhost>", "\(kind)")
+                expectEqual(mail.value("Reply-To"), "<help@river.example>", "\(kind)")
                 String(decoding: mail.body, as: UTF8.self).replacing("=\r\n", with: "")
                     .expect(has: "Hello", "Charity 112233", "/o/\(world.organization)/logo")
             }
@@ -80,7 +80,7 @@ import Testing
             try await world.create("/v1/donations", world.cardGift(500), as: berta)
             for kind in ["welcome", "donation-receipt"] {
                 let mail = try #require(try await world.mails(kind, to: "berta").first)
-                #expect(mail.value("From") == "River Homes <gala@localhost>")
+                expectEqual(mail.value("From"), "River Homes <gala@localhost>")
                 mail.firstText.expect(has: "Charity 112233", lacks: "Gala")
             }
             try await world.get("/v1/users/me/donations/statement", as: berta).pdfText

@@ -15,7 +15,7 @@ import Testing
 /// Downloads of receipts and tickets. `PDFTests` checks their content.
 @Suite struct PDFRouteTests {
     private static func id(_ answer: APIResponse) throws -> String {
-        #expect(answer.status == 201, "\(answer.text)")
+        expectEqual(answer.status, 201, "\(answer.text)")
         return try #require(answer.json["id"].string)
     }
 
@@ -47,10 +47,10 @@ import Testing
             let uri = "/v1/donations/\(donation)/receipt"
 
             let receipt = try await client.send(.get, uri, as: donor)
-            #expect(receipt.status == 200)
-            #expect(receipt.headers[.contentType] == "application/pdf")
-            #expect(receipt.headers[.contentDisposition] == "inline; filename=\"receipt-\(donation).pdf\"")
-            #expect(receipt.headers[.cacheControl] == "no-store")
+            expectEqual(receipt.status, 200)
+            expectEqual(receipt.headers[.contentType], "application/pdf")
+            expectEqual(receipt.headers[.contentDisposition], "inline; filename=\"receipt-\(donation).pdf\"")
+            expectEqual(receipt.headers[.cacheControl], "no-store")
             #expect(receipt.bytes.starts(with: Array("%PDF-".utf8)))
             #expect(Self.has(receipt, "Receipt for your gift \(donation)") && Self.has(receipt, "/Lang (en)"))
             try await expectEqual(client.send(.get, uri, as: donor).bytes, receipt.bytes)
@@ -62,7 +62,7 @@ import Testing
 
             let statements = "/v1/users/me/donations/statement"
             let statement = try await client.send(.get, statements, as: donor)
-            #expect(statement.headers[.contentDisposition]?.contains(/filename="gifts-\d{4}.pdf"/) == true)
+            expectEqual(statement.headers[.contentDisposition]?.contains(/filename="gifts-\d{4}.pdf"/), true)
             #expect(Self.has(statement, "Your gifts in ") && statement.bytes.starts(with: Array("%PDF-".utf8)))
             #expect(Self.has(try await client.send(.get, statements + "?year=1999", as: donor), "Your gifts in 1999"))
             try await expectEqual(client.send(.get, statements + "?year=last", as: donor).status, 422)
@@ -80,10 +80,10 @@ import Testing
             let source = #""source": {"type": "card", "token": "tok_late"}"#
             let gift = #"{"allocations": [{"eventId": "\#(event)", "amount": 500}], "currency": "USD", \#(source)}"#
             let given = try await client.send(.post, "/v1/donations", key: "a", body: gift)
-            #expect(given.status == 202)
+            expectEqual(given.status, 202)
             let receipt = try await client.send(.get, "/v1/donations/\(given.json["id"].string ?? "")/receipt")
-            #expect(receipt.status == 409)
-            #expect(receipt.code == "not-paid")
+            expectEqual(receipt.status, 409)
+            expectEqual(receipt.code, "not-paid")
         }
     }
 
@@ -106,9 +106,9 @@ import Testing
             let uri = "/v1/tickets/\(ticket)/paper"
 
             let paper = try await client.send(.get, uri, as: guest)
-            #expect(paper.status == 200)
-            #expect(paper.headers[.contentType] == "application/pdf")
-            #expect(paper.headers[.contentDisposition] == "inline; filename=\"ticket-\(ticket).pdf\"")
+            expectEqual(paper.status, 200)
+            expectEqual(paper.headers[.contentType], "application/pdf")
+            expectEqual(paper.headers[.contentDisposition], "inline; filename=\"ticket-\(ticket).pdf\"")
             #expect(Self.has(paper, "Ticket \(ticket): Supper"))
             try await expectEqual(client.send(.get, uri, as: organizer).status, 404)
             _ = try await post("/v1/tickets/\(ticket)/transfer", as: guest, #"{"username": "amelie"}"#)
@@ -142,7 +142,7 @@ import Testing
             )
             let year = try await contents.year(nil, of: try #require(UserID(scene.payer.id)))
             let entries = try await GiftStatement(year, platform).entries
-            #expect(entries.map(\.share.amount.minorUnits) == [3_000, 1_000])
+            expectEqual(entries.map(\.share.amount.minorUnits), [3_000, 1_000])
             #expect(entries.map(\.returned.minorUnits) == (isChargeback ? [1_500, 500] : [3_000, 0]))
         }
     }

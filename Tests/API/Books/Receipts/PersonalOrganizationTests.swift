@@ -28,7 +28,7 @@ import Testing
     private static func event(of owner: TestUser, _ client: TestServer.Client) async throws -> String {
         let body = #"{"name": "Roofs", "currency": "EUR", "organizationId": "\#(owner.id)"}"#
         let event = try await post("/v1/events", body, as: owner, client)
-        #expect(event["organizationId"].string == owner.id)
+        expectEqual(event["organizationId"].string, owner.id)
         return try #require(event["id"].string)
     }
 
@@ -52,11 +52,11 @@ import Testing
             let signIn = try await browser.open("/sign-in").form()
             _ = try await browser.send(signIn, ["username": donor.username, "password": donor.password])
             let page = try await browser.open("/me/gifts/\(donation)/receipt")
-            #expect(page.status == 200)
+            expectEqual(page.status, 200)
             #expect(page.text.contains("Roofs"))
             #expect(!page.text.contains("Roofs Name of amelie"))
             let document = try await browser.open("/me/gifts/\(donation)/receipt.pdf")
-            #expect(document.status == 200)
+            expectEqual(document.status, 200)
             #expect(document.html.hasPrefix("%PDF-"))
         }
     }
@@ -81,8 +81,8 @@ import Testing
             let uri = "/v1/organizations/\(owner.id)/members"
             let listed = try await client.send(.get, uri, as: owner)
             let members = try #require(listed.json["items"].array, "\(listed.text)")
-            #expect(members.map { $0["userId"].string } == [owner.id])
-            #expect(members.map { $0["role"].string } == ["owner"])
+            expectEqual(members.map { $0["userId"].string }, [owner.id])
+            expectEqual(members.map { $0["role"].string }, ["owner"])
             try await expectEqual(client.send(.get, uri, as: other).status, 404)
         }
     }

@@ -86,7 +86,7 @@ import Testing
                 .expect(has: "Replaced by R-000002", lacks: "7.00")
             for number in ["R-000001", "R-000002"] {
                 let found = try await world.get(world.uri + "/gifts?prefix=true&q=\(number)").json["items"].array
-                #expect(found?.map { $0["receiptNumber"].string } == ["R-000002"])
+                expectEqual(found?.map { $0["receiptNumber"].string }, ["R-000002"])
             }
             try await world.get("/v1/users/me/export", as: berta).text.expect(has: "R-000001", "R-000002")
         }
@@ -157,7 +157,7 @@ import Testing
                 for gift in gifts + gifts {
                     group.addTask {
                         let answer = try await world.get(world.uri + "/gifts/\(gift)/receipt")
-                        #expect(answer.status == 200)
+                        expectEqual(answer.status, 200)
                     }
                 }
                 try await world.runJobs()
@@ -302,7 +302,7 @@ import Testing
             try await browser.send(page.form(), [:]).text.expect(has: "We are sending")
             try await world.attachedTexts("receipt-copy", to: "grace").joined().expect(has: "Grace B Hopper")
             let again = try await world.post(world.uri + "/receipts/R-000001/replace", #"{"name": "G"}"#)
-            #expect(again.code == "receipt-cancelled")
+            expectEqual(again.code, "receipt-cancelled")
         }
     }
 
@@ -342,5 +342,5 @@ import Testing
     }
 
     @Test(arguments: ["", "R", "R-", "-1", "R-1-2", "0", "5-0", "x-1", "R-99999999999999999999"])
-    func otherTextIsNoNumber(text: String) { #expect(ReceiptNumber(text) == nil) }
+    func otherTextIsNoNumber(text: String) { expectNil(ReceiptNumber(text)) }
 }

@@ -32,18 +32,18 @@ import Testing
                     let receipt = try await scene.receipt(for: amount)
                     let line = try #require(receipt["gifts"].array?.first)
                     let row: Comment = "\(path.name), \(claim): \(receipt)"
-                    #expect(receipt["kind"].string == path.kind.name, row)
-                    #expect(receipt["status"].string == "valid", row)
+                    expectEqual(receipt["kind"].string, path.kind.name, row)
+                    expectEqual(receipt["status"].string, "valid", row)
                     let name = receipt["name"].string?.lowercased() ?? ""
                     #expect(name.contains(claim == .company ? "benz tools" : "berta"), row)
-                    #expect(receipt["address"].string?.hasPrefix(payment.street) == true, row)
+                    expectEqual(receipt["address"].string?.hasPrefix(payment.street), true, row)
                     #expect(
                         line["date"].string == (path.isOffline ? PaymentScene.chequeDay : "\(scene.today)"),
                         row
                     )
                     #expect(line["eligible"].int == (claim == .noTaxReceipt ? 0 : amount - payment.value), row)
                     let isCertified = (path.kind == .tickets ? certified.tickets : certified.gifts).contains(claim)
-                    #expect(receipt["taxReceipt"] == .bool(isCertified), row)
+                    expectEqual(receipt["taxReceipt"], .bool(isCertified), row)
                     guard claim == .giftAid else { continue }
                     let gifts = try await scene.world.get(scene.world.uri + "/gifts.csv").columns("Amount", "Gift Aid")
                     #expect(gifts.contains(["\(amount / 100).00", "yes"]), row)
@@ -72,9 +72,9 @@ import Testing
             return ["source", "method", "payment", "taxReceipt", "noTaxReceipt"].contains { members[$0] != .null }
         }
         let known = Set(PaymentPath.all.map(\.route) + withoutDonor)
-        #expect(Set(paying.map(\.path)).subtracting(known) == [], "These need a row in `PaymentPath.all`.")
-        #expect(known.subtracting(paying.map(\.path)) == ["/v1/imports/{import}/confirm"])
-        #expect(Set(PaymentPath.all.map(\.kind)) == Set(Receipt.Kind.allCases).subtracting([.statement]))
+        expectEqual(Set(paying.map(\.path)).subtracting(known), [], "These need a row in `PaymentPath.all`.")
+        expectEqual(known.subtracting(paying.map(\.path)), ["/v1/imports/{import}/confirm"])
+        expectEqual(Set(PaymentPath.all.map(\.kind)), Set(Receipt.Kind.allCases).subtracting([.statement]))
     }
 
     /// The payment page opens at 23:58 in New York. Gala hears of the charge ten minutes after it.
@@ -100,7 +100,7 @@ import Testing
                 try await expectEqual(scene.receipt(for: amount)["gifts"].array?.first?["date"].string, day)
             }
             let listed = try await world.get(world.uri + "/gifts?from=\(day)&to=\(day)").json["items"].array
-            #expect(listed?.map { $0["amount"].int } == [700])
+            expectEqual(listed?.map { $0["amount"].int }, [700])
             for other in ["2026-12-31", "2027-01-01"] {
                 let accounts = try await world.get(world.uri + "/books?from=\(other)&to=\(other)").json["accounts"]
                     .array
@@ -134,7 +134,7 @@ import Testing
             try await scene.put("/v1" + address + "/tax-terms", "{}")
             try await world.get(pdf).pdfText.expect(has: "no goods", "Deductible part")
             let register = try await world.register("offline-gift").map { $0.drop { $0 != " " }.dropFirst() }
-            #expect(register == ["replaced 40000", "replaced 40000", "valid 40000"])
+            expectEqual(register, ["replaced 40000", "replaced 40000", "valid 40000"])
         }
     }
 

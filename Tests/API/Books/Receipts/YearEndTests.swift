@@ -58,7 +58,7 @@ import Testing
                 .expect(has: "Your gifts in 2025", "Official receipt", "9 Lane")
             try await expectEqual(world.yearEnd("issue"), ["donors": 2, "mailed": 1, "letters": 1])
             let mailed = try await world.attachedTexts("yearly-statement", to: "berta").joined()
-            #expect(mailed.ranges(of: "Official receipt for income tax").count == 2)
+            expectEqual(mailed.ranges(of: "Official receipt for income tax").count, 2)
             #expect(try await world.mails("receipt-cancelled", to: "berta").isEmpty)
             try await expectEqual(world.register("donation").count { $0.contains("valid") }, 2)
             try await expectEqual(world.yearEnd("issue"), ["donors": 2, "letters": 1])
@@ -76,7 +76,7 @@ import Testing
             try file.pdfText.expect(has: "Dear Otto Post,", "R-000001", "R-000012", "3,600.00", "Our own words.")
             // Only a file of several pages numbers them.
             let own = try await world.get(world.uri + "/contacts/\(otto)/statement?year=2025&receipts=true").pdfText
-            #expect(max(1, own.ranges(of: "Page ").count) == pages, "\(own)")
+            expectEqual(max(1, own.ranges(of: "Page ").count), pages, "\(own)")
             _ = try await world.yearEnd("confirm-post")
             try await expectEqual(world.yearEnd("check"), ["donors": 1])
         }
@@ -100,7 +100,7 @@ import Testing
             try await expectEqual(world.yearEnd("issue"), ["donors": 1, "letters": 1])
             try await expectEqual(world.get(world.uri + "/receipts/R-1").json["gifts"][0]["date"].string, "2025-12-30")
             let totals = try await world.get(world.uri + "/year-end?year=2025").json["totals"][0]
-            #expect([totals["stated"].int, totals["booked"].int] == [30_000, 0])
+            expectEqual([totals["stated"].int, totals["booked"].int], [30_000, 0])
         }
     }
 
@@ -181,7 +181,7 @@ import Testing
                 try await world.get(world.uri + "/year-end?year=2025").json["totals"].array?.first
             )
             let names = ["stated", "returned", "unnamed", "history", "bookedInOtherYears", "booked"]
-            #expect(names.map { totals[$0].int } == [5_700, 300, 70, 5_000, 0, 1_070])
+            expectEqual(names.map { totals[$0].int }, [5_700, 300, 70, 5_000, 0, 1_070])
             let page = try await world.browser(world.owner).open(
                 "/organizations/\(world.organization)/statements?year=2025"
             )
@@ -253,7 +253,7 @@ import Testing
                 GiftAidScene.paper(for: donor, from: "2025-02-01")
             )
             let text = try await world.get(world.uri + "/contacts/\(donor)/statement?year=2025").pdfText
-            #expect(text.ranges(of: "With a Gift Aid declaration").count == 1, "\(text)")
+            expectEqual(text.ranges(of: "With a Gift Aid declaration").count, 1, "\(text)")
         }
     }
 

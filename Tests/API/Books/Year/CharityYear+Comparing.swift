@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -37,7 +38,7 @@ extension CharityYear {
     }
 
     func expectUnchanged(_ name: String, _ content: String, sourceLocation: SourceLocation = #_sourceLocation) {
-        #expect(content == frozen[name] ?? content, "\(name) has changed by \(today)", sourceLocation: sourceLocation)
+        expectEqual(content, frozen[name] ?? content, "\(name) has changed by \(today)", sourceLocation: sourceLocation)
         frozen[name] = content
     }
 }

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -28,7 +29,7 @@ extension CharityYear {
             gifts.map { [$0.date, $0.method, $0.gross, $0.refunded, $0.chargedBack, $0.fee, $0.net, donorName($0)] }
         )
         for gift in listed where gift["anonymous"] == .bool(true) {
-            #expect(gift.cells("receiptNumber", "gatewayId", "donationId", "paymentId").joined() == "")
+            expectEqual(gift.cells("receiptNumber", "gatewayId", "donationId", "paymentId").joined(), "")
         }
         expect(
             "gifts.csv",

@@ -25,7 +25,7 @@ import Testing
                 try await year.compareBooks()
                 try await year.compareDocuments()
             }
-            #expect(year.performed == Set(CharityYear.Action.allCases))
+            expectEqual(year.performed, Set(CharityYear.Action.allCases))
             try await expectEqual(scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
         }
     }

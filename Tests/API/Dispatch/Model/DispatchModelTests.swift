@@ -1,6 +1,7 @@
 import DomainHarness
 import Foundation
 import NIOConcurrencyHelpers
+import TestAssertions
 import TestTier
 import Testing
 
@@ -24,6 +25,6 @@ import Testing
             }
         }
         guard ProcessInfo.processInfo.environment[Self.variable] == nil else { return }
-        #expect(missing.withLockedValue { $0 } == [], "no seed covers these events")
+        expectEqual(missing.withLockedValue { $0 }, [], "no seed covers these events")
     }
 }

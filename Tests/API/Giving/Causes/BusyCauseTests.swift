@@ -107,7 +107,7 @@ import Testing
             let first = try await crowd.open("?utm_source=secret")
             #expect(first.text.contains("0 gifts") && !first.html.contains("secret"))
             let state = try #require(crowd.states.shared(crowd.id))
-            #expect(crowd.states.rendering(of: state, for: .init(kind: .anonymous))?.isFirst == false)
+            expectEqual(crowd.states.rendering(of: state, for: .init(kind: .anonymous))?.isFirst, false)
             let headers: HTTPFields = [.cookie: "_ga=1; consent=yes"]
             let other = try await crowd.client.executeRequest(
                 uri: crowd.path,
@@ -115,7 +115,7 @@ import Testing
                 headers: headers,
                 body: nil
             )
-            #expect(other.body.readableBytes == first.html.utf8.count)
+            expectEqual(other.body.readableBytes, first.html.utf8.count)
             expect(try await crowd.open("?lang=de").html.contains(#"<html lang="de">"#))
 
             try await crowd.pass(CauseStates.maxAge)
@@ -126,13 +126,13 @@ import Testing
     @Test func prefilledLinksAndNoncesStayPersonal() async throws {
         try await Crowd.run { crowd in
             let prefilled = try await crowd.open("?amount=77&message=For+Gran&attempt=mine").form().fields
-            #expect(prefilled["own"] == "77")
-            #expect(prefilled["message"] == "For Gran")
-            #expect(prefilled["attempt"] == "mine")
+            expectEqual(prefilled["own"], "77")
+            expectEqual(prefilled["message"], "For Gran")
+            expectEqual(prefilled["attempt"], "mine")
             var forms = [try await crowd.open("?attempt=a").form().fields]
             for _ in 0..<3 { forms.append(try await crowd.open().form().fields) }
             #expect(forms.allSatisfy { $0["own"] == "" && $0["message"] == "" })
-            for name in ["attempt", "guest"] { #expect(Set(forms.compactMap { $0[name] }).count == forms.count) }
+            for name in ["attempt", "guest"] { expectEqual(Set(forms.compactMap { $0[name] }).count, forms.count) }
             try await expectEqual(crowd.open("?attempt=%22%3E%3Cb%3E").html.contains("\"><b>\""), false)
         }
     }
@@ -151,10 +151,10 @@ import Testing
                 expectNil(fields["guest"])
                 #expect(attempts.insert(fields["attempt"] ?? "").inserted)
                 #expect(page.text.contains("$43.21") == (user.id == users[1].id))
-                #expect(users.filter { page.text.lowercased().contains($0.username) }.map(\.id) == [user.id])
+                expectEqual(users.filter { page.text.lowercased().contains($0.username) }.map(\.id), [user.id])
             }
             let state = try #require(crowd.states.shared(crowd.id))
-            #expect(crowd.states.rendering(of: state, for: .init(kind: .signedIn))?.isFirst == false)
+            expectEqual(crowd.states.rendering(of: state, for: .init(kind: .signedIn))?.isFirst, false)
         }
     }
 
@@ -220,10 +220,10 @@ import Testing
             let feed = CauseFeed(crowd.world.server.platform, crowd.states, isScreen: true, pollTimeout: .zero)
             var viewer = FeedViewer(try await feed.follow(crowd.id, for: nil))
             var update = await viewer.next()
-            #expect(update?.lowercased().contains("berta") == true)
+            expectEqual(update?.lowercased().contains("berta"), true)
             try await crowd.erase(donor)
             while update?.lowercased().contains("berta") == true { update = await viewer.next() }
-            #expect(update?.contains("1 gift") == true)
+            expectEqual(update?.contains("1 gift"), true)
             viewer.leave()
         }
     }
@@ -258,7 +258,7 @@ import Testing
             #expect(states.shared(crowd.id) === slow)
             clock.withLockedValue { $0 = slow.readAt + CauseStates.maxAgeUnderOverload }
             stay()
-            #expect(states.shared(crowd.id) == nil)
+            expectNil(states.shared(crowd.id))
         }
     }
 

@@ -16,7 +16,7 @@ import Testing
             let count = NIOLockedValueBox(0)
             let note: @Sendable () async -> Void = { count.withLockedValue { $0 += 1 } }
             let page = try await ModelBackend.$beforeTimestamp.withValue(note) { try await browser.open(path) }
-            #expect(page.status == 200)
+            expectEqual(page.status, 200)
             fewest = min(fewest, count.withLockedValue { $0 })
         }
         return fewest
@@ -51,8 +51,8 @@ import Testing
                 case .commit: break
                 }
             }
-            #expect(donations == DonorThanks.giftsRead)
-            #expect(scans == 2)
+            expectEqual(donations, DonorThanks.giftsRead)
+            expectEqual(scans, 2)
         }
     }
 }

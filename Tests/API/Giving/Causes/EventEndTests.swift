@@ -57,8 +57,8 @@ import Testing
             try await site.runJobs()
             let (id, donor) = (try #require(RecurringGiftID(recurring)), try #require(UserID(site.dora.id)))
             let stopped = try await platform.registry[RecurringGifts.self].gift(id, for: donor).record
-            #expect(stopped.status == .paused)
-            #expect(stopped.pauseReason == .eventClosed)
+            expectEqual(stopped.status, .paused)
+            expectEqual(stopped.pauseReason, .eventClosed)
             try await expectEqual(platform.causes.totals(of: #require(EventID(event))).raised.amount, 1_000)
         }
     }

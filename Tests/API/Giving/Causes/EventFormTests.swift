@@ -25,7 +25,7 @@ import Testing
             let before = try await client.send(.get, "/v1/events/\(id)")
             let form = try await browser.open("/organize/\(id)/edit").form()
             // The script would put the browser's zone into an empty field.
-            #expect(form.fields["timeZone"]?.isEmpty == false)
+            expectEqual(form.fields["timeZone"]?.isEmpty, false)
             try await expectEqual(browser.send(form).address, "/organize/\(id)")
             try await expectEqual(browser.send(browser.open("/organize/\(id)/story").form()).status, 200)
             try await expectEqual(client.send(.get, "/v1/events/\(id)").headers[.eTag], before.headers[.eTag])
@@ -48,14 +48,14 @@ import Testing
             ]
             for (name, text) in [("timeZone", "Mars"), ("currency", "£"), ("startsAt", "soon")] {
                 let wrong = try await browser.send(form, typed.merging([name: text]) { $1 })
-                #expect(wrong.html.matches(of: #/id="(\w+)-error"/#).map { String($0.1) } == [name])
+                expectEqual(wrong.html.matches(of: #/id="(\w+)-error"/#).map { String($0.1) }, [name])
             }
             let id = try await browser.send(form, typed).address.split(separator: "/")[1]
             let event = try await client.send(.get, "/v1/events/\(id)").json
-            #expect(event["currency"].string == "GBP")
-            #expect(event["timeZone"].string == "America/New_York")
-            #expect(event["startsAt"].string?.hasPrefix("2031-11-02T05:45") == true)
-            #expect(event["endsAt"].string?.hasPrefix("2031-11-02T06:15") == true)
+            expectEqual(event["currency"].string, "GBP")
+            expectEqual(event["timeZone"].string, "America/New_York")
+            expectEqual(event["startsAt"].string?.hasPrefix("2031-11-02T05:45"), true)
+            expectEqual(event["endsAt"].string?.hasPrefix("2031-11-02T06:15"), true)
         }
     }
 }

@@ -68,7 +68,7 @@ import Testing
             await expectEqual(viewers[index].next()?.contains("id: 2\ndata: \"\(language.rawValue)\""), true)
             viewers[index].leave()
         }
-        #expect(source.renderings.withLockedValue { $0 } == 4)
+        expectEqual(source.renderings.withLockedValue { $0 }, 4)
     }
 
     @Test func aFeedContinuesFromTheStateThatItSent() async {
@@ -79,7 +79,7 @@ import Testing
             source.change(to: state)
             await expectEqual(early.next()?.contains("id: \(state)\n"), true)
         }
-        #expect(source.cursors.withLockedValue { $0.prefix(2) } == [1, 7])
+        expectEqual(source.cursors.withLockedValue { $0.prefix(2) }, [1, 7])
         await viewer(of: broadcast, expecting: 25).leave()
         early.leave()
     }

@@ -20,7 +20,7 @@ import Testing
                 "endsAt": "2031-09-20T17:00", "timeZone": "Europe/Berlin", "goal": "lots",
             ]
             let wrong = try await browser.send(form, typed)
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("The end must be after the start."))
             try expectEqual(wrong.form().fields["description"], "Soup & bread")
             typed.merge(["endsAt": "2031-09-20T22:00", "goal": "1,500"]) { $1 }
@@ -30,21 +30,21 @@ import Testing
             let dashboard = String(made.address.dropLast("/tickets".count))
 
             let type = try await browser.open(dashboard + "/tickets/new").form()
-            #expect(type.fields["transferable"] == "yes")
+            expectEqual(type.fields["transferable"], "yes")
             let types = try await browser.send(type, ["name": "Seat", "price": "12.50", "quantity": "40"])
             #expect(types.text.contains("Seat 0 of 40 sold $12.50"), "\(types.text)")
             let page = try await browser.open("/events/" + dashboard.split(separator: "/")[1])
             #expect(page.text.contains("Saturday 20 September 2031, 6 pm to 10 pm Berlin time"), "\(page.text)")
 
             let first = try await browser.open(dashboard + "/edit").form()
-            #expect(first.fields["startsAt"] == "2031-09-20T18:00")
-            #expect(first.fields["goal"] == "1500")
+            expectEqual(first.fields["startsAt"], "2031-09-20T18:00")
+            expectEqual(first.fields["goal"], "1500")
             let changed = try await browser.send(first, ["name": "Late supper", "capacity": "30"])
-            #expect(changed.address == dashboard, "\(changed.text)")
+            expectEqual(changed.address, dashboard, "\(changed.text)")
             #expect(changed.text.contains("Late supper"), "\(changed.text)")
             // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
-            #expect(stale.status == 409)
+            expectEqual(stale.status, 409)
             #expect(stale.text.contains("It now says: Late supper"))
             expect(try await browser.send(stale.form()).text.contains("Early supper"))
         }
@@ -86,7 +86,7 @@ import Testing
                 #"{"allocations": [{"eventId": "\#(scene.event)", "amount": 4000}], "currency": "USD", "#
                 + #""source": {"type": "wallet"}, "message": "Run <b>fast</b>"}"#
             let given = try await scene.client.send(.post, "/v1/donations", headers, body: gift)
-            #expect(given.status == 201, "\(given.text)")
+            expectEqual(given.status, 201, "\(given.text)")
             let dashboard = "/organize/\(scene.event)"
             expect(try await browser.open("/organize").text.contains("Run for the well"))
             let overview = try await browser.open(dashboard)
@@ -157,11 +157,11 @@ import Testing
             let checked = try await browser.send(page.form("/console/verification"))
             #expect(checked.text.contains("The ledger balances"), "\(checked.text)")
             let drained = try await browser.send(browser.open("/console/nodes/1/drain").form())
-            #expect(drained.address == "/console/cluster")
-            #expect(server.cluster.state.withLockedValue { $0.orders } == ["drain 1"])
+            expectEqual(drained.address, "/console/cluster")
+            expectEqual(server.cluster.state.withLockedValue { $0.orders }, ["drain 1"])
             server.cluster.state.withLockedValue { $0.failure = .refused("node 2 is down") }
             let refused = try await browser.send(browser.open("/console/nodes/1/drain").form())
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
             #expect(refused.text.contains("Node 2 is down"))
             expect(try await browser.open("/console/jobs").text.contains("There are none."))
         }
@@ -180,15 +180,15 @@ import Testing
         ]
     )
     func timesAreParsedInTheEventsZone(text: String, zone: String, expected: String) {
-        #expect(LocalTime.instant(text, in: zone)?.description == expected)
+        expectEqual(LocalTime.instant(text, in: zone)?.description, expected)
     }
 
     @Test(arguments: ["", "tomorrow", "2031-02-30T10:00", "2031-09-20"])
-    func invalidTimesAreRejected(text: String) { #expect(LocalTime.instant(text, in: "UTC") == nil) }
+    func invalidTimesAreRejected(text: String) { expectNil(LocalTime.instant(text, in: "UTC")) }
 
     @Test func localTimesRoundTrip() {
         for (text, zone) in [("2031-09-20T18:00", "Europe/Berlin"), ("2031-12-31T23:59", "Pacific/Auckland")] {
-            #expect(LocalTime.text(LocalTime.instant(text, in: zone), in: zone) == text)
+            expectEqual(LocalTime.text(LocalTime.instant(text, in: zone), in: zone), text)
         }
     }
 }

@@ -25,8 +25,8 @@ import Testing
         try await TestServer().test { client async throws in
             let (olga, dora) = (try await client.user("olga"), try await client.user("dora"))
             let made = try await Self.create(#""draft": true, "slug": "The Well""#, client, as: olga)
-            #expect(made.json["draft"] == .bool(true), "\(made.text)")
-            #expect(made.json["hidden"] == .null, "\(made.text)")
+            expectEqual(made.json["draft"], .bool(true), "\(made.text)")
+            expectEqual(made.json["hidden"], .null, "\(made.text)")
             let id = try #require(made.json["id"].string)
             let (path, visitor) = ("/v1/events/\(id)", Browser(client.client))
             func post(_ path: String, _ body: String, key: String) async throws -> APIResponse {
@@ -61,7 +61,7 @@ import Testing
                 "unknown-event"
             )
             let drafts = try await client.send(.get, "/v1/organizations/\(olga.id)/drafts", as: olga)
-            #expect(drafts.json["items"][0]["id"].string == id, "\(drafts.text)")
+            expectEqual(drafts.json["items"][0]["id"].string, id, "\(drafts.text)")
             // An admin's "show" undoes only an admin's "hide".
             for step in ["/hide", "/show"] {
                 try await expectEqual(client.send(.post, path + step).json["draft"], .bool(true))
@@ -70,8 +70,8 @@ import Testing
 
             for _ in 0..<2 {
                 let published = try await client.send(.post, path + "/publish", as: olga)
-                #expect(published.status == 200, "\(published.text)")
-                #expect(published.json["draft"] == .null, "\(published.text)")
+                expectEqual(published.status, 200, "\(published.text)")
+                expectEqual(published.json["draft"], .null, "\(published.text)")
             }
             for page in pages { try await expectEqual(visitor.open(page).status, 200, "\(page)") }
             try await expectEqual(client.send(.get, "/v1/events?search=well", as: dora).json["items"].array?.count, 1)
@@ -124,8 +124,8 @@ import Testing
             ]
             for (bytes, code) in refused {
                 let answer = try await client.setPicture(bytes, of: id, as: olga)
-                #expect(answer.status == 422, "\(answer.text)")
-                #expect(answer.json["errors"][0]["code"].string == code, "\(answer.text)")
+                expectEqual(answer.status, 422, "\(answer.text)")
+                expectEqual(answer.json["errors"][0]["code"].string, code, "\(answer.text)")
             }
             try await expectEqual(client.setPicture(SamplePicture.png, of: id, as: olga).status, 200)
             let visitor = Browser(client.client)
@@ -133,8 +133,8 @@ import Testing
             let image = #/property="og:image" content="http[^"]*(/causes/[^"]*)"/#
             let path = String(try #require(page.html.firstMatch(of: image)).1)
             let file = try await visitor.open(path)
-            #expect(file.status == 200)
-            #expect(file.headers[.contentType] == "image/jpeg")
+            expectEqual(file.status, 200)
+            expectEqual(file.headers[.contentType], "image/jpeg")
             try await expectEqual(client.send(.post, "/v1/verify").json["holds"], .bool(true))
             try await expectEqual(client.send(.delete, "/v1/events/\(id)/picture", as: olga).status, 204)
             try await expectEqual(visitor.open(path).status, 404)
@@ -152,8 +152,8 @@ import Testing
                 "story": "# Why\r\n\r\nWe **dig**.", "amount1": "12.50", "amount2": "12,50", "thankYou": "Thanks!",
             ]
             let wrong = try await fay.send(editor.form(), typed)
-            #expect(wrong.status == 422, "\(wrong.text)")
-            #expect(wrong.html.matches(of: #/aria-invalid/#).count == 1, "\(wrong.text)")
+            expectEqual(wrong.status, 422, "\(wrong.text)")
+            expectEqual(wrong.html.matches(of: #/aria-invalid/#).count, 1, "\(wrong.text)")
             typed["amount2"] = "70"
             let preview = try await fay.send(wrong.form(), typed)
             #expect(preview.text.contains("This is a preview.") && preview.html.contains("<strong>dig</strong>"))
@@ -170,10 +170,10 @@ import Testing
                 #expect(shown.text.contains("$12.50") && shown.text.contains("$70"), "\(shown.text)")
             }
             let policy = try #require(HTTPField.Name("Content-Security-Policy"))
-            #expect(page.headers[policy]?.contains("frame-ancestors 'none'") == true)
-            #expect(box.headers[policy]?.contains("frame-ancestors") == false)
+            expectEqual(page.headers[policy]?.contains("frame-ancestors 'none'"), true)
+            expectEqual(box.headers[policy]?.contains("frame-ancestors"), false)
             #expect(!box.html.contains("<form"))
-            #expect(box.headers[.setCookie] == nil)
+            expectNil(box.headers[.setCookie])
         }
     }
 

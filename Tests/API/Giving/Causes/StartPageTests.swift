@@ -22,7 +22,7 @@ import Testing
             let login = ["username": world.owner.username, "password": world.owner.password]
             _ = try await owner.send(owner.open("/sign-in?next=\(editor)").form(), login)
             let long = try await owner.send(owner.open(editor).form(), ["headline": String(repeating: "a", count: 81)])
-            #expect(long.status == 422)
+            expectEqual(long.status, 422)
             let typed = ["headline": "Dry <homes>", "text": "We mend roofs.", "cause": boats]
             expect(try await owner.send(owner.open(editor).form(), typed).text.contains("Saved."))
 
@@ -44,7 +44,7 @@ import Testing
                     "Dry &lt;homes&gt;", "We mend roofs.", "/causes/\(boats)#give", root + "b-small.jpg",
                     #"alt="Mill""#,
                 ]
-                #expect(parts.filter { !html.contains($0) } == [])
+                expectEqual(parts.filter { !html.contains($0) }, [])
                 #expect(!html.contains("twin"))
                 #expect(!html.contains("scene-table-dusk"))
             }

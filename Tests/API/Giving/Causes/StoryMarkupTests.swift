@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import APIGiving
@@ -20,7 +21,7 @@ import Testing
         ("See https://example.org/a.", "<p>See <a href=\"https://example.org/a\">https://example.org/a</a>.</p>"),
         ("[https://a.example](www.b.example)", "<p><a href=\"https://www.b.example\">https://a.example</a></p>"),
     ])
-    func markdownBecomesASafeSubsetOfHTML(story: String, html: String) { #expect(Self.plain(story) == html) }
+    func markdownBecomesASafeSubsetOfHTML(story: String, html: String) { expectEqual(Self.plain(story), html) }
 
     @Test func repeatedReferencesAndDeepNestingStaySmall() {
         let links = "[a]: https://example.org/" + String(repeating: "x", count: 1_900) + "\n\n"
@@ -45,13 +46,13 @@ import Testing
                 let name = String(tag.prefix { $0 != " " })
                 if name == "a" {
                     #expect(tag.hasPrefix("a href=\"https://"), "\(story)")
-                    #expect(tag.utf8.count { $0 == 34 } == 4, "\(story)")
+                    expectEqual(tag.utf8.count { $0 == 34 }, 4, "\(story)")
                     #expect(!open.contains("a"), "\(story)")
                 }
                 if tags.contains(name) {
                     open.append(name)
                 } else if name != "br", name != "hr" {
-                    #expect(open.popLast().map { "/" + $0 } == name, "\(story)")
+                    expectEqual(open.popLast().map { "/" + $0 }, name, "\(story)")
                 }
             }
             #expect(open.isEmpty, "\(story)")

@@ -18,13 +18,13 @@ import Testing
             try await scene.donate(1_000, key: "plain")
             let options = #", "coverFee": true, "inHonorOf": "Grandma", "showName": true, "allowContact": true"#
             let made = try await scene.donate(4_000, options, key: "a")
-            #expect(made.json["amount"].int == 4_151, "\(made.text)")
-            #expect(made.json["options"]["coveredFee"].int == 151, "\(made.text)")
+            expectEqual(made.json["amount"].int, 4_151, "\(made.text)")
+            expectEqual(made.json["options"]["coveredFee"].int, 151, "\(made.text)")
             try await expectEqual(scene.donate(4_000, options, key: "a").bytes, made.bytes)
-            #expect(scene.charges.sorted() == [1_000, 4_151])
+            expectEqual(scene.charges.sorted(), [1_000, 4_151])
             let path = "/v1/events/\(scene.event)/supporters"
             let seen = try await scene.client.send(.get, path, as: scene.client.user("stranger"))
-            #expect(seen.json["items"].array?.map { $0["name"].string != nil } == [true, false])
+            expectEqual(seen.json["items"].array?.map { $0["name"].string != nil }, [true, false])
             #expect(!seen.text.contains("Grandma"))
             expect(try await scene.client.send(.get, path, as: scene.organizer).text.contains("Grandma"))
         }
@@ -41,7 +41,7 @@ import Testing
                     300
                 )
                 let seen = try await scene.client.send(.get, "/v1/events/\(scene.event)/supporters", as: stranger)
-                #expect(seen.json["items"].array?.map { $0["name"].string != nil } == [isNamed])
+                expectEqual(seen.json["items"].array?.map { $0["name"].string != nil }, [isNamed])
             }
         }
     }
@@ -53,9 +53,9 @@ import Testing
             scene.world.limits = AmountLimits(step: Int64(step))
             let made = try await scene.donate(4_000, #", "coverFee": true"#, key: "a")
             let fee = total - 4_000
-            #expect(made.json["amount"].int == total, "\(made.text)")
-            #expect(made.json["options"]["coveredFee"].int == fee)
-            #expect(scene.charges == [Int64(total)])
+            expectEqual(made.json["amount"].int, total, "\(made.text)")
+            expectEqual(made.json["options"]["coveredFee"].int, fee)
+            expectEqual(scene.charges, [Int64(total)])
         }
     }
 
@@ -69,10 +69,10 @@ import Testing
             ]
             for (members, pointer) in cases {
                 let answer = try await scene.give(1_000, members, key: pointer)
-                #expect(answer.status == 422, "\(answer.text)")
+                expectEqual(answer.status, 422, "\(answer.text)")
                 #expect(answer.text.contains(pointer), "\(answer.text)")
             }
-            #expect(scene.charges == [])
+            expectEqual(scene.charges, [])
         }
     }
 
@@ -84,8 +84,8 @@ import Testing
             try await scene.pass(8 * 86_400, steps: 8)
             try await scene.pass(60, steps: 3)
             let last = try #require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
-            #expect(last["amount"].int == 2_000)
-            #expect(last["options"]["inHonorOf"].string == "Grandma")
+            expectEqual(last["amount"].int, 2_000)
+            expectEqual(last["options"]["inHonorOf"].string, "Grandma")
         }
     }
 
@@ -106,7 +106,7 @@ import Testing
                 ("12.345", "Do you mean $12,345?"), ("€50", "in USD"), ("12 50", "for example 12.50"),
             ] {
                 let refused = try await browser.send(form, ["own": typed, "source": "wallet"])
-                #expect(refused.status == 422, "\(refused.text)")
+                expectEqual(refused.status, 422, "\(refused.text)")
                 #expect(refused.text.contains(text), "\(refused.text)")
             }
             try await expectEqual(GivingPageTests.raised(server, cause), 0)
@@ -124,7 +124,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let held = try await scene.hold()
             let added = try await scene.client.send(.put, held + "/gift", as: scene.payer, body: #"{"amount": 500}"#)
-            #expect(added.status == 204, "\(added.text)")
+            expectEqual(added.status, 204, "\(added.text)")
             try scene.pay(
                 try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#),
                 with: card
@@ -134,7 +134,7 @@ import Testing
             let raised = try await scene.get("/v1/events/\(scene.event)/totals")["raised"]["amount"].int
             let isTold = try await scene.client.send(.get, "/v1/notifications", as: scene.payer).text
                 .contains("added-gift-failed")
-            #expect(reservation["status"].string == "paid")
+            expectEqual(reservation["status"].string, "paid")
             #expect(scene.charges.sorted() == (card == .ok ? [500, 1_200] : [1_200]))
             #expect(raised == (card == .ok ? 500 : 0))
             #expect(isTold == (card != .ok))
@@ -152,7 +152,7 @@ import Testing
             let page = try await browser.open("/events/\(scene.event)")
             let form = try await browser.send(page.form(), ["places1": "1"]).form()
             let refused = try await browser.send(form, ["gift": "40", "source": "wallet"])
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("not have enough for the tickets and this gift"))
             let review = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
             for _ in 0..<2 {

@@ -25,7 +25,7 @@ import Testing
         try await server.test { client async throws in
             let organizer = try await client.user("organizer")
             let made = try await client.send(.post, "/v1/events", as: organizer, body: event)
-            #expect(made.status == 201, "\(made.text)")
+            expectEqual(made.status, 201, "\(made.text)")
             try await script(server, Browser(client.client), "/causes/\(try #require(made.json["id"].string))")
         }
     }
@@ -57,7 +57,7 @@ import Testing
             // A double click, a reload, and the back button with the same choice.
             for _ in 0..<3 {
                 let again = try await browser.send(form, ["amount": "own", "own": "12,50", "source": "wallet"])
-                #expect(again.address == thanks.address)
+                expectEqual(again.address, thanks.address)
             }
             try await expectEqual(Self.raised(server, cause), 1_250)
             // Reusing the form with another amount needs a confirmation.
@@ -85,7 +85,7 @@ import Testing
             let back = try await browser.send(form, new)
             #expect(back.address.hasPrefix(cause))
             let typed = try back.form().fields
-            for (name, value) in fields { #expect(typed[name] == value) }
+            for (name, value) in fields { expectEqual(typed[name], value) }
         }
     }
 
@@ -93,10 +93,10 @@ import Testing
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             let refused = try await browser.send(browser.open(cause).form(), ["amount": "15", "source": "wallet"])
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
             #expect(refused.text.contains("Your wallet does not have $15"))
             let wrong = try await browser.send(refused.form(), ["amount": "own", "own": "a lot"])
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("Please enter an amount"))
             try expectEqual(wrong.form().fields["own"], "a lot")
             try await expectEqual(Self.raised(server, cause), 0)
@@ -145,7 +145,7 @@ import Testing
             let ready = try await Self.card("tok_ok", browser, refused)
             let fields = try ready.form().fields
             for (name, value) in personal {
-                #expect(fields[name] == value)
+                expectEqual(fields[name], value)
                 for page in [gate, back, choice, ready] { #expect(!page.address.contains(name)) }
             }
             expect(try await browser.send(ready.form()).text.contains("Your $40 has arrived"))
@@ -164,7 +164,7 @@ import Testing
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             let refused = try await browser.send(Self.card("tok_declined", browser, choice).form())
-            #expect(refused.status == 402)
+            expectEqual(refused.status, 402)
             #expect(refused.text.contains("Your card was declined. You have not been charged"))
             let thanks = try await browser.send(Self.card("tok_ok", browser, refused).form())
             #expect(thanks.text.contains("Your $40 has arrived"))
@@ -209,7 +209,7 @@ import Testing
             #expect(asked.text.contains("Your bank wants you to confirm"), "\(asked.text)")
             #expect(asked.html.contains(#/href="https://bank.example/[^"]*" data-go/#))
             let back = try await browser.open("/me/gifts/by/\(ready.fields["attempt"] ?? "")?redirect_status=succeeded")
-            #expect(back.address == String(asked.address.prefix { $0 != "#" }))
+            expectEqual(back.address, String(asked.address.prefix { $0 != "#" }))
         }
     }
 
@@ -235,11 +235,11 @@ import Testing
             expect(try await browser.open("/").text.contains("A well"))
             server.backend.failures = .init(noLeader: 1_000)
             let old = try await browser.open(cause)
-            #expect(old.status == 200)
+            expectEqual(old.status, 200)
             #expect(old.text.contains("These figures are from"))
             #expect(old.text.contains("$0 raised of $100"))
             let unknown = try await browser.open("/causes/5")
-            #expect(unknown.status == 503)
+            expectEqual(unknown.status, 503)
             #expect(unknown.text.contains("This site is temporarily unavailable"))
             server.backend.failures = .none
         }
@@ -252,7 +252,7 @@ import Testing
         try await Self.browse(event) { _, browser, cause in
             for page in [try await browser.open("/"), try await browser.open(cause), try await browser.open("/?q=zzz")]
             {
-                #expect(page.status == 200)
+                expectEqual(page.status, 200)
                 #expect(!page.html.contains("<script>"))
                 #expect(!page.html.contains(#/ on[a-z]+="/#))
             }

@@ -138,7 +138,7 @@ extension CheckoutScene {
             let id = try #require(made.address.split { !$0.isNumber }.first, "\(made.text)")
             let form = try await browser.open("/organize/\(id)/matching").form()
             let asked = try await browser.send(form, ["sponsor": "The bakery", "limit": "1.000"])
-            #expect(asked.status == 422, "\(asked.text)")
+            expectEqual(asked.status, 422, "\(asked.text)")
             #expect(asked.text.contains("Do you mean $1 or $1,000?"), "\(asked.text)")
             for _ in 0..<2 { _ = try await browser.send(form, ["sponsor": "The bakery", "limit": "1,000"]) }
             try await expectEqual(server.platform.pledges.pledges(of: #require(EventID(String(id)))).count, 1)

@@ -42,7 +42,7 @@ import Testing
             try await Self.runJobs(calls: false, world)
             try await expectEqual(world.client.send(.post, String(link.0), [.authorization: ""]).status, 204)
             try await Self.runJobs(calls: true, world)
-            #expect(world.mails("message-to-donors").count == 1)
+            expectEqual(world.mails("message-to-donors").count, 1)
         }
     }
 

@@ -26,35 +26,35 @@ import Testing
             _ = try await client.topUp(1_000, key: "t")
             let body = Self.body(event, source)
             let made = try await client.send(.post, Self.path, key: "r", body: body)
-            #expect(made.status == 201)
-            #expect(made.json["status"].string == "active")
-            #expect(made.json["interval"].string == "monthly")
-            #expect(made.json["amount"].int == 500)
-            #expect(made.json["nextAt"].string?.hasPrefix("2025-07-15T") == true)
+            expectEqual(made.status, 201)
+            expectEqual(made.json["status"].string, "active")
+            expectEqual(made.json["interval"].string, "monthly")
+            expectEqual(made.json["amount"].int, 500)
+            expectEqual(made.json["nextAt"].string?.hasPrefix("2025-07-15T"), true)
             try await expectEqual(client.send(.post, Self.path, key: "r", body: body).bytes, made.bytes)
             let place = try #require(made.headers[.location])
-            #expect(place == "\(Self.path)/\(made.json["id"].string ?? "")")
+            expectEqual(place, "\(Self.path)/\(made.json["id"].string ?? "")")
             let donation = try await client.send(.get, "/v1/donations/\(made.json["donationId"].string ?? "")").json
-            #expect(donation["recurringGiftId"] == made.json["id"])
-            #expect(donation["status"].string == "succeeded")
+            expectEqual(donation["recurringGiftId"], made.json["id"])
+            expectEqual(donation["status"].string, "succeeded")
             let seen = try await client.send(.get, place)
-            #expect(seen.json == made.json)
+            expectEqual(seen.json, made.json)
             let list = try await client.send(.get, "/v1/users/me/recurring-gifts").json["items"].array
-            #expect(list == [made.json])
+            expectEqual(list, [made.json])
             try await expectEqual(client.send(.get, place, as: .stranger).status, 404)
 
             let tag: HTTPFields = [.ifMatch: seen.headers[.eTag] ?? ""]
             let pause = #"{"status": "paused"}"#
             try await expectEqual(client.send(.patch, place, body: pause).status, 428)
             let paused = try await client.send(.patch, place, tag, body: pause)
-            #expect(paused.json["status"].string == "paused")
-            #expect(paused.json["nextAt"].string == nil)
-            #expect(paused.json["pausedBecause"].string == "donor")
+            expectEqual(paused.json["status"].string, "paused")
+            expectNil(paused.json["nextAt"].string)
+            expectEqual(paused.json["pausedBecause"].string, "donor")
             try await expectEqual(client.send(.patch, place, tag, body: pause).status, 412)
             let next: HTTPFields = [.ifMatch: paused.headers[.eTag] ?? ""]
             let resume = #"{"status": "active", "nextAt": "2025-08-31T12:00:00+02:00"}"#
             let resumed = try await client.send(.patch, place, next, body: resume)
-            #expect(resumed.json["nextAt"].string == "2025-08-31T10:00:00.000Z")
+            expectEqual(resumed.json["nextAt"].string, "2025-08-31T10:00:00.000Z")
 
             for _ in 0..<2 { try await expectEqual(client.send(.delete, place).status, 204) }
             try await expectEqual(client.send(.get, place).status, 404)
@@ -73,8 +73,8 @@ import Testing
                     key: "r",
                     body: Self.body(event, Self.card("tok_declined"))
                 )
-                #expect(answer.status == 402)
-                #expect(answer.code == "payment-declined")
+                expectEqual(answer.status, 402)
+                expectEqual(answer.code, "payment-declined")
             }
             try await expectEqual(client.send(.get, "/v1/users/me/recurring-gifts").json["items"].array, [])
         }
@@ -87,9 +87,9 @@ import Testing
             let event = try await client.event()
             let body = Self.body(event, Self.card(token))
             let made = try await client.send(.post, Self.path, key: "r", body: body)
-            #expect(made.status == 202)
-            #expect(made.json["status"].string == "processing")
-            #expect(made.json["nextAt"].string == nil)
+            expectEqual(made.status, 202)
+            expectEqual(made.json["status"].string, "processing")
+            expectNil(made.json["nextAt"].string)
             let place = try #require(made.headers[.location])
             try await expectEqual(client.send(.get, place).json["status"].string, "processing")
             server.model.advance(by: .seconds(3))
@@ -103,8 +103,8 @@ import Testing
             let event = try await client.event()
             let source = #"{"type": "card", "token": "tok_action", "returnUrl": "https://example.org/thanks"}"#
             let made = try await client.send(.post, Self.path, key: "r", body: Self.body(event, source))
-            #expect(made.status == 202)
-            #expect(made.json["nextAction"]["url"].string?.hasPrefix("https://bank.example/") == true)
+            expectEqual(made.status, 202)
+            expectEqual(made.json["nextAction"]["url"].string?.hasPrefix("https://bank.example/"), true)
         }
     }
 
@@ -121,8 +121,8 @@ import Testing
             let place = try #require(made.headers[.location])
             let seen = try await client.send(.get, place)
             let answer = try await client.send(.patch, place, [.ifMatch: seen.headers[.eTag] ?? ""], body: change)
-            #expect(answer.status == 422)
-            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            expectEqual(answer.status, 422)
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             try await expectEqual(client.send(.get, place).json, seen.json)
         }
     }
@@ -133,8 +133,8 @@ import Testing
             for interval in ["daily", "Monthly", ""] {
                 let body = Self.body(event, Self.card("tok_ok"), interval)
                 let answer = try await client.send(.post, Self.path, key: "r", body: body)
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"].array?.first?["pointer"].string == "/interval")
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, "/interval")
             }
             try await expectEqual(
                 client.send(.post, Self.path, body: Self.body(event, Self.card("tok_ok"))).status,

@@ -31,13 +31,13 @@ import Testing
     @Test func aResubmittedMonthlyGiftIsCreatedOnce() async throws {
         try await Self.browse { server, browser, cause in
             let form = try await browser.open(cause).form()
-            #expect(form.fields["interval"] == "once")
+            expectEqual(form.fields["interval"], "once")
             let thanks = try await browser.send(form, Self.monthly)
             #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
             #expect(thanks.text.contains("You give every month, next on 15 July"), "\(thanks.text)")
             for _ in 0..<3 {
                 let again = try await browser.send(form, Self.monthly)
-                #expect(again.address == thanks.address)
+                expectEqual(again.address, thanks.address)
             }
             // Reusing the form with another choice needs a confirmation.
             let other = try await browser.send(form, ["amount": "40", "source": "wallet"])
@@ -45,7 +45,7 @@ import Testing
             try await expectEqual(GivingPageTests.raised(server, cause), 4_000)
             let list = try await browser.open("/me/recurring")
             #expect(list.text.contains("A well Active Next on 15 July"), "\(list.text)")
-            #expect(list.html.matches(of: #/\/end"/#).count == 1)
+            expectEqual(list.html.matches(of: #/\/end"/#).count, 1)
             expect(try await browser.open("/me").text.contains("wallet, recurring"))
         }
     }
@@ -56,7 +56,7 @@ import Testing
             let wish = ["amount": "40", "source": "card", "interval": "yearly"]
             let choice = try await browser.send(browser.open(cause).form(), wish)
             let refused = try await browser.send(GivingPageTests.card("tok_declined", browser, choice).form())
-            #expect(refused.status == 402)
+            expectEqual(refused.status, 402)
             expect(try await browser.open("/me/recurring").text.contains("You have no recurring gifts"))
             let ready = try await GivingPageTests.card("tok_ok", browser, refused)
             #expect(ready.text.contains("$40 every year for A well"), "\(ready.text)")
@@ -89,13 +89,13 @@ import Testing
     @Test func intervalErrorsAreShownInTheForm() async throws {
         try await Self.browse { server, browser, cause in
             let form = try await browser.open(cause + "?amount=15&interval=monthly").form()
-            #expect(form.fields["interval"] == "monthly")
+            expectEqual(form.fields["interval"], "monthly")
             let wrong = try await browser.send(form, ["source": "wallet", "interval": "daily"])
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("Must be one of once, weekly, monthly, yearly."), "\(wrong.text)")
             server.backend.level = 1
             let early = try await browser.send(form, ["source": "wallet"])
-            #expect(early.status == 409)
+            expectEqual(early.status, 409)
             #expect(early.text.contains("Recurring gifts are not available yet."), "\(early.text)")
             try expectEqual(early.form().fields["interval"], "monthly")
             try await expectEqual(GivingPageTests.raised(server, cause), 0)
@@ -110,14 +110,14 @@ import Testing
             let pause = try await browser.open("/me/recurring").form()
             for _ in 0..<2 {
                 let paused = try await browser.send(pause)
-                #expect(paused.status == 200)
+                expectEqual(paused.status, 200)
                 #expect(paused.text.contains("Paused You paused it."), "\(paused.text)")
             }
             let resumed = try await browser.send(browser.open("/me/recurring").form())
             #expect(resumed.text.contains("Active Next on 15 July"), "\(resumed.text)")
             // A stale form undoes nothing.
             let late = try await browser.send(pause)
-            #expect(late.status == 412)
+            expectEqual(late.status, 412)
             #expect(late.text.contains("This gift has changed since you opened the page"))
             #expect(late.text.contains("Active Next on 15 July"))
 
@@ -130,7 +130,7 @@ import Testing
                 #expect(ended.text.contains("You have no recurring gifts"))
             }
             let over = try await browser.send(pause)
-            #expect(over.status == 404)
+            expectEqual(over.status, 404)
             #expect(over.text.contains("This gift has already ended"))
         }
     }
@@ -171,10 +171,10 @@ import Testing
             }
             try await server.platform.work.workers.drain()
             let refused = try await browser.send(paused.form())
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
             #expect(refused.text.contains("One of its causes no longer accepts gifts. You can only end this gift"))
             #expect(refused.text.contains("Paused The cause no longer accepts gifts."), "\(refused.text)")
-            #expect(refused.html.matches(of: #/>Resume</#).count == 1)
+            expectEqual(refused.html.matches(of: #/>Resume</#).count, 1)
         }
     }
 
@@ -182,7 +182,7 @@ import Testing
         try await TestServer().browse { browser async throws in
             for page in ["/me/recurring", "/me/recurring/5/end"] {
                 let gate = try await browser.open(page)
-                #expect(gate.address == "/sign-in?next=" + URLText.encoded(page))
+                expectEqual(gate.address, "/sign-in?next=" + URLText.encoded(page))
             }
             try await browser.signUp("ada")
             try await expectEqual(browser.open("/me/recurring/5/end").status, 404)

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -35,10 +36,10 @@ import Testing
             // A poll that the settlement had not cancelled would be due by then.
             model.advance(by: .seconds(61))
             let mails = try await scene.mails(to: address)
-            #expect(mails.count == 1)
+            expectEqual(mails.count, 1)
             #expect(mails.allSatisfy { $0.contains("application/pdf") })
         }
-        #expect(scene.world.calls.dropFirst(calls) == [.checkout, .settlement])
+        expectEqual(scene.world.calls.dropFirst(calls), [.checkout, .settlement])
         return [form, payment, records, mail]
     }
 
@@ -57,7 +58,7 @@ import Testing
                 [3, 3],  // the notification; the donor record with the receipt's number
                 [1, 1],  // the mail's claim and result
             ]
-            #expect(steps.map(\.count) == limits.map(\.count), "\(steps)")
+            expectEqual(steps.map(\.count), limits.map(\.count), "\(steps)")
             #expect(zip(steps.joined(), limits.joined()).allSatisfy { $0 <= min($1, partitions) }, "\(steps)")
         }
     }

@@ -22,7 +22,7 @@ import Testing
             _ = try await browser.send(form, Self.typed(["amount": "40"]))
             let thanks = try await scene.payByCard(browser)
             #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
-            #expect(scene.world.sessions(at: scene.now).count == 1)
+            expectEqual(scene.world.sessions(at: scene.now).count, 1)
             expect(try await browser.open(thanks.address + "/receipt").text.contains("Vera Verity"))
             try await expectEqual(browser.open("/me/gifts").address, "/guest")
         }
@@ -49,8 +49,8 @@ import Testing
             let browser = Browser(scene.client.client)
             let form = try await browser.open("/causes/\(scene.event)").form()
             let wrong = try await browser.send(form, Self.typed(["email": "vera@", "amount": "40"]))
-            #expect(wrong.status == 422)
-            #expect(wrong.html.matches(of: #/aria-invalid="true"/#).count == 1)
+            expectEqual(wrong.status, 422)
+            expectEqual(wrong.html.matches(of: #/aria-invalid="true"/#).count, 1)
             try expectEqual(wrong.form().fields["name"], "Vera Verity")
             expect(try await browser.send(form, ["sign-in": "1"]).address.hasPrefix("/sign-in?next="))
         }
@@ -98,7 +98,7 @@ import Testing
             #expect(!held.html.contains(#"value="wallet""#))
             _ = try await browser.send(held.form())
             try await expectEqual(scene.payByCard(browser).address, held.address + "?returned")
-            #expect(scene.world.charges(at: scene.now).map(\.amount) == [3_600])
+            expectEqual(scene.world.charges(at: scene.now).map(\.amount), [3_600])
             let token = try await scene.token(of: scene.signInLink())
             try await expectEqual(scene.send(.get, "/v1/users/me/tickets", token).json["items"].array?.count, 3)
         }
@@ -114,7 +114,7 @@ import Testing
 
             let link = try #require(try await scene.links("/guest/open").first)
             let done = try await browser.send(browser.open("/guest/open?token=\(link)").form())
-            #expect(done.address + "/confirm" == waiting.address, "\(done.text)")
+            expectEqual(done.address + "/confirm", waiting.address, "\(done.text)")
         }
     }
 
@@ -128,7 +128,7 @@ import Testing
             // A mail filter opens it first.
             let filtered = try await Browser(scene.client.client).open(path).form()
             let gifts = try await browser.send(browser.open(path).form())
-            #expect(gifts.address == "/me/gifts", "\(gifts.text)")
+            expectEqual(gifts.address, "/me/gifts", "\(gifts.text)")
             #expect(gifts.text.contains("A well"), "\(gifts.text)")
             try await expectEqual(Browser(scene.client.client).send(filtered).status, 410)
             expect(try await browser.open("/me/tickets").text.contains("Seat"))
@@ -179,12 +179,12 @@ import Testing
             // The first response is lost.
             _ = try await Browser(scene.client.client).send(form, Self.typed(["own": "17"]))
             let limited = try await browser.send(form, Self.typed(["own": "17"]))
-            #expect(limited.status == 429)
-            #expect(limited.headers[.retryAfter] == "60")
+            expectEqual(limited.status, 429)
+            expectEqual(limited.headers[.retryAfter], "60")
             #expect(limited.text.contains("from your network. Please wait 60 seconds"), "\(limited.text)")
             scene.server.advance(seconds: 60)
             expect(try await browser.send(limited.form()).text.contains("$17 for A well"))
-            #expect(scene.world.sessions(at: scene.now).count == 1)
+            expectEqual(scene.world.sessions(at: scene.now).count, 1)
         }
     }
 }

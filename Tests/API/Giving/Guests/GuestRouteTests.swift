@@ -20,10 +20,10 @@ import Testing
                 try await scene.donation(scene.make("/v1/donations", scene.gift(), first)),
                 try await scene.donation(scene.make("/v1/donations", scene.gift(), second)),
             ]
-            #expect(gifts[0].donor == gifts[1].donor)
+            expectEqual(gifts[0].donor, gifts[1].donor)
             try await expectEqual(scene.mails().count { $0.contains("Alle Ihre Spenden und Tickets") }, 1)
             let receipts = try await scene.server.platform.services.database.snapshot().receipts(of: gifts)
-            #expect(receipts.map(\.donor) == ["Vera", "V. O'Neil"])
+            expectEqual(receipts.map(\.donor), ["Vera", "V. O'Neil"])
             let query = #"{"query": "select donor from gifts"}"#
             let report = try await scene.send(.post, "/v1/queries", scene.organizer.accessToken, query)
             #expect(report.text.contains("Vera") && report.text.contains("V. O'Neil"), "\(report.text)")
@@ -40,7 +40,7 @@ import Testing
                 ("/v1/reservations/\(held)/payment", #"{"source": \#(wallet)}"#),
             ] {
                 let answer = try await scene.send(.post, path, token, body)
-                #expect(answer.json["errors"].array?.first?["pointer"].string == "/source/type", "\(answer.text)")
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, "/source/type", "\(answer.text)")
             }
         }
     }
@@ -132,16 +132,16 @@ import Testing
                 if case .refund(let refund) = event.object { try await platform.refunds.heard(ofRefund: refund.id) }
             }
             let owed = try await scene.send(.get, "/v1/guest-liabilities", admin).json["items"].array ?? []
-            #expect(owed.map { $0["amount"].int } == [4_000])
-            #expect(owed.first?["email"].string == GuestScene.address)
+            expectEqual(owed.map { $0["amount"].int }, [4_000])
+            expectEqual(owed.first?["email"].string, GuestScene.address)
             expect(try await scene.mails().contains { $0.contains("We still owe you") })
 
             let repay = "/v1/guest-liabilities/\(gift.donor)/repayments"
             let tooMuch = try await scene.send(.post, repay, admin, #"{"amount": 4001, "currency": "USD"}"#)
-            #expect(tooMuch.code == "nothing-owed")
+            expectEqual(tooMuch.code, "nothing-owed")
             for _ in 0..<2 {
                 let paid = try await scene.send(.post, repay, admin, #"{"amount": 4000, "currency": "USD"}"#, key: "r")
-                #expect(paid.status == 201, "\(paid.text)")
+                expectEqual(paid.status, 201, "\(paid.text)")
             }
             try await expectEqual(scene.send(.get, "/v1/guest-liabilities", admin).json["items"].array, [])
             try await expectEqual(Verification(platform.services.database).run().breaches, [])
@@ -153,7 +153,7 @@ import Testing
             try await scene.runJobs()
             expect(try await platform.services.database.snapshot().debts(of: gift.donor).isEmpty)
             let settled = try await scene.send(.get, "/v1/debts/settlements", admin).json["items"].array ?? []
-            #expect(settled.map { $0["amount"].int } == [4_000])
+            expectEqual(settled.map { $0["amount"].int }, [4_000])
         }
     }
 
@@ -164,14 +164,14 @@ import Testing
             let link = try await scene.link(to: ids["donation"] ?? "")
             let token = try await scene.token(of: scene.signInLink())
             let export = try await scene.send(.get, "/v1/guests/me/export", token).json
-            #expect(export["guestDonations"].array?.first?["name"].string == "Vera Verity")
+            expectEqual(export["guestDonations"].array?.first?["name"].string, "Vera Verity")
             #expect([202, 204].contains(try await scene.send(.delete, "/v1/guests/me", token).status))
             scene.server.backend.advance(by: .seconds(60))
             try await scene.runJobs()
 
             let gift = try await scene.donation(ids["donation"] ?? "")
-            #expect(gift.guest == nil)
-            #expect(gift.message == nil)
+            expectNil(gift.guest)
+            expectNil(gift.message)
             try await expectEqual(scene.send(.get, "/v1/donations/\(gift.id)", visit).status, 401)
             try await expectEqual(scene.open(link).status, 410)
             let again = try await scene.donation(scene.make("/v1/donations", scene.gift(), scene.visit()))

@@ -35,7 +35,7 @@ import Testing
             try await scene.runJobs()
             let donor = try await scene.donation(ids["donation"] ?? "").donor
             let ended = try await database.snapshot().recurringGift(#require(RecurringGiftID(gift)), of: donor)
-            #expect(ended?.record.status == .ended)
+            expectEqual(ended?.record.status, .ended)
             try await expectEqual(scene.donation(later).guest?.name, "The next owner")
         }
     }
@@ -112,7 +112,7 @@ import Testing
             try await scene.refund(gift)
             let owed = try await scene.send(.get, "/v1/guest-liabilities", scene.client.token).json["items"].array
             let intent = try #require(scene.world.charges().first).id
-            #expect(owed?.first?["note"].string?.hasSuffix(intent) == true)
+            expectEqual(owed?.first?["note"].string?.hasSuffix(intent), true)
         }
     }
 
@@ -131,8 +131,8 @@ import Testing
             }
             var answers: [APIResponse] = []
             for _ in 0..<15 { answers.append(try await hold(scene.visit())) }
-            #expect(answers.count { $0.status == 201 } == 7)
-            #expect(answers.last?.code == "too-many-unconfirmed")
+            expectEqual(answers.count { $0.status == 201 }, 7)
+            expectEqual(answers.last?.code, "too-many-unconfirmed")
 
             let first = try #require(answers[0].json["id"].string)
             let link = try await scene.token(of: scene.link(to: first))
@@ -152,7 +152,7 @@ import Testing
                     _ in response
                 }
             }
-            #expect(elsewhere.conclusion == .answered(response))
+            expectEqual(elsewhere.conclusion, .answered(response))
 
             try await expectEqual(hold(scene.visit()).code, "too-many-unconfirmed")
             scene.server.backend.advance(by: .seconds(1_801))
@@ -168,7 +168,7 @@ import Testing
             for _ in 0..<32 {
                 statuses.append(try await scene.send(.post, "/v1/reservations", scene.visit(), guess).status)
             }
-            #expect(statuses == Array(repeating: 422, count: 30) + [429, 429])
+            expectEqual(statuses, Array(repeating: 422, count: 30) + [429, 429])
             try await scene.buySeat(scene.visit(), from: GuestScene.card)
         }
     }
@@ -188,7 +188,7 @@ import Testing
             }
             let late = try await scene.visit()
             let refused = try await scene.send(.post, "/v1/reservations", late, scene.places(type, 1))
-            #expect(refused.code == "too-many-unconfirmed")
+            expectEqual(refused.code, "too-many-unconfirmed")
             // No limit per client counts successful payments, so a sample pays.
             for (token, id) in holds.suffix(20) {
                 _ = try await scene.make("/v1/donations", scene.gift(), token)

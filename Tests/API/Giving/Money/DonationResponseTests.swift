@@ -56,7 +56,7 @@ import Testing
         func isPlain() throws -> Bool {
             let made = try Donation(encoded: encoded)
             let bySchema = Array(DonationSchemas.donation.text(RecordResponse(made)).readableBytesView)
-            #expect(DonationSchemas.answer(made).content == bySchema)
+            expectEqual(DonationSchemas.answer(made).content, bySchema)
             #expect(DonationSchemas.answer(made).status == (status == nil ? 201 : 202))
             return DonationSchemas.plainText(made) != nil
         }

@@ -13,31 +13,31 @@ import Testing
             let (a, b) = (try await client.event(), try await client.event())
             _ = try await client.topUp(1_000, key: "a")
             let given = try await client.give([(a, 300), (b, 200)], key: "g", more: #", "message": "Good luck""#)
-            #expect(given.status == 201)
-            #expect(given.json["status"].string == "succeeded")
+            expectEqual(given.status, 201)
+            expectEqual(given.json["status"].string, "succeeded")
             let id = try #require(given.json["id"].string)
-            #expect(given.headers[.location] == "/v1/donations/\(id)")
+            expectEqual(given.headers[.location], "/v1/donations/\(id)")
             let transactions = try #require(given.json["transactions"].array)
-            #expect(transactions.map { $0["eventId"].string } == [a, b])
-            #expect(transactions.map { $0["amount"].int } == [300, 200])
+            expectEqual(transactions.map { $0["eventId"].string }, [a, b])
+            expectEqual(transactions.map { $0["amount"].int }, [300, 200])
             let seen = try await client.send(.get, "/v1/donations/\(id)").json
-            #expect(seen["transactions"] == given.json["transactions"])
+            expectEqual(seen["transactions"], given.json["transactions"])
             let transaction = try #require(transactions[0]["id"].string)
             let one = try await client.send(.get, "/v1/transactions/\(transaction)").json
-            #expect(one["amount"].int == 300)
-            #expect(one["eventId"].string == a)
-            #expect(one["donationId"].string == id)
+            expectEqual(one["amount"].int, 300)
+            expectEqual(one["eventId"].string, a)
+            expectEqual(one["donationId"].string, id)
             let own = try await client.send(.get, "/v1/users/me/donations").json
-            #expect(own["items"].array?.map { $0["id"].string } == [id])
+            expectEqual(own["items"].array?.map { $0["id"].string }, [id])
             let totals = try await client.send(.get, "/v1/events/\(a)/totals", as: nil).json
-            #expect(totals["raised"]["amount"].int == 300)
-            #expect(totals["raised"]["currency"].string == "USD")
-            #expect(totals["count"].int == 1)
+            expectEqual(totals["raised"]["amount"].int, 300)
+            expectEqual(totals["raised"]["currency"].string, "USD")
+            expectEqual(totals["count"].int, 1)
             let wallet = try await client.send(.get, "/v1/wallet").json
-            #expect(wallet["balances"].array?.first?["amount"].int == 500)
+            expectEqual(wallet["balances"].array?.first?["amount"].int, 500)
             let report = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(report["holds"] == .bool(true))
-            #expect(report["counts"]["transfers"].int == 3)
+            expectEqual(report["holds"], .bool(true))
+            expectEqual(report["counts"]["transfers"].int, 3)
         }
     }
 
@@ -47,9 +47,9 @@ import Testing
             _ = try await client.topUp(10, key: "a")
             let first = try await client.give([(event, 4)], key: "g")
             let again = try await client.give([(event, 4)], key: "g")
-            #expect(again.bytes == first.bytes)
-            #expect(again.status == 201)
-            #expect(again.headers[.idempotentReplayed] == "true")
+            expectEqual(again.bytes, first.bytes)
+            expectEqual(again.status, 201)
+            expectEqual(again.headers[.idempotentReplayed], "true")
             try await expectEqual(client.give([(event, 5)], key: "g").status, 422)
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["count"].int, 1)
         }
@@ -61,13 +61,13 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/events/\(closed)/close", as: .organizer).status, 200)
             for (event, code) in [(open, "insufficient-funds"), (closed, "event-closed")] {
                 let first = try await client.give([(event, 4)], key: code)
-                #expect(first.status == 409)
-                #expect(first.code == code)
-                #expect(first.headers[.idempotentReplayed] == nil)
+                expectEqual(first.status, 409)
+                expectEqual(first.code, code)
+                expectNil(first.headers[.idempotentReplayed])
                 let again = try await client.give([(event, 4)], key: code)
-                #expect(again.status == 409)
-                #expect(again.code == code)
-                #expect(again.headers[.idempotentReplayed] == "true")
+                expectEqual(again.status, 409)
+                expectEqual(again.code, code)
+                expectEqual(again.headers[.idempotentReplayed], "true")
             }
         }
     }
@@ -153,11 +153,11 @@ import Testing
             let before = server.model.contents
             for (body, pointer) in bad {
                 let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
-                #expect(answer.status == 422, "\(body)")
-                #expect(answer.code == "invalid", "\(body)")
-                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer, "\(body)")
+                expectEqual(answer.status, 422, "\(body)")
+                expectEqual(answer.code, "invalid", "\(body)")
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer, "\(body)")
             }
-            #expect(server.model.contents == before)
+            expectEqual(server.model.contents, before)
             try await expectEqual(client.give([(usd, 1)], key: "g").status, 201)
         }
     }
@@ -169,21 +169,21 @@ import Testing
             _ = try await client.topUp(10, key: "a")
             server.model.failures = FailureOdds(unknownWithoutEffect: 1_000)
             let lost = try await client.give([(event, 4)], key: "g")
-            #expect(lost.status == 504)
-            #expect(lost.code == "outcome-unknown")
+            expectEqual(lost.status, 504)
+            expectEqual(lost.code, "outcome-unknown")
             let location = try #require(lost.headers[.location])
             server.model.failures = .none
             try await expectEqual(client.send(.get, location).json["status"].string, "absent")
             let given = try await client.give([(event, 4)], key: "g")
             let outcome = try await client.send(.get, location).json
-            #expect(outcome["status"].string == "completed")
-            #expect(outcome["response"]["status"].int == 201)
-            #expect(outcome["response"]["body"] == given.json)
-            #expect(outcome["response"]["location"].string == given.headers[.location])
+            expectEqual(outcome["status"].string, "completed")
+            expectEqual(outcome["response"]["status"].int, 201)
+            expectEqual(outcome["response"]["body"], given.json)
+            expectEqual(outcome["response"]["location"].string, given.headers[.location])
             try await expectEqual(client.send(.get, location, as: .stranger).json["status"].string, "absent")
             try await expectEqual(client.send(.get, "/v1/outcomes/AA").status, 404)
             let poor = try await client.give([(event, 400)], key: "p")
-            #expect(poor.status == 409)
+            expectEqual(poor.status, 409)
         }
     }
 
@@ -193,8 +193,8 @@ import Testing
             let event = try await client.event()
             server.model.failures = FailureOdds(noLeader: 1_000)
             let answer = try await client.give([(event, 4)], key: "g")
-            #expect(answer.status == 503)
-            #expect(answer.code == "no-leader")
+            expectEqual(answer.status, 503)
+            expectEqual(answer.code, "no-leader")
             #expect(answer.headers[.retryAfter] != nil)
         }
     }
@@ -209,14 +209,14 @@ import Testing
             let transaction = try #require(given.json["transactions"].array?.first?["id"].string)
             for person in [.stranger, .donor, .organizer] as [MoneyServer.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
-                #expect(list.status == 200)
-                #expect(list.json["items"].array?.count == 1)
+                expectEqual(list.status, 200)
+                expectEqual(list.json["items"].array?.count, 1)
                 #expect(!list.text.contains("userId") && !list.text.contains("donationId"))
                 #expect(list.text.contains("Hello") == (person == .organizer))
             }
             for person in [.organizer, .admin] as [MoneyServer.Person] {
                 let seen = try await client.send(.get, "/v1/transactions/\(transaction)", as: person)
-                #expect(seen.status == 200)
+                expectEqual(seen.status, 200)
                 #expect(!seen.text.contains("userId"))
                 #expect(!seen.text.contains("donationId"))
             }
@@ -230,11 +230,11 @@ import Testing
             _ = try await client.give([(event, 1)], key: "g")
             for person in [.stranger, .donor] as [MoneyServer.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
-                #expect(list.json["items"].array?.count == 1)
+                expectEqual(list.json["items"].array?.count, 1)
                 #expect(!list.text.contains("userId"))
             }
             let list = try await client.send(.get, "/v1/events/\(event)/donations", as: .organizer).json
-            #expect(list["items"].array?.first?["userId"].string == "7")
+            expectEqual(list["items"].array?.first?["userId"].string, "7")
         }
     }
 
@@ -272,8 +272,8 @@ import Testing
             ]
             for (method, uri) in guarded {
                 let answer = try await client.send(method, uri, as: nil, key: "k", body: "{}")
-                #expect(answer.status == 401, "\(method) \(uri)")
-                #expect(answer.code == "unauthenticated", "\(method) \(uri)")
+                expectEqual(answer.status, 401, "\(method) \(uri)")
+                expectEqual(answer.code, "unauthenticated", "\(method) \(uri)")
                 let forged = try await client.send(
                     method,
                     uri,
@@ -282,12 +282,12 @@ import Testing
                     [.authorization: "Bearer a.b.c"],
                     body: "{}"
                 )
-                #expect(forged.status == 401, "\(method) \(uri)")
+                expectEqual(forged.status, 401, "\(method) \(uri)")
             }
             for uri in ["/v1/events", "/v1/events/\(event)", "/v1/events/\(event)/totals"] {
                 try await expectEqual(client.send(.get, uri, as: nil).status, 200, "\(uri)")
                 let forged = try await client.send(.get, uri, as: nil, [.authorization: "Bearer a.b.c"])
-                #expect(forged.status == 401, "\(uri)")
+                expectEqual(forged.status, 401, "\(uri)")
             }
             try await expectEqual(client.send(.post, "/v1/verify", as: .donor).code, "forbidden")
         }
@@ -301,11 +301,11 @@ import Testing
             let then = try #require(try await client.send(.get, "/v1/events/\(event)/totals").json["at"].string)
             _ = try await client.give([(event, 2)], key: "2")
             let past = try await client.send(.get, "/v1/events/\(event)/totals?at=\(then)").json
-            #expect(past["raised"]["amount"].int == 1)
-            #expect(past["at"].string == then)
+            expectEqual(past["raised"]["amount"].int, 1)
+            expectEqual(past["at"].string, then)
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 3)
             let history = try await client.send(.get, "/v1/users/me/donations?at=\(then)").json
-            #expect(history["items"].array?.count == 1)
+            expectEqual(history["items"].array?.count, 1)
         }
     }
 }

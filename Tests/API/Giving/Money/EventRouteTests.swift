@@ -16,16 +16,16 @@ import Testing
                  "endsAt": "2027-05-01T12:00:00Z", "timeZone": "Europe/Berlin", "location": "Berlin", "capacity": 300}
                 """
             let made = try await client.send(.post, "/v1/events", as: .organizer, body: body)
-            #expect(made.status == 201)
+            expectEqual(made.status, 201)
             let id = try #require(made.json["id"].string)
-            #expect(made.headers[.location] == "/v1/events/\(id)")
+            expectEqual(made.headers[.location], "/v1/events/\(id)")
             let tag = try #require(made.headers[.eTag])
             let read = try await client.send(.get, "/v1/events/\(id)", as: nil)
-            #expect(read.headers[.eTag] == tag)
-            #expect(read.json["startsAt"].string == "2027-05-01T07:00:00.000Z")
-            #expect(read.json["goal"]["amount"].int == 500_000)
-            #expect(read.json["capacity"].int == 300)
-            #expect(read.json["status"].string == "open")
+            expectEqual(read.headers[.eTag], tag)
+            expectEqual(read.json["startsAt"].string, "2027-05-01T07:00:00.000Z")
+            expectEqual(read.json["goal"]["amount"].int, 500_000)
+            expectEqual(read.json["capacity"].int, 300)
+            expectEqual(read.json["status"].string, "open")
             #expect(read.json["createdAt"].string != nil)
             try await expectEqual(client.send(.get, "/v1/events/\(id)", as: nil, [.ifNoneMatch: tag]).status, 304)
             let changed = try await client.send(
@@ -35,14 +35,14 @@ import Testing
                 [.ifMatch: tag],
                 body: #"{"name": "Walk for the well", "capacity": null, "goal": 7}"#
             )
-            #expect(changed.status == 200)
-            #expect(changed.json["name"].string == "Walk for the well")
-            #expect(changed.json["capacity"] == .null)
-            #expect(changed.json["goal"]["amount"].int == 7)
-            #expect(changed.json["location"].string == "Berlin")
+            expectEqual(changed.status, 200)
+            expectEqual(changed.json["name"].string, "Walk for the well")
+            expectEqual(changed.json["capacity"], .null)
+            expectEqual(changed.json["goal"]["amount"].int, 7)
+            expectEqual(changed.json["location"].string, "Berlin")
             let again = try await client.send(.get, "/v1/events/\(id)", as: nil)
-            #expect(again.headers[.eTag] == changed.headers[.eTag])
-            #expect(again.json == changed.json)
+            expectEqual(again.headers[.eTag], changed.headers[.eTag])
+            expectEqual(again.json, changed.json)
         }
     }
 
@@ -51,8 +51,8 @@ import Testing
             let id = try await client.event()
             let body = #"{"name": "Other"}"#
             let unnamed = try await client.send(.patch, "/v1/events/\(id)", as: .organizer, body: body)
-            #expect(unnamed.status == 428)
-            #expect(unnamed.code == "precondition-required")
+            expectEqual(unnamed.status, 428)
+            expectEqual(unnamed.code, "precondition-required")
             for tag in ["\"1\"", "W/\"1\"", "\"x\""] {
                 let stale = try await client.send(
                     .patch,
@@ -61,8 +61,8 @@ import Testing
                     [.ifMatch: tag],
                     body: body
                 )
-                #expect(stale.status == 412, "\(tag)")
-                #expect(stale.code == "precondition-failed", "\(tag)")
+                expectEqual(stale.status, 412, "\(tag)")
+                expectEqual(stale.code, "precondition-failed", "\(tag)")
             }
         }
     }
@@ -72,7 +72,7 @@ import Testing
             let id = try await client.event()
             let tag = try #require(try await client.send(.get, "/v1/events/\(id)").headers[.eTag])
             let patch = try await client.send(.patch, "/v1/events/\(id)", as: .stranger, [.ifMatch: tag], body: "{}")
-            #expect(patch.status == 403)
+            expectEqual(patch.status, 403)
             try await expectEqual(client.send(.post, "/v1/events/\(id)/close", as: .stranger).status, 403)
             try await expectEqual(client.send(.post, "/v1/events/5/close", as: .organizer).status, 404)
             try await expectEqual(client.send(.get, "/v1/events/5").status, 404)
@@ -87,16 +87,16 @@ import Testing
         try await MoneyServer().test { client async throws in
             let id = try await client.event()
             let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
-            #expect(closed.json["status"].string == "closed")
+            expectEqual(closed.json["status"].string, "closed")
             expectEqual(closed.headers[.eTag], (try await client.send(.get, "/v1/events/\(id)").headers[.eTag]))
             let again = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
-            #expect(again.status == 409)
-            #expect(again.code == "illegal-transition")
-            #expect(again.json["possible"] == .array([.string("cancelled")]))
+            expectEqual(again.status, 409)
+            expectEqual(again.code, "illegal-transition")
+            expectEqual(again.json["possible"], .array([.string("cancelled")]))
             try await expectEqual(client.send(.post, "/v1/events/\(id)/cancel", as: .organizer).status, 200)
             let end = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
-            #expect(end.status == 409)
-            #expect(end.json["possible"] == .array([]))
+            expectEqual(end.status, 409)
+            expectEqual(end.json["possible"], .array([]))
         }
     }
 
@@ -105,15 +105,15 @@ import Testing
             let body = #"{"name": "A", "currency": "USD"}"#
             let first = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
             let again = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
-            #expect(again.bytes == first.bytes)
-            #expect(again.headers[.idempotentReplayed] == "true")
-            #expect(again.headers[.eTag] == first.headers[.eTag])
+            expectEqual(again.bytes, first.bytes)
+            expectEqual(again.headers[.idempotentReplayed], "true")
+            expectEqual(again.headers[.eTag], first.headers[.eTag])
             let id = try #require(first.json["id"].string)
             var tags: Set<String?> = []
             for isReplay in [nil, "true"] {
                 let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer, key: "c")
-                #expect(closed.status == 200)
-                #expect(closed.headers[.idempotentReplayed] == isReplay)
+                expectEqual(closed.status, 200)
+                expectEqual(closed.headers[.idempotentReplayed], isReplay)
                 tags.insert(closed.headers[.eTag])
             }
             expectEqual(tags, [try await client.send(.get, "/v1/events/\(id)").headers[.eTag]])
@@ -147,8 +147,8 @@ import Testing
         try await server.test { client async throws in
             for key in [nil, "e"] {
                 let answer = try await client.send(.post, "/v1/events", as: .organizer, key: key, body: body)
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             }
         }
         #expect(server.model.contents.isEmpty)
@@ -178,7 +178,7 @@ import Testing
                 ("status=open&search=Well&limit=1", [open]),
             ] as [(String, [String])] {
                 let items = try await client.send(.get, "/v1/events?\(query)", as: nil).json["items"].array
-                #expect(items?.compactMap { $0["id"].string } == found, "\(query)")
+                expectEqual(items?.compactMap { $0["id"].string }, found, "\(query)")
             }
             for query in ["status=gone", "ownerId=x", "organizationId=", "search="] {
                 try await expectEqual(client.send(.get, "/v1/events?\(query)", as: nil).status, 422, "\(query)")
@@ -195,14 +195,14 @@ import Testing
             var pages = 0
             while let uri = path {
                 let page = try await client.send(.get, uri, as: nil)
-                #expect(page.status == 200)
+                expectEqual(page.status, 200)
                 #expect(page.bytes.count < 1_100_000)
                 seen += page.json["items"].array?.compactMap { $0["id"].string } ?? []
                 path = page.json["nextCursor"].string.map { "/v1/events?limit=1000&cursor=\($0)" }
                 pages += 1
             }
-            #expect(pages == 2)
-            #expect(seen == made.reversed())
+            expectEqual(pages, 2)
+            expectEqual(seen, made.reversed())
         }
     }
 
@@ -211,13 +211,13 @@ import Testing
         try await MoneyServer(heldBytesLimit: 50_000).test { client async throws in
             for _ in 0..<3 { _ = try await client.largeEvent() }
             let refused = try await client.send(.get, "/v1/events", as: nil)
-            #expect(refused.status == 503)
-            #expect(refused.code == "overloaded")
-            #expect(refused.headers[.retryAfter] == "1")
+            expectEqual(refused.status, 503)
+            expectEqual(refused.code, "overloaded")
+            expectEqual(refused.headers[.retryAfter], "1")
             for limit in [1, 2, 1, 2] {
                 let page = try await client.send(.get, "/v1/events?limit=\(limit)", as: nil)
-                #expect(page.status == 200)
-                #expect(page.json["items"].array?.count == limit)
+                expectEqual(page.status, 200)
+                expectEqual(page.json["items"].array?.count, limit)
             }
         }
     }

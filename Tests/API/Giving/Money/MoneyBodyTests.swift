@@ -42,9 +42,9 @@ import Testing
             for sent in Self.sent(event) {
                 let before = server.model.contents
                 let answer = try await change(client, sent.uri, sent.body, sent.word)
-                #expect(answer.status == status, "\(sent.uri): \(answer.text)")
-                #expect(answer.code == code, "\(sent.uri): \(answer.text)")
-                #expect(server.model.contents == before, "\(sent.uri)")
+                expectEqual(answer.status, status, "\(sent.uri): \(answer.text)")
+                expectEqual(answer.code, code, "\(sent.uri): \(answer.text)")
+                expectEqual(server.model.contents, before, "\(sent.uri)")
                 try await expectEqual(
                     client.send(.post, sent.uri, key: "a", body: sent.body).status,
                     201,
@@ -89,10 +89,10 @@ import Testing
             let before = server.model.contents
             for sent in Self.sent(event) where sent.uri != "/v1/events" {
                 let answer = try await client.send(.post, sent.uri, body: sent.body)
-                #expect(answer.status == 400)
-                #expect(answer.code == "idempotency-key-missing")
+                expectEqual(answer.status, 400)
+                expectEqual(answer.code, "idempotency-key-missing")
             }
-            #expect(server.model.contents == before)
+            expectEqual(server.model.contents, before)
         }
     }
 
@@ -104,9 +104,9 @@ import Testing
             let event = try await client.event()
             for uri in Self.seenAtMoments(event) {
                 let answer = try await client.send(.get, "\(uri)?at=\(moment)")
-                #expect(answer.status == 422, "\(uri)")
-                #expect(answer.code == "invalid", "\(uri)")
-                #expect(answer.json["errors"].array?.first?["parameter"].string == "at", "\(uri)")
+                expectEqual(answer.status, 422, "\(uri)")
+                expectEqual(answer.code, "invalid", "\(uri)")
+                expectEqual(answer.json["errors"].array?.first?["parameter"].string, "at", "\(uri)")
             }
             try await expectEqual(client.send(.post, "/v1/verify?at=\(moment)", as: .admin).status, 422)
         }

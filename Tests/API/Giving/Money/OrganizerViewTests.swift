@@ -34,7 +34,7 @@ import Testing
             func expect(_ user: TestUser, sees: Bool, at moment: String = "") async throws {
                 let history = try await client.send(.get, "/v1/events/\(event)/donations" + moment, as: user)
                 let gift = try #require(history.json["items"].array?.first)
-                #expect(gift["amount"].int == 1)
+                expectEqual(gift["amount"].int, 1)
                 #expect(gift["userId"].string == (sees ? donor.id : nil), "\(user.username)")
                 #expect(gift["message"].string == (sees ? "Hi" : nil), "\(user.username)")
                 let one = try await client.send(.get, "/v1/transactions/\(transaction)", as: user)

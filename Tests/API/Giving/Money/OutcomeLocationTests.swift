@@ -49,8 +49,8 @@ import Testing
                     server.backend.failures = FailureOdds(unknownWithoutEffect: 1_000)
                     let answer = try await client.send(method, uri, headers, body: body)
                     server.backend.failures = .none
-                    #expect(answer.status == 504, "\(method) \(uri)")
-                    #expect(answer.code == "outcome-unknown", "\(method) \(uri)")
+                    expectEqual(answer.status, 504, "\(method) \(uri)")
+                    expectEqual(answer.code, "outcome-unknown", "\(method) \(uri)")
                     let location = try #require(answer.headers[.location])
                     try await expectEqual(client.send(.get, location, as: user).status, 200, "\(uri): \(location)")
                     #expect(
@@ -75,8 +75,8 @@ import Testing
                 server.backend.failures = FailureOdds(unknownWithEffect: 1_000)
                 let answer = try await client.send(.delete, "\(members)/\(guest.id)", as: user)
                 server.backend.failures = .none
-                #expect(answer.status == 504)
-                #expect(answer.headers[.location] == place)
+                expectEqual(answer.status, 504)
+                expectEqual(answer.headers[.location], place)
                 try await expectEqual(client.send(.get, place, as: user).status, 200)
             }
         }
@@ -86,12 +86,12 @@ import Testing
         try await MoneyServer().test { client async throws in
             let body = #"{"amount": 5, "currency": "USD", "source": "tok_ok"}"#
             let first = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
-            #expect(first.status == 201)
+            expectEqual(first.status, 201)
             for uri in ["/v1/wallet/top-ups/", "/v1//wallet/top-ups", "/v1/wallet/top-ups?x=1"] {
                 let again = try await client.send(.post, uri, key: "a", body: body)
                 guard again.status != 404 else { continue }
-                #expect(again.bytes == first.bytes, "\(uri)")
-                #expect(again.headers[.idempotentReplayed] == "true", "\(uri)")
+                expectEqual(again.bytes, first.bytes, "\(uri)")
+                expectEqual(again.headers[.idempotentReplayed], "true", "\(uri)")
             }
         }
     }
@@ -105,8 +105,8 @@ import Testing
                 return try await client.send(.get, "/v1/outcomes/" + address)
             }
             let answer = try await lookUp(routeBytes)
-            #expect(answer.status == 404)
-            #expect(answer.code == "not-found")
+            expectEqual(answer.status, 404)
+            expectEqual(answer.code, "not-found")
             // A token that could have been issued is looked up.
             try await expectEqual(lookUp(100).json["status"].string, "absent")
         }
@@ -128,7 +128,7 @@ import Testing
                     let answer = try await client.send(.get, "\(other)?cursor=\(cursor)")
                     #expect(answer.status == (other == list ? 200 : 422), "\(list) at \(other)")
                     guard other != list else { continue }
-                    #expect(answer.json["errors"].array?.first?["parameter"].string == "cursor")
+                    expectEqual(answer.json["errors"].array?.first?["parameter"].string, "cursor")
                 }
             }
         }

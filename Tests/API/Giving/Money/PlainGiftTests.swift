@@ -1,5 +1,6 @@
 import Domain
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -37,7 +38,7 @@ import Testing
         let plain = try #require(found)
         let full = try #require(Self.inFull(body))
         #expect(Self.isSame(plain.request, full.request))
-        #expect(plain.digest == full.digest)
+        expectEqual(plain.digest, full.digest)
     }
 
     private static let members = [

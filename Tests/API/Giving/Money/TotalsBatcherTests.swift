@@ -40,11 +40,12 @@ import Testing
             for _ in 0..<1_000 { await Task.yield() }
             opener.finish()
             let sum = try await group.reduce(0, +)
-            #expect(sum == 7 * 1 + 7 * 2 + 6 * 3)
+            let expected: Int = 7 + 7 * 2 + 6 * 3
+            expectEqual(Int(sum), expected)
         }
         try await expectEqual(first.raised.amount, 1)
         let all = reads.withLockedValue { $0 }
-        #expect(all.first == [EventID(1)])
+        expectEqual(all.first, [EventID(1)])
         #expect(all.count < 5)
     }
 

@@ -27,7 +27,7 @@ import Testing
                 server.model.damage(entry.key, .counter(value + 1))
             }
             let broken = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(broken["holds"] == .bool(false))
+            expectEqual(broken["holds"], .bool(false))
             try expectComparison(#require(try await measure("breaches")), >, 0)
             try expectComparison(#require(try await measure("timestamp_seconds")), >=, first)
         }

@@ -11,8 +11,8 @@ import Testing
     private static let headers: HTTPFields = [.accept: "Application/JSONL ;q=1, */*"]
 
     private func lines(of answer: APIResponse) -> [ReadJSON] {
-        #expect(answer.status == 200)
-        #expect(answer.headers[.contentType] == "application/jsonl")
+        expectEqual(answer.status, 200)
+        expectEqual(answer.headers[.contentType], "application/jsonl")
         #expect(answer.text.hasPrefix(#"{"progress":{"pass":1,"keys":0,"percent":0,"breachCount":0}}"# + "\n"))
         #expect(answer.text.hasSuffix("\n"))
         return answer.bytes.split(separator: UInt8(ascii: "\n")).map { ReadJSON(Array($0)) }
@@ -25,8 +25,8 @@ import Testing
             let plain = try await client.send(.post, "/v1/verify", as: .admin, [.accept: "*/*"]).json
             let path = "/v1/verify?at=\(try #require(plain["at"].string))"
             let streamed = try await client.send(.post, path, as: .admin, Self.headers)
-            #expect(lines(of: streamed).last?["report"] == plain)
-            #expect(plain["counts"]["topUps"].int == 1)
+            expectEqual(lines(of: streamed).last?["report"], plain)
+            expectEqual(plain["counts"]["topUps"].int, 1)
         }
     }
 
@@ -36,7 +36,7 @@ import Testing
             let earlier = try #require(try await client.send(.post, "/v1/verify", as: .admin).json["at"].string)
             server.model.forget(before: try await Database(server.model).snapshot().timestamp)
             let streamed = try await client.send(.post, "/v1/verify?at=\(earlier)", as: .admin, Self.headers)
-            #expect(lines(of: streamed).last?["problem"]["status"].int == 410)
+            expectEqual(lines(of: streamed).last?["problem"]["status"].int, 410)
             try await expectEqual(client.send(.post, "/v1/verify?at=soon", as: .admin, Self.headers).status, 422)
         }
     }

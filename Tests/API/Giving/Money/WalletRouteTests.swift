@@ -12,35 +12,35 @@ import Testing
     @Test func aTopUpAppearsInTheWallet() async throws {
         try await MoneyServer().test { client async throws in
             let empty = try await client.send(.get, "/v1/wallet")
-            #expect(empty.status == 200)
-            #expect(empty.text == #"{"balances":[]}"#)
+            expectEqual(empty.status, 200)
+            expectEqual(empty.text, #"{"balances":[]}"#)
             let topUp = try await client.topUp(1_250, key: "a")
-            #expect(topUp.status == 201)
-            #expect(topUp.json["status"].string == "succeeded")
-            #expect(topUp.json["amount"].int == 1_250)
-            #expect(topUp.json["currency"].string == "USD")
+            expectEqual(topUp.status, 201)
+            expectEqual(topUp.json["status"].string, "succeeded")
+            expectEqual(topUp.json["amount"].int, 1_250)
+            expectEqual(topUp.json["currency"].string, "USD")
             let id = try #require(topUp.json["id"].string)
-            #expect(topUp.headers[.location] == "/v1/wallet/top-ups/\(id)")
+            expectEqual(topUp.headers[.location], "/v1/wallet/top-ups/\(id)")
             let seen = try await client.send(.get, "/v1/wallet/top-ups/\(id)")
-            #expect(seen.status == 200)
-            #expect(seen.json == topUp.json)
+            expectEqual(seen.status, 200)
+            expectEqual(seen.json, topUp.json)
             let wallet = try await client.send(.get, "/v1/wallet")
-            #expect(wallet.json["balances"].array?.first?["amount"].int == 1_250)
+            expectEqual(wallet.json["balances"].array?.first?["amount"].int, 1_250)
             let entries = try await client.send(.get, "/v1/wallet/entries")
-            #expect(entries.json["items"].array?.map { $0["topUpId"].string } == [id])
-            #expect(entries.json["nextCursor"] == .null)
+            expectEqual(entries.json["items"].array?.map { $0["topUpId"].string }, [id])
+            expectEqual(entries.json["nextCursor"], .null)
         }
     }
 
     @Test func aReplayIsIdenticalAndMarked() async throws {
         try await MoneyServer().test { client async throws in
             let first = try await client.topUp(5, key: "a")
-            #expect(first.headers[.idempotentReplayed] == nil)
+            expectNil(first.headers[.idempotentReplayed])
             let again = try await client.topUp(5, key: "a")
-            #expect(again.status == 201)
-            #expect(again.bytes == first.bytes)
-            #expect(again.headers[.idempotentReplayed] == "true")
-            #expect(again.headers[.location] == first.headers[.location])
+            expectEqual(again.status, 201)
+            expectEqual(again.bytes, first.bytes)
+            expectEqual(again.headers[.idempotentReplayed], "true")
+            expectEqual(again.headers[.location], first.headers[.location])
             // An equivalent encoding counts as the same body.
             let otherwise = try await client.send(
                 .post,
@@ -48,7 +48,7 @@ import Testing
                 key: "a",
                 body: #"{ "source":"tok\u005fok","amount":5,"currency":"USD" }"#
             )
-            #expect(otherwise.bytes == first.bytes)
+            expectEqual(otherwise.bytes, first.bytes)
             try await expectEqual(client.topUp(6, key: "a").code, "idempotency-key-reused")
             try await expectNil(client.topUp(5, as: .stranger, key: "a").headers[.idempotentReplayed])
         }
@@ -57,11 +57,11 @@ import Testing
     @Test func aDeclineIsReplayed() async throws {
         try await MoneyServer().test { client async throws in
             let first = try await client.topUp(5, "tok_declined", key: "a")
-            #expect(first.status == 402)
-            #expect(first.code == "payment-declined")
+            expectEqual(first.status, 402)
+            expectEqual(first.code, "payment-declined")
             let again = try await client.topUp(5, "tok_declined", key: "a")
-            #expect(again.status == 402)
-            #expect(again.headers[.idempotentReplayed] == "true")
+            expectEqual(again.status, 402)
+            expectEqual(again.headers[.idempotentReplayed], "true")
             try await expectEqual(client.send(.get, "/v1/wallet").text, #"{"balances":[]}"#)
         }
     }
@@ -71,8 +71,8 @@ import Testing
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let first = try await client.topUp(5, source, key: "a")
-            #expect(first.status == 202)
-            #expect(first.json["status"].string == "processing")
+            expectEqual(first.status, 202)
+            expectEqual(first.json["status"].string, "processing")
             let location = try #require(first.headers[.location])
             server.model.advance(by: .seconds(5))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
@@ -108,8 +108,8 @@ import Testing
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
-            #expect(answer.status == 422)
-            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            expectEqual(answer.status, 422)
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
         #expect(server.model.contents.isEmpty)
     }
@@ -123,8 +123,8 @@ import Testing
         let server = try await MoneyServer()
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
-            #expect(answer.status == 400)
-            #expect(answer.code == "malformed-json")
+            expectEqual(answer.status, 400)
+            expectEqual(answer.code, "malformed-json")
         }
         #expect(server.model.contents.isEmpty)
     }
@@ -139,14 +139,14 @@ import Testing
         try await MoneyServer().test { client async throws in
             for number in 1...5 { _ = try await client.topUp(number, key: "\(number)") }
             let first = try await client.send(.get, "/v1/wallet/entries?limit=2").json
-            #expect(first["items"].array?.map { $0["amount"].int } == [5, 4])
+            expectEqual(first["items"].array?.map { $0["amount"].int }, [5, 4])
             let cursor = try #require(first["nextCursor"].string)
             _ = try await client.topUp(6, key: "6")
             let rest = try await client.send(.get, "/v1/wallet/entries?limit=9&cursor=\(cursor)").json
-            #expect(rest["items"].array?.map { $0["amount"].int } == [3, 2, 1])
+            expectEqual(rest["items"].array?.map { $0["amount"].int }, [3, 2, 1])
             for (filter, amounts) in [("kind=top-up", [6, 5]), ("kind=donation", []), ("currency=EUR", [])] {
                 let part = try await client.send(.get, "/v1/wallet/entries?limit=2&\(filter)").json
-                #expect(part["items"].array?.compactMap { $0["amount"].int } == amounts, "\(filter)")
+                expectEqual(part["items"].array?.compactMap { $0["amount"].int }, amounts, "\(filter)")
             }
             let bads = ["limit=0", "limit=1001", "limit=a", "cursor=%21", "cursor=AA", "at=yesterday", "kind=gift"]
             for bad in bads {

@@ -20,20 +20,20 @@ import Testing
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
-            #expect(given.status == 201)
-            #expect(given.json["status"].string == "succeeded")
+            expectEqual(given.status, 201)
+            expectEqual(given.json["status"].string, "succeeded")
             let payment = try #require(given.json["paymentId"].string)
             let seen = try await client.send(.get, "/v1/payments/\(payment)")
-            #expect(seen.json["status"].string == "succeeded")
-            #expect(seen.json["refunded"].int == 0)
-            #expect(seen.json["purpose"]["type"].string == "donation")
-            #expect(seen.json["purpose"]["id"] == given.json["id"])
+            expectEqual(seen.json["status"].string, "succeeded")
+            expectEqual(seen.json["refunded"].int, 0)
+            expectEqual(seen.json["purpose"]["type"].string, "donation")
+            expectEqual(seen.json["purpose"]["id"], given.json["id"])
             let list = try await client.send(.get, "/v1/users/me/payments").json["items"].array
-            #expect(list?.count == 1)
+            expectEqual(list?.count, 1)
             try await expectEqual(client.send(.get, "/v1/payments/\(payment)", as: .stranger).status, 404)
             try await expectEqual(client.send(.get, "/v1/payments/\(payment)", as: .admin).status, 200)
             let gifts = try await client.send(.get, "/v1/events/\(event)/donations", as: .organizer).json["items"].array
-            #expect(gifts?.first?["userId"].string == "7")
+            expectEqual(gifts?.first?["userId"].string, "7")
         }
     }
 
@@ -43,16 +43,16 @@ import Testing
             let event = try await client.event()
             let body = Self.body(event, 500, "tok_late")
             let given = try await client.send(.post, "/v1/donations", key: "g", body: body)
-            #expect(given.status == 202)
-            #expect(given.json["status"].string == "processing")
+            expectEqual(given.status, 202)
+            expectEqual(given.json["status"].string, "processing")
             let location = try #require(given.headers[.location])
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 0)
             server.model.advance(by: .seconds(3))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 500)
             let again = try await client.send(.post, "/v1/donations", key: "g", body: body)
-            #expect(again.status == 202)
-            #expect(again.bytes == given.bytes)
+            expectEqual(again.status, 202)
+            expectEqual(again.bytes, given.bytes)
         }
     }
 
@@ -62,12 +62,12 @@ import Testing
             let body = Self.body(event, 500, "tok_declined")
             for isReplay in [false, true] {
                 let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
-                #expect(answer.status == 402)
-                #expect(answer.code == "payment-declined")
+                expectEqual(answer.status, 402)
+                expectEqual(answer.code, "payment-declined")
                 #expect((answer.headers[.idempotentReplayed] != nil) == isReplay)
             }
             let payment = try await client.send(.get, "/v1/users/me/payments").json["items"].array?.first
-            #expect(payment?["status"].string == "declined")
+            expectEqual(payment?["status"].string, "declined")
             #expect(payment?["reason"].string != nil)
         }
     }
@@ -78,11 +78,11 @@ import Testing
             let back = #", "returnUrl": "https://example.org/thanks""#
             let body = Self.body(event, 500, "tok_action", more: back)
             let given = try await client.send(.post, "/v1/donations", key: "g", body: body)
-            #expect(given.status == 202)
-            #expect(given.json["nextAction"]["url"].string?.hasPrefix("https://bank.example/") == true)
+            expectEqual(given.status, 202)
+            expectEqual(given.json["nextAction"]["url"].string?.hasPrefix("https://bank.example/"), true)
             let topUp = #"{"amount": 5, "currency": "USD", "source": "tok_action", "returnUrl": "https://a.example/"}"#
             let taken = try await client.send(.post, "/v1/wallet/top-ups", key: "t", body: topUp)
-            #expect(taken.status == 202)
+            expectEqual(taken.status, 202)
             #expect(taken.json["nextAction"]["url"].string != nil)
         }
     }
@@ -101,8 +101,8 @@ import Testing
                 {"allocations": [{"eventId": "\(event)", "amount": 5}], "currency": "USD", "source": \(source)}
                 """
             let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
-            #expect(answer.status == 422)
-            #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+            expectEqual(answer.status, 422)
+            expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
     }
 
@@ -114,9 +114,9 @@ import Testing
             let refunds = "/v1/donations/\(given["id"].string ?? "")/refunds"
             let part = #"{"allocations": [{"eventId": "\#(event)", "amount": 200}], "reason": "Rained off"}"#
             let refund = try await client.send(.post, refunds, as: .organizer, key: "r", body: part)
-            #expect(refund.status == 201)
-            #expect(refund.json["to"].string == "card")
-            #expect(refund.json["amount"].int == 200)
+            expectEqual(refund.status, 201)
+            expectEqual(refund.json["to"].string, "card")
+            expectEqual(refund.json["amount"].int, 200)
             try await expectEqual(client.send(.post, refunds, as: .organizer, key: "r", body: part).bytes, refund.bytes)
             let transaction = given["transactions"].array?.first?["id"].string ?? ""
             let rest = try await client.send(
@@ -126,26 +126,26 @@ import Testing
                 key: "s",
                 body: "{}"
             )
-            #expect(rest.status == 201)
-            #expect(rest.json["amount"].int == 300)
+            expectEqual(rest.status, 201)
+            expectEqual(rest.json["amount"].int, 300)
             let more = try await client.send(.post, refunds, as: .organizer, key: "t", body: "{}")
-            #expect(more.status == 409)
-            #expect(more.code == "refund-too-large")
+            expectEqual(more.status, 409)
+            expectEqual(more.code, "refund-too-large")
             try await expectEqual(client.send(.post, refunds, as: .donor, key: "t", body: "{}").status, 403)
             try await expectEqual(client.send(.post, refunds, as: .stranger, key: "t", body: "{}").status, 404)
             let list = try await client.send(.get, "/v1/events/\(event)/refunds", as: .organizer).json["items"].array
-            #expect(list?.map { $0["amount"].int } == [300, 200])
+            expectEqual(list?.map { $0["amount"].int }, [300, 200])
             let balance = try await client.send(.get, "/v1/events/\(event)/balance", as: .organizer).json
-            #expect(balance["gifts"]["received"].int == 500)
-            #expect(balance["gifts"]["refunded"].int == 500)
-            #expect(balance["gifts"]["available"].int == 0)
-            #expect(balance["openRefunds"].int == 0)
+            expectEqual(balance["gifts"]["received"].int, 500)
+            expectEqual(balance["gifts"]["refunded"].int, 500)
+            expectEqual(balance["gifts"]["available"].int, 0)
+            expectEqual(balance["openRefunds"].int, 0)
             try await expectEqual(client.send(.get, refund.headers[.location] ?? "").json["status"].string, "succeeded")
             let seen = try await client.send(.get, "/v1/donations/\(given["id"].string ?? "")").json
-            #expect(seen["refunded"].int == 500)
+            expectEqual(seen["refunded"].int, 500)
             #expect(seen["createdAt"].string != nil)
             let verified = try await client.send(.post, "/v1/verify", as: .admin).json
-            #expect(verified["holds"] == .bool(true), "\(verified)")
+            expectEqual(verified["holds"], .bool(true), "\(verified)")
         }
     }
 
@@ -157,7 +157,7 @@ import Testing
             _ = try await client.give([(event, 30)], key: "w", more: #", "anonymous": true"#)
             let balances = try await client.send(.get, "/v1/ledger/balances", as: .admin).json
             let clearing = balances["items"].array?.first { $0["account"].string == "gateway-clearing" }
-            #expect(clearing?["amount"].int == -(500 - 5 + 100 - 1))
+            expectEqual(clearing?["amount"].int, -(500 - 5 + 100 - 1))
             let at = try #require(balances["at"].string)
             var cursor = ""
             var transfers: [ReadJSON] = []
@@ -167,7 +167,7 @@ import Testing
                 transfers += page["items"].array ?? []
                 cursor = page["nextCursor"].string.map { "&cursor=\($0)" } ?? ""
             } while !cursor.isEmpty
-            #expect(transfers.count == 5)
+            expectEqual(transfers.count, 5)
             #expect(transfers.contains { $0["debit"].string == "wallets" && $0["value"].string == "0.30" })
         }
     }

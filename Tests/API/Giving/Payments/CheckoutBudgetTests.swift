@@ -21,10 +21,10 @@ import Testing
             let (browser, before) = (Browser(scene.client.client), scene.world.calls.count)
             let typed = ["name": "Vera Verity", "email": "vera@example.org", "amount": "3"]
             let waiting = try await browser.send(browser.open("/causes/\(scene.event)").form(), typed)
-            #expect(waiting.status == 200, "\(waiting.text)")
+            expectEqual(waiting.status, 200, "\(waiting.text)")
             #expect(waiting.text.contains("You are in the queue to pay"), "\(waiting.text)")
             #expect(waiting.text.contains("Your turn is in about 9 seconds"))
-            #expect(Self.refresh(of: waiting) == "9")
+            expectEqual(Self.refresh(of: waiting), "9")
             expect(try await browser.open(waiting.address).text.contains("You are in the queue to pay"))
             scene.server.backend.advance(by: .seconds(9))
             for _ in 0..<2 { #expect(Self.refresh(of: try await browser.open(waiting.address)).hasPrefix("0; url=")) }
@@ -32,7 +32,7 @@ import Testing
             scene.world.pay(session: session.id, at: scene.now)
             try await expectEqual(scene.callBack(session), 200)
             expect(try await browser.open(waiting.address).text.contains("Your $3 has arrived"))
-            #expect(scene.world.calls.dropFirst(before) == [.checkout, .settlement])
+            expectEqual(scene.world.calls.dropFirst(before), [.checkout, .settlement])
         }
     }
 
@@ -48,7 +48,7 @@ import Testing
             // Two seconds before the end. Afterwards, a late payment would get its places only if they were still free.
             try await scene.pass(18, steps: 9)
             // Reading the reservation would ask the gateway too.
-            #expect(scene.world.calls.count == before + 1)
+            expectEqual(scene.world.calls.count, before + 1)
             try await expectEqual(scene.get(path)["tickets"].array?.count, 1)
         }
     }

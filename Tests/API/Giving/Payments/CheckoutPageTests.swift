@@ -34,7 +34,7 @@ import Testing
         if let card { scene.world.pay(session: url, with: card, at: scene.now) }
         let back = try #require(scene.sessions.first { url.hasSuffix($0.id) }).parameters.successURL
         let returned = try await browser.open(String(back.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }))
-        #expect(forwarded(returned) == nil)
+        expectNil(forwarded(returned))
         return returned
     }
 
@@ -53,8 +53,8 @@ import Testing
             let open = try await Self.visit(page, .declined, scene, browser)
             #expect(open.text.contains("We have not received your payment"), "\(open.text)")
             expect(try await Self.visit(page, .ok, scene, browser).text.contains("Your $40 has arrived"))
-            #expect(scene.charges == [4_000])
-            #expect(scene.sessions.count == 1)
+            expectEqual(scene.charges, [4_000])
+            expectEqual(scene.sessions.count, 1)
         }
     }
 
@@ -80,8 +80,8 @@ import Testing
             let asked = try await browser.send(form, ["amount": "15", "source": "card"])
             #expect(asked.text.contains("Your earlier, unpaid gift has been cancelled"), "\(asked.text)")
             _ = try await Self.visit(browser.send(asked.form()), .ok, scene, browser)
-            #expect(scene.sessions.map(\.status) == [.expired, .complete])
-            #expect(scene.charges == [1_500])
+            expectEqual(scene.sessions.map(\.status), [.expired, .complete])
+            expectEqual(scene.charges, [1_500])
         }
     }
 
@@ -94,7 +94,7 @@ import Testing
             #expect(again.text.contains("One ticket is held for you"), "\(again.text)")
             let paid = try await Self.visit(browser.send(again.form(), ["source": "card"]), .ok, scene, browser)
             #expect(paid.text.contains("You have one ticket"), "\(paid.text)")
-            #expect(scene.charges == [1_200], "\(paid.text)")
+            expectEqual(scene.charges, [1_200], "\(paid.text)")
         }
     }
 
@@ -122,7 +122,7 @@ import Testing
             let change = try await browser.send(form)
             expect(try await Self.visit(change, nil, scene, browser).text.contains("We have not received a new card"))
             expect(try await Self.visit(change, .ok, scene, browser).text.contains("Your new card is saved"))
-            #expect(scene.charges == [4_000])
+            expectEqual(scene.charges, [4_000])
         }
     }
 
@@ -137,14 +137,14 @@ import Testing
             scene.world.limits = AmountLimits(minimum: 5_000)
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
-                #expect(page.status == 422, "\(page.text)")
+                expectEqual(page.status, 422, "\(page.text)")
                 #expect(page.text.contains("The minimum card payment is $50.00"), "\(page.text)")
             }
             scene.world.limits = nil
             scene.world.expireKey()
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
-                #expect(page.status == 503, "\(page.text)")
+                expectEqual(page.status, 503, "\(page.text)")
                 #expect(page.text.contains("refuses this site's account. You have not been charged"), "\(page.text)")
             }
         }

@@ -14,16 +14,16 @@ import Testing
     @Test func aDonationSettlesOnlyWhenItsSessionIsPaid() async throws {
         try await CheckoutScene.run { scene in
             let given = try await scene.give(500)
-            #expect(given.status == 202)
-            #expect(given.json["status"].string == "processing")
+            expectEqual(given.status, 202)
+            expectEqual(given.json["status"].string, "processing")
             try await expectEqual(scene.give(500).bytes, given.bytes)
             let session = try #require(scene.sessions.first)
-            #expect(scene.sessions.count == 1)
-            #expect(session.intent == nil)
-            #expect(session.parameters.item == "Gift to A well")
-            #expect(session.parameters.submitType == "donate")
-            #expect(session.parameters.customerEmail == "payer@example.org")
-            #expect(session.parameters.metadata["payment"] == given.json["paymentId"].string)
+            expectEqual(scene.sessions.count, 1)
+            expectNil(session.intent)
+            expectEqual(session.parameters.item, "Gift to A well")
+            expectEqual(session.parameters.submitType, "donate")
+            expectEqual(session.parameters.customerEmail, "payer@example.org")
+            expectEqual(session.parameters.metadata["payment"], given.json["paymentId"].string)
             #expect(session.parameters.metadata["ledger"] != nil)
             expectEqual(session.parameters.description?.contains(try #require(given.json["id"].string)), true)
             // Neither a callback nor a declined card ends it.
@@ -36,7 +36,7 @@ import Testing
             expect(try scene.pay(given))
             try await expectEqual(scene.follow(given)["status"].string, "succeeded")
             try await expectEqual(scene.raised(), 500)
-            #expect(scene.charges == [500])
+            expectEqual(scene.charges, [500])
             // The intent is stored, so the card can be refunded.
             let path = try #require(given.headers[.location]) + "/refunds"
             let headers: HTTPFields = [.authorization: scene.organizer.authorization, .idempotencyKey: "r"]
@@ -81,7 +81,7 @@ import Testing
             for _ in 0..<2 {
                 try await expectEqual(scene.post(path).json["status"].string, isPaid ? "succeeded" : "declined")
             }
-            #expect(scene.sessions.map(\.status) == [isPaid ? .complete : .expired])
+            expectEqual(scene.sessions.map(\.status), [isPaid ? .complete : .expired])
             try await expectEqual(scene.raised(), isPaid ? 500 : 0)
         }
     }
@@ -90,11 +90,11 @@ import Testing
         try await CheckoutScene.run { scene in
             let path = try await scene.hold()
             let begun = try await scene.post(path + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#)
-            #expect(begun.status == 202)
-            #expect(scene.sessions.first?.parameters.item == "1 ticket for A well")
+            expectEqual(begun.status, 202)
+            expectEqual(scene.sessions.first?.parameters.item, "1 ticket for A well")
             try scene.pay(begun)
             try await expectEqual(scene.get(path)["tickets"].array?.count, 1)
-            #expect(scene.charges == [1_200])
+            expectEqual(scene.charges, [1_200])
         }
     }
 
@@ -110,7 +110,7 @@ import Testing
                 try await scene.pass(25 * 60)
                 try await scene.pass(10, steps: 2)
             }
-            #expect(scene.sessions.map(\.status) == [.expired])
+            expectEqual(scene.sessions.map(\.status), [.expired])
             expect(try !scene.pay(begun))
             try await expectEqual(scene.get(path)["status"].string, status)
         }
@@ -125,8 +125,8 @@ import Testing
         try await CheckoutScene.run { scene in
             let topUp = #"{"amount": 700, "currency": "USD", "source": \#(source)}"#
             for answer in [try await scene.give(500, source), try await scene.post("/v1/wallet/top-ups", topUp)] {
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer)
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             }
         }
     }

@@ -33,20 +33,20 @@ extension Platform {
             _ = try await client.give([(event, 1)], key: "g")
             try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
             let balance = try await client.send(.get, "/v1/wallet").json["balances"].array?.first
-            #expect(balance?["amount"].int == 0)
-            #expect(balance?["debt"].int == 1)
+            expectEqual(balance?["amount"].int, 0)
+            expectEqual(balance?["debt"].int, 1)
             let debt = try await client.send(.get, "/v1/debts", as: .admin).json["items"].array?.first
-            #expect(debt?["userId"].string == "7")
-            #expect(debt?["amount"].int == 1)
+            expectEqual(debt?["userId"].string, "7")
+            expectEqual(debt?["amount"].int, 1)
             let writeOff = "/v1/users/7/debt/write-off"
             let vague = try await client.send(.post, writeOff, as: .admin, body: #"{"reason": "Gone"}"#)
-            #expect(vague.status == 422)
-            #expect(vague.json["errors"].array?.first?["pointer"].string == "/currency")
+            expectEqual(vague.status, 422)
+            expectEqual(vague.json["errors"].array?.first?["pointer"].string, "/currency")
             let body = #"{"currency": "USD", "reason": "Gone"}"#
             let done = try await client.send(.post, writeOff, as: .admin, body: body)
-            #expect(done.status == 201)
-            #expect(done.json["amount"].int == 1)
-            #expect(done.json["createdBy"].string == "1")
+            expectEqual(done.status, 201)
+            expectEqual(done.json["amount"].int, 1)
+            expectEqual(done.json["createdBy"].string, "1")
             try await expectEqual(client.send(.get, done.headers[.location] ?? "", as: .admin).status, 200)
             try await expectEqual(client.send(.post, writeOff, as: .admin, body: body).code, "no-debt")
             try await expectEqual(client.send(.get, "/v1/debts", as: .admin).json["items"].array?.count, 0)
@@ -55,7 +55,7 @@ extension Platform {
                 [done.json]
             )
             let entry = try await client.send(.get, "/v1/wallet/entries").json["items"].array?.first
-            #expect(entry?["label"].string == "write-off")
+            expectEqual(entry?["label"].string, "write-off")
             try await expectEqual(client.send(.post, "/v1/verify", as: .admin).json["holds"], .bool(true))
         }
     }
@@ -77,17 +77,17 @@ extension Platform {
             try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
             let queued = try await client.send(.get, "/v1/payouts?status=requested", as: .admin).json["items"].array?
                 .first
-            #expect(queued?["requestedBy"].string == "90")
-            #expect(queued?["needsOverride"] == .bool(true))
-            #expect(queued?["warnings"].array?.contains { $0["code"].string == "override-needed" } == true)
+            expectEqual(queued?["requestedBy"].string, "90")
+            expectEqual(queued?["needsOverride"], .bool(true))
+            expectEqual(queued?["warnings"].array?.contains { $0["code"].string == "override-needed" }, true)
             try await expectEqual(client.send(.get, payout, as: .organizer).json["warnings"].array, [])
             try await expectEqual(client.send(.post, payout + "/approve", as: .admin).code, "override-needed")
             let approved = try await client.send(.post, payout + "/approve", as: .admin, body: #"{"override": true}"#)
-            #expect(approved.json["status"].string == "approved")
-            #expect(approved.json["overriddenBy"].string == "1")
+            expectEqual(approved.json["status"].string, "approved")
+            expectEqual(approved.json["overriddenBy"].string, "1")
             try await expectEqual(client.send(.get, "/v1/payouts?status=requested", as: .admin).json["items"].array, [])
             let paid = try await client.send(.post, payout + "/pay", as: .admin, body: #"{"bankReference": "B-1"}"#)
-            #expect(paid.json["status"].string == "paid")
+            expectEqual(paid.json["status"].string, "paid")
         }
     }
 
@@ -135,7 +135,7 @@ extension Platform {
                 form,
                 ["amount": "12", "from": "sales", "bankAccount": "DE02120300000000202015"]
             )
-            #expect(mistyped.status == 422)
+            expectEqual(mistyped.status, 422)
             #expect(mistyped.text.contains("This IBAN has a typing error."))
             let asked = try await scene.send(
                 form,
@@ -143,8 +143,8 @@ extension Platform {
             )
             #expect(asked.text.contains("DE02 1203 0000 0000 2020 51"), "\(asked.text)")
             let queued = try #require(try await client.send(.get, "/v1/payouts").json["items"].array?.first)
-            #expect(queued["requestedByName"].string == "organizer")
-            #expect(queued["eventName"].string == "Run")
+            expectEqual(queued["requestedByName"].string, "organizer")
+            expectEqual(queued["eventName"].string, "Run")
             let payout = "/v1/payouts/\(queued["id"].string ?? "")"
             try await expectEqual(client.send(.post, payout + "/approve").status, 200)
             try await expectEqual(client.send(.post, payout + "/pay", body: #"{"bankReference": "B-1"}"#).status, 200)
@@ -175,7 +175,7 @@ extension Platform {
         ("IBAN: gb82 west 1234\u{A0}5698 7654 32", "GB82 WEST 1234 5698 7654 32"),
         ("SA03-8000-0000-6080-1016-7519", "SA03 8000 0000 6080 1016 7519"),
     ])
-    func anIBANIsAcceptedAsPeopleTypeIt(typed: String, clean: String) { #expect(IBAN.read(typed) == .valid(clean)) }
+    func anIBANIsAcceptedAsPeopleTypeIt(typed: String, clean: String) { expectEqual(IBAN.read(typed), .valid(clean)) }
 
     @Test(arguments: [
         "DE02120300000000202015", "DE0212030000000020205", "DEO2120300000000202051", "DW02120300000000202051",
@@ -188,5 +188,5 @@ extension Platform {
     @Test(arguments: [
         "Chase, routing 021000021, account 123456789", "Deutsche Bank 12030000 202051", "12-34-56 12345678", "é",
     ])
-    func otherAccountsAreLeftAsTheyAre(typed: String) { #expect(IBAN.read(typed) == .other) }
+    func otherAccountsAreLeftAsTheyAre(typed: String) { expectEqual(IBAN.read(typed), .other) }
 }

@@ -44,7 +44,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let path = "/causes/\(scene.event)/total?own=12,50&interval=monthly&source=card&fee=on"
             let lines = try await Browser(scene.client.client).open(path).html.split(separator: "\n")
-            #expect(lines == ["Give $13.19 every month", "Adds $0.69 to a gift of $12.50, if you pay by card"])
+            expectEqual(lines, ["Give $13.19 every month", "Adds $0.69 to a gift of $12.50, if you pay by card"])
         }
     }
 }

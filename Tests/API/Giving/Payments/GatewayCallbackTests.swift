@@ -31,7 +31,7 @@ import Testing
         let text =
             #"{"id":"evt_1","object":"event","type":"payment_intent.succeeded","data":{"object":{"id":"pi_x1"}}}"#
         let header = "t=1750000000,v1=063915fc318376fdd43c91a89910182ab20af43a13786360932aed28fe2d0f0c"
-        #expect(BodySignature.value(for: Array(text.utf8), secret: "whsec_test", at: 1_750_000_000) == header)
+        expectEqual(BodySignature.value(for: Array(text.utf8), secret: "whsec_test", at: 1_750_000_000), header)
     }
 
     @Test func aCallbackSettlesThePaymentThatItNames() async throws {
@@ -42,7 +42,7 @@ import Testing
             for _ in 0..<2 {
                 let headers = Self.header(body)
                 let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
-                #expect(answer.status == 200)
+                expectEqual(answer.status, 200)
             }
             try await expectEqual(client.send(.get, "/v1/wallet").json["balances"].array?.first?["amount"].int, 500)
         }
@@ -65,10 +65,10 @@ import Testing
             for var headers in forged {
                 headers[.contentType] = "application/json"
                 let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
-                #expect(answer.status == 400, "\(headers)")
-                #expect(answer.code == "bad-signature", "\(headers)")
+                expectEqual(answer.status, 400, "\(headers)")
+                expectEqual(answer.code, "bad-signature", "\(headers)")
             }
-            #expect(server.model.contents == before)
+            expectEqual(server.model.contents, before)
             // One of several signatures is enough: the gateway signs with an old and a new secret for a while.
             let both: HTTPFields = [
                 Self.signature: good.replacing(",v1=", with: ",v1=00,v1="), .contentType: "application/json",
@@ -86,9 +86,9 @@ import Testing
                 let body = Self.event(type, id)
                 let headers = Self.header(body)
                 let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
-                #expect(answer.status == 200)
+                expectEqual(answer.status, 200)
             }
-            #expect(server.model.contents == before)
+            expectEqual(server.model.contents, before)
         }
     }
 
@@ -101,7 +101,7 @@ import Testing
             server.model.failures = FailureOdds(noLeader: 1_000)
             let headers = Self.header(body)
             let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
-            #expect(answer.status == 503)
+            expectEqual(answer.status, 503)
             server.model.failures = .none
             try await expectEqual(client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body).status, 200)
         }

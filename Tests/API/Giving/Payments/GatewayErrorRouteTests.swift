@@ -29,11 +29,11 @@ import Testing
                 try await scene.post("/v1/wallet/top-ups", #"{"amount": 500, "currency": "USD", "source": \#(token)}"#),
             ]
             for answer in answers {
-                #expect(answer.status == 503, "\(answer.text)")
-                #expect(answer.code == "gateway-unavailable", "\(answer.text)")
+                expectEqual(answer.status, 503, "\(answer.text)")
+                expectEqual(answer.code, "gateway-unavailable", "\(answer.text)")
                 #expect(!answer.text.contains("API Key"))
             }
-            #expect(logged.withLockedValue { $0 } == 1)
+            expectEqual(logged.withLockedValue { $0 }, 1)
             let metrics = try await scene.client.send(.get, "/metrics").text
             #expect(metrics.contains(#"gala_gateway_errors_total{class="key-refused"} 5"#))
             await expectEqual(payments.checkKey()?.status, .failed)
@@ -51,8 +51,8 @@ import Testing
     @Test func aTestCardWithALiveKeyNamesTheCause() async throws {
         try await CheckoutScene.run { scene in
             let answer = try await scene.give(500, CheckoutScene.card("tok_wrong_mode"))
-            #expect(answer.status == 503, "\(answer.text)")
-            #expect(answer.json["detail"].string?.contains("test card") == true, "\(answer.text)")
+            expectEqual(answer.status, 503, "\(answer.text)")
+            expectEqual(answer.json["detail"].string?.contains("test card"), true, "\(answer.text)")
             await expectEqual(scene.server.platform.payments.checkKey()?.status, .failed)
         }
     }
@@ -67,7 +67,7 @@ import Testing
                 try await scene.post(scene.hold(price: 30) + "/payment", #"{"source": \#(source)}"#),
                 try await scene.post("/v1/wallet/top-ups", #"{"amount": 30, "currency": "USD", "source": \#(token)}"#),
             ] {
-                #expect(answer.status == 422, "\(answer.text)")
+                expectEqual(answer.status, 422, "\(answer.text)")
                 #expect(answer.text.contains("at least 0.50 USD"), "\(answer.text)")
             }
             expect(try await scene.payments().isEmpty)
@@ -83,8 +83,8 @@ import Testing
             try await expectEqual(scene.client.send(.post, path, as: scene.organizer, body: code).status, 201)
             let reservation = try await scene.hold(price: 2_500, more: #", "promoCode": "LESS""#)
             let paid = try await scene.post(reservation + "/payment", #"{"source": \#(CheckoutScene.card("tok_ok"))}"#)
-            #expect(paid.status == 200, "\(paid.text)")
-            #expect(scene.charges == [Int64(price)], "\(paid.text)")
+            expectEqual(paid.status, 200, "\(paid.text)")
+            expectEqual(scene.charges, [Int64(price)], "\(paid.text)")
         }
     }
 
@@ -92,14 +92,14 @@ import Testing
         try await CheckoutScene.run(currency: "KWD") { scene in
             let body = #"{"source": \#(CheckoutScene.checkout)}"#
             let paid = try await scene.post(scene.hold(price: 2_125) + "/payment", body)
-            #expect(paid.status == 422, "\(paid.text)")
+            expectEqual(paid.status, 422, "\(paid.text)")
             #expect(paid.text.contains("because the total must end in 0"), "\(paid.text)")
             let browser = Browser(scene.client.client)
             let login = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), login)
             let form = try await browser.open("/organize/\(scene.event)/tickets/new").form()
             let page = try await browser.send(form, ["name": "Seat", "price": "2.125"])
-            #expect(page.status == 422, "\(page.text)")
+            expectEqual(page.status, 422, "\(page.text)")
             #expect(page.text.contains("A card payment must be a multiple of"), "\(page.text)")
         }
     }

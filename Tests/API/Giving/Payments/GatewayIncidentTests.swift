@@ -60,8 +60,8 @@ import Testing
                 try await Self.pass(days: days, scene)
                 scene.world.perform(.set(.denied(["checkout", "refunds"])))
                 let check = try await Self.check("gateway-key", scene)
-                #expect(check?["status"].string == "failed")
-                #expect(check?["detail"].string?.contains("Checkout Sessions (write), Refunds (write)") == true)
+                expectEqual(check?["status"].string, "failed")
+                expectEqual(check?["detail"].string?.contains("Checkout Sessions (write), Refunds (write)"), true)
                 try await expectEqual(Self.count("incident", for: admin, scene), told)
                 scene.world.perform(.set(.denied([])))
                 try await expectEqual(Self.check("gateway-key", scene)?["status"].string, "ok")
@@ -88,7 +88,7 @@ import Testing
             try await expectEqual(Self.check("gateway-key", scene)?["detail"].string?.contains("paused"), true)
             scene.world.perform(.set(.paused(false)))
             try await Self.pass(days: 1, scene)
-            #expect(scene.world.charges(at: scene.now).map(\.amount) == [500, 500])
+            expectEqual(scene.world.charges(at: scene.now).map(\.amount), [500, 500])
             expect(await scene.server.platform.payments.incidents.open().isEmpty)
         }
     }
@@ -98,7 +98,7 @@ import Testing
             let donor = try await scene.client.user("dora")
             let id = try await Self.giveWeekly(.authenticationRequired, as: donor, scene)
             for days in [7, 1] { try await Self.pass(days: days, scene) }
-            #expect(scene.world.with { $0.allIntents(at: 0) }.count == 2)
+            expectEqual(scene.world.with { $0.allIntents(at: 0) }.count, 2)
             try await expectEqual(Self.mails(to: donor, scene).count { $0.contains("/me/recurring/\(id)/change") }, 1)
         }
     }
@@ -115,7 +115,7 @@ import Testing
             try await expectEqual(Self.check("dispute", scene)?["detail"].string?.contains(deadline), true)
             try await expectEqual(Self.count("incident", for: admin, scene), 1)
             let mails = try await Self.mails(to: scene.organizer, scene).filter { $0.contains("has disputed") }
-            #expect(mails.count == 1)
+            expectEqual(mails.count, 1)
             #expect(mails.allSatisfy { $0.contains("A well") && !$0.contains("Vera") })
             scene.world.win(dispute: dispute)
             try await scene.server.platform.disputes.heard(ofDispute: dispute)

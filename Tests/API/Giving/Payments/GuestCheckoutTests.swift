@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -15,9 +16,9 @@ import Testing
             let body = scene.gift(500, CheckoutScene.checkout, more: #", "interval": "monthly""#)
             _ = try await scene.send(.post, "/v1/recurring-gifts", token, body)
             let page = try #require(scene.world.sessions().first).parameters
-            #expect(page.item == item)
-            #expect(page.locale == language)
-            #expect(page.statementSuffix == "A well")
+            expectEqual(page.item, item)
+            expectEqual(page.locale, language)
+            expectEqual(page.statementSuffix, "A well")
         }
     }
 
@@ -29,7 +30,7 @@ import Testing
             let sent = try await browser.send(form, typed)
             if buysTickets { _ = try await browser.send(sent.form()) }
             let page = try await scene.payByCard(Browser(scene.client.client))
-            #expect(page.status == 200, "\(page.text)")
+            expectEqual(page.status, 200, "\(page.text)")
             #expect(page.text.contains("Your receipt comes by email"), "\(page.text)")
             #expect(!page.html.contains("Vera") && !page.html.contains("A well"))
         }

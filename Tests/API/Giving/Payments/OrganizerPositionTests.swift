@@ -27,8 +27,8 @@ import Testing
             scene.server.backend.advance(by: .seconds(121))
             try await expectEqual(scene.send(.delete, erase, admin).status, 204)
             let kept = try await scene.send(.get, payout, admin).json
-            #expect(kept["requestedByName"].string == "olga")
-            #expect(kept["bankAccount"].string == "DE02 1203")
+            expectEqual(kept["requestedByName"].string, "olga")
+            expectEqual(kept["bankAccount"].string, "DE02 1203")
         }
     }
 
@@ -81,7 +81,7 @@ import Testing
             for (section, member) in [
                 ("ticketTypes", "name"), ("matchingPledges", "sponsor"), ("offlineGifts", "note"),
             ] {
-                #expect(export[section].array?.last?[member].string?.hasPrefix("quixote") == true, "\(section)")
+                expectEqual(export[section].array?.last?[member].string?.hasPrefix("quixote"), true, "\(section)")
             }
 
             try await expectEqual(
@@ -92,7 +92,7 @@ import Testing
             try await expectEqual(scene.tables(containing: "quixote"), [])
             let copy = #"{"name": "A well", "currency": "USD", "slug": "quixote-slug"}"#
             let refusal = try await scene.send(.post, "/v1/events", scene.client.user("carl").accessToken, copy)
-            #expect(refusal.json["errors"].array?.first?["code"].string == "taken", "\(refusal.text)")
+            expectEqual(refusal.json["errors"].array?.first?["code"].string, "taken", "\(refusal.text)")
         }
     }
 }

@@ -45,7 +45,7 @@ import Testing
             let books = "/v1/organizations/\(scene.organizer.id)"
             let gift = try await scene.client.send(.get, books + "/gifts", as: scene.organizer).json["items"].array?
                 .first
-            #expect(gift?["method"].string == "card")
+            expectEqual(gift?["method"].string, "card")
             #expect(gift?["gatewayMethod"].string == (title == "Card" ? nil : method))
             for file in ["/gifts.csv", "/books.csv"] {
                 let text = try await scene.client.send(.get, books + file, as: scene.organizer).text

@@ -26,7 +26,7 @@ import Testing
             expect(try await client.send(.get, "/v1/backup").json["unverifiedSince"].string != nil)
             try await expectEqual(client.send(.get, uri).json["warnings"].array?.count, 1)
             let refusal = try await client.send(.post, uri + "/approve", body: #"{"override": true}"#)
-            #expect(refusal.code == "payout-uncovered")
+            expectEqual(refusal.code, "payout-uncovered")
 
             try await expectEqual(client.send(.post, "/v1/verify").status, 200)
             _ = try await database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
@@ -65,12 +65,12 @@ import Testing
             let warnings = try await client.send(.get, uri).json["warnings"].array ?? []
             let warning = try #require(warnings.first { $0["code"].string == "override-needed" })
             let detail = try #require(warning["detail"].string)
-            #expect(warning["reason"].string == reason)
-            #expect(warnings.count == 1)
+            expectEqual(warning["reason"].string, reason)
+            expectEqual(warnings.count, 1)
             try await expectEqual(world.get(uri).json["warnings"].array, [])
             let refusal = try await client.send(.post, uri + "/approve")
-            #expect(refusal.code == "override-needed")
-            #expect(refusal.json["detail"].string == detail)
+            expectEqual(refusal.code, "override-needed")
+            expectEqual(refusal.json["detail"].string, detail)
 
             let admin = try await client.user("carl")
             try await world.setRole("admin", of: admin)
@@ -79,8 +79,8 @@ import Testing
             #expect(page.text.contains(detail))
             try await expectEqual(browser.send(page.form(), ["step": "approve", "override": "on"]).status, 200)
             let paid = try await client.send(.post, uri + "/pay", body: #"{"bankReference": "B-1"}"#)
-            #expect(paid.json["status"].string == "paid")
-            #expect(paid.json["overriddenBy"].string == admin.id)
+            expectEqual(paid.json["status"].string, "paid")
+            expectEqual(paid.json["overriddenBy"].string, admin.id)
         }
     }
 }

@@ -43,10 +43,10 @@ import Testing
             try await expectEqual(scene.patch(made, #"{"amount": 30}"#).status, 422)
             try await expectEqual(scene.patch(made, #"{"allocations": [{"eventId": "5", "amount": 900}]}"#).status, 422)
             let changed = try await scene.patch(made, #"{"amount": 900}"#)
-            #expect(changed.json["amount"].int == 900)
-            #expect(changed.json["nextAt"] == date)
+            expectEqual(changed.json["amount"].int, 900)
+            expectEqual(changed.json["nextAt"], date)
             try await Self.renew(scene)
-            #expect(scene.charges == [500, 900])
+            expectEqual(scene.charges, [500, 900])
         }
     }
 
@@ -61,16 +61,16 @@ import Testing
             try await expectEqual(scene.payments().count, 2)
 
             let change = try await Self.changeCard(scene, made)
-            #expect(change.status == 202)
-            #expect(scene.sessions.last?.parameters.amount == nil)
+            expectEqual(change.status, 202)
+            expectNil(scene.sessions.last?.parameters.amount)
             try scene.pay(change)
             try await expectEqual(scene.callBack(try #require(scene.sessions.last)), 200)
             let listed = try await scene.get("/v1/users/me/recurring-gifts")["items"].array?.first
-            #expect(listed?["cardChange"].string == "succeeded")
-            #expect(listed?["status"].string == "paused")
+            expectEqual(listed?["cardChange"].string, "succeeded")
+            expectEqual(listed?["status"].string, "paused")
             try await expectEqual(scene.patch(made, #"{"status": "active"}"#).status, 200)
             try await Self.renew(scene)
-            #expect(scene.charges == [500, 500])
+            expectEqual(scene.charges, [500, 500])
         }
     }
 
@@ -85,7 +85,7 @@ import Testing
             try await expectEqual(scene.follow(made)["nextAction"], second.json["nextAction"])
             try await Self.renew(scene)
             try await expectEqual(scene.follow(made)["cardChange"].string, "expired")
-            #expect(scene.charges == [500, 500])
+            expectEqual(scene.charges, [500, 500])
         }
     }
 
@@ -96,7 +96,7 @@ import Testing
             try scene.pay(try await Self.changeCard(scene, made))
             try await scene.pass(20, steps: 2)
             try await Self.renew(scene)
-            #expect(scene.charges == [2_000, 500])
+            expectEqual(scene.charges, [2_000, 500])
             try await expectEqual(scene.get("/v1/wallet")["balances"].array?.first?["amount"].int, 1_500)
         }
     }
@@ -111,7 +111,7 @@ import Testing
             try await Self.renew(scene)
             try await expectEqual(scene.follow(made)["pausedBecause"].string, "disputed")
             expect(try await scene.notifications().contains("recurring-gift-disputed"))
-            #expect(scene.charges == [500])
+            expectEqual(scene.charges, [500])
         }
     }
 
@@ -125,7 +125,7 @@ import Testing
             expect(try await !scene.notifications().contains("recurring-gift-failed"))
             scene.world.renewKey()
             try await Self.renew(scene, after: 86_400)
-            #expect(scene.charges == [500, 500])
+            expectEqual(scene.charges, [500, 500])
         }
     }
 

@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -13,9 +14,9 @@ import Testing
             let isKept = state == .paid || state == .disputeWon || state == .cancelled
             let kept: Int64 = isKept ? 4_000 : state == .partlyRefunded ? 2_500 : 0
             let toWallet: Int64 = state.endsInWallet ? 4_000 : 0
-            #expect(books.paid == 4_000)
-            #expect(books.kept == kept)
-            #expect(books.toWallet == toWallet)
+            expectEqual(books.paid, 4_000)
+            expectEqual(books.kept, kept)
+            expectEqual(books.toWallet, toWallet)
 
             try await Self.expectDonorPages(of: gift, books, scene)
             try await scene.expectWallet(books)
@@ -36,7 +37,7 @@ import Testing
         try await StatementScene.run { scene in
             let body = Self.body(0, from: PaymentState.free.card, scene)
             let response = try await scene.site.post("/v1/donations", body, as: scene.site.dora)
-            #expect(response.status == 422, "\(response.text)")
+            expectEqual(response.status, 422, "\(response.text)")
         }
     }
 
@@ -98,7 +99,7 @@ import Testing
             // The gateway keeps one per cent, also after a refund.
             let fee = "card fee \(Dollars.exact(books.paid / 100))"
             let isByCard = !books.wallet.contains { $0.kind == .donation }
-            #expect(page.text.contains(fee) == isByCard, "\(page.text)")
+            expectEqual(page.text.contains(fee), isByCard, "\(page.text)")
             scene.expectRow(page.text.replacing(fee, with: "", maxReplacements: 1), books, format: Dollars.short)
             #expect(page.html.contains(#"<b class="num">\#(kept)</b>"#), "\(page.text)")
             #expect(page.text.contains("\(Dollars.short(books.paid)) given") == (books.returned > 0), "\(page.text)")
@@ -106,7 +107,7 @@ import Testing
         let summary = try await scene.organizerPage(donor).text
         let given = summary.firstMatch(of: #/Given, in 1 gift \$?(\d+) /#).map { String($0.1) }
         let dollars = String(books.kept / 100)
-        #expect(given == dollars, "\(summary)")
+        expectEqual(given, dollars, "\(summary)")
         let donors = try await scene.organizerPage(root + "/donors").text
         #expect(donors.contains("Name of dora"), "\(donors)")
         Dollars.check(donors, exactly: [books.kept])
@@ -124,16 +125,16 @@ import Testing
             ("Amount", books.paid), ("Refunded", books.refunded), ("Charged back", books.chargedBack),
             ("Net", books.kept),
         ]
-        for (column, amount) in columns { #expect(gifts[0][column] == Dollars.decimal(amount), "\(column)") }
+        for (column, amount) in columns { expectEqual(gifts[0][column], Dollars.decimal(amount), "\(column)") }
         var status = "received"
         if books.refunded > 0 { status = books.kept > 0 ? "partly refunded" : "refunded" }
         if books.chargedBack > 0 { status = "charged back" }
-        #expect(gifts[0]["Status"] == status)
+        expectEqual(gifts[0]["Status"], status)
 
         let donors = try await scene.table(root + "/donors.csv")
         try #require(donors.count == 1, "\(donors)")
         let given = donors[0]["Given"] == "0" ? "0.00" : donors[0]["Given"]
-        #expect(given == Dollars.decimal(books.kept))
+        expectEqual(given, Dollars.decimal(books.kept))
 
         let id = try #require(gifts[0]["Gift ID"])
         let refundPage = try await scene.organizerPage("/organize/\(scene.event)/gifts/\(id.dropFirst())").text
@@ -145,12 +146,12 @@ import Testing
     private static func expectMails(in state: PaymentState, _ books: BookedMoney, _ scene: StatementScene) throws {
         let receipts = scene.mails("donation-receipt")
         let total = "Total: " + Dollars.short(books.paid)
-        #expect(receipts.count == 1)
+        expectEqual(receipts.count, 1)
         #expect(receipts.allSatisfy { $0.contains(total) })
         // The receipt was mailed before anything went back.
         let attached: [[Int64]] = try scene.attachedPDFs("donation-receipt").map { Dollars.figures(in: $0) }
         let expected: [[Int64]] = [[books.paid, books.paid]]
-        #expect(attached == expected)
+        expectEqual(attached, expected)
 
         let refunds = scene.mails("refund", "refund-to-wallet")
         #expect(refunds.isEmpty == (books.refunded == 0))
@@ -166,7 +167,7 @@ import Testing
         // The cause's share and the total, then the returned and the remaining amount.
         var figures: [Int64] = [books.paid, books.paid]
         if books.returned > 0 { figures += [books.returned, books.kept] }
-        #expect(Dollars.figures(in: receipt) == figures, "\(receipt)")
+        expectEqual(Dollars.figures(in: receipt), figures, "\(receipt)")
     }
 
     private static func expectYearlyStatements(_ books: BookedMoney, _ scene: StatementScene) async throws {
@@ -181,8 +182,8 @@ import Testing
         let mails = scene.mails("yearly-statement")
         var documents = try scene.attachedPDFs("yearly-statement")
         let count = books.kept > 0 ? 1 : 0
-        #expect(mails.count == count)
-        #expect(documents.count == count)
+        expectEqual(mails.count, count)
+        expectEqual(documents.count, count)
         for mail in mails { Dollars.check(mail, exactly: [books.kept]) }
 
         documents.append(try await scene.pdf("/v1/users/me/statements/\(scene.organization)"))
@@ -190,6 +191,6 @@ import Testing
         // The gift, the returned amount if any, and the total.
         let figures: [Int64] =
             books.returned > 0 ? [books.paid, books.returned, books.kept] : [books.paid, books.kept]
-        for document in documents { #expect(Dollars.figures(in: document) == figures, "\(document)") }
+        for document in documents { expectEqual(Dollars.figures(in: document), figures, "\(document)") }
     }
 }

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -24,9 +25,9 @@ import Testing
             let paid: Int64 = state.isFree ? 0 : 4_000
             let kept: Int64 = paid / 2 * Int64(Self.validTickets(in: state))
             let toWallet: Int64 = state.endsInWallet ? 4_000 : 0
-            #expect(books.paid == paid)
-            #expect(books.kept == kept)
-            #expect(books.toWallet == toWallet)
+            expectEqual(books.paid, paid)
+            expectEqual(books.kept, kept)
+            expectEqual(books.toWallet, toWallet)
 
             try await Self.expectBuyerPages(of: sale, in: state, books, scene)
             try await scene.expectWallet(books)
@@ -52,7 +53,7 @@ import Testing
             try await scene.settle()
             let after = try await scene.books(LedgerAccount.eventSales)
             let refunded = after.refunded - before.refunded
-            #expect(refunded == 1_000)
+            expectEqual(refunded, 1_000)
             Dollars.check(question.text, exactly: [refunded])
             Dollars.check(result.text, exactly: [refunded])
         }
@@ -168,7 +169,7 @@ import Testing
         let valid = validTickets(in: state)
         let page = try await scene.organizerPage("/organize/\(scene.event)/guests").text
         let expected = page.matches(of: #/Expected/#).count
-        #expect(expected == valid, "\(page)")
+        expectEqual(expected, valid, "\(page)")
         // The tickets of a cancelled event may be called cancelled although their money went back.
         #expect(state == .cancelled || page.contains("Refunded") == (books.refunded > 0), "\(page)")
         #expect(page.contains("Payment disputed") == (state == .disputed), "\(page)")
@@ -177,9 +178,9 @@ import Testing
         let rows = try await scene.table("/organize/\(scene.event)/guests.csv")
         let prices: [String] = rows.compactMap { $0["Price"] }
         let price = Dollars.decimal(books.paid / 2)
-        #expect(prices == [price, price])
+        expectEqual(prices, [price, price])
         let validRows = rows.filter { $0["Status"] == "valid" }
-        #expect(validRows.count == valid, "\(rows)")
+        expectEqual(validRows.count, valid, "\(rows)")
     }
 
     /// Ticket money is neither raised nor a gift.
@@ -203,7 +204,7 @@ import Testing
     private static func expectMails(in state: PaymentState, _ books: BookedMoney, _ scene: StatementScene) {
         let tickets = scene.mails("tickets")
         let total = "Total: " + Dollars.short(books.paid)
-        #expect(tickets.count == 1)
+        expectEqual(tickets.count, 1)
         #expect(state.isFree || tickets.allSatisfy { $0.contains(total) })
         let refunds = scene.mails("tickets-refunded", "tickets-cancelled", "refund-to-wallet")
         let isTold = books.refunded > 0 || state == .freeAndReturned || state == .freeAndCancelled
@@ -223,13 +224,13 @@ import Testing
         // A free ticket has a word in place of its price.
         let price: [Int64] = books.paid > 0 ? [books.paid / 2] : []
         let paper = try await scene.pdf("/v1/tickets/\(sale.ticket)/paper")
-        #expect(Dollars.figures(in: paper) == price, "\(paper)")
+        expectEqual(Dollars.figures(in: paper), price, "\(paper)")
         let isValid = validTickets(in: state) == 2
         #expect(paper.contains(/(not|no longer) valid/) != isValid, "\(paper)")
         // Both tickets were mailed while they were valid.
         let attached: [[Int64]] = try scene.attachedPDFs("tickets").map { Dollars.figures(in: $0) }
         // The receipt has the line of the sale, and its total.
         let expected: [[Int64]] = [price + price] + (books.paid > 0 ? [[books.paid, books.paid]] : [])
-        #expect(attached == expected)
+        expectEqual(attached, expected)
     }
 }

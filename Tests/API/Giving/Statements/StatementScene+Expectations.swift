@@ -1,4 +1,5 @@
 import Domain
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -36,9 +37,9 @@ extension StatementScene {
         #expect(page.contains("Balance \(Dollars.exact(balance)) "), "\(page)")
         let listed: [String] = page.matches(of: #/[+−]\$\d+\.\d\d/#).map { String($0.output) }.sorted()
         let booked: [String] = books.walletChanges.map { ($0 > 0 ? "+" : "") + Dollars.exact($0) }.sorted()
-        #expect(listed == booked, "\(page)")
+        expectEqual(listed, booked, "\(page)")
         let hasGift = books.wallet.contains { $0.kind == .donation }
-        #expect(page.contains("Gift: Roofs") == hasGift, "\(page)")
+        expectEqual(page.contains("Gift: Roofs"), hasGift, "\(page)")
         #expect(page.contains("Refund") == (books.toWallet > 0), "\(page)")
         for text in ["You owe", "held for", "on its way", "to your payment method"] {
             #expect(!page.contains(text), "\(page)")
@@ -100,8 +101,8 @@ extension StatementScene {
             paid += Int64(row.array?.first?.int ?? 0)
             returned += Int64(row.array?.last?.int ?? 0)
         }
-        #expect(paid == books.paid, "\(response.text)")
-        #expect(returned == books.returned, "\(response.text)")
+        expectEqual(paid, books.paid, "\(response.text)")
+        expectEqual(returned, books.returned, "\(response.text)")
     }
 
     /// Checks both inboxes, and that no mail of any kind has an amount that the ledger lacks.

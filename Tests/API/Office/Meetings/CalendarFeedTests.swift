@@ -22,10 +22,10 @@ import Testing
 
             let feed = try await client.send(.get, Self.path(of: url), [.authorization: ""])
             let lines = CalendarLines(feed.text)
-            #expect(feed.headers[.contentType] == "text/calendar; charset=utf-8; method=PUBLISH")
-            #expect(lines.line("SUMMARY") == "SUMMARY:Board")
-            #expect(lines.count("ATTENDEE") == 0)
-            #expect(lines.line("ORGANIZER")?.hasSuffix(":mailto:gala@localhost") == true)
+            expectEqual(feed.headers[.contentType], "text/calendar; charset=utf-8; method=PUBLISH")
+            expectEqual(lines.line("SUMMARY"), "SUMMARY:Board")
+            expectEqual(lines.count("ATTENDEE"), 0)
+            expectEqual(lines.line("ORGANIZER")?.hasSuffix(":mailto:gala@localhost"), true)
             _ = try await client.send(.put, world.path + "/rsvp", as: world.ada, body: #"{"answer": "rejected"}"#)
             expectEqual(CalendarLines(try await client.send(.get, Self.path(of: url)).text).count("UID"), 0)
 
@@ -43,7 +43,7 @@ import Testing
             let id = try await world.client.send(.post, "/v1/meetings", as: world.ada, body: body).json["id"].string
             for (path, method) in [(world.path, "REQUEST"), ("/v1/meetings/\(id ?? "")", "PUBLISH")] {
                 let file = try await world.client.send(.get, path + "/calendar.ics", as: world.ada)
-                #expect(CalendarLines(file.text).line("METHOD") == "METHOD:" + method)
+                expectEqual(CalendarLines(file.text).line("METHOD"), "METHOD:" + method)
             }
         }
     }

@@ -25,7 +25,7 @@ import Testing
             let generated = "Gus has declined. https://calendar.google.com/calendar/"
             try await expectEqual(world.messages(after: [Self.declined], text: generated).count, 1)
             let both = try await world.messages(after: [Self.declined, #"COMMENT:Sorry\n"#], text: "Sorry")
-            #expect(both == ["Sorry", "I am ill."])
+            expectEqual(both, ["Sorry", "I am ill."])
         }
     }
 
@@ -54,7 +54,7 @@ import Testing
             ]
             for (event, words) in cases {
                 let newest = try await world.messages(after: event).first
-                #expect(newest?.contains(words) == true, "\(words)")
+                expectEqual(newest?.contains(words), true, "\(words)")
             }
             try await expectEqual(world.notices("answered", of: world.olga), ["Gus has declined: Board (2090-01-09)"])
         }

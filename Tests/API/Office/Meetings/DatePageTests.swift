@@ -25,7 +25,7 @@ import Testing
                 ("q=GUS", true), ("q=ada", false),
             ] {
                 let text = try await olga.open(world.page + "/attendees?" + query).text
-                #expect(text.contains("Gus " + InvitationSite.guest) == isListed, "\(query)")
+                expectEqual(text.contains("Gus " + InvitationSite.guest), isListed, "\(query)")
             }
 
             try await gus.submit(link, ["answer": "accepted", "dates": "all"]).text.expect(has: "Gus : Coming")
@@ -80,13 +80,13 @@ import Testing
 
             try await olga.submit(world.page + "/attendees", ["people": "all@example.org"])
             let whole = try await guest.open(world.guestPage(of: "all@example.org") + "/dates").text
-            #expect(whole.ranges(of: "January 2090").count == 5, "\(whole)")
+            expectEqual(whole.ranges(of: "January 2090").count, 5, "\(whole)")
 
             let later = try await world.client.send(.get, world.path, as: world.olga).json["nextId"].string ?? ""
             let body = #"{"attendees": [{"email": "late@example.org", "name": "Late"}]}"#
             _ = try await world.client.send(.post, "/v1/meetings/\(later)/attendees", as: world.olga, body: body)
             let partial = try await guest.open(world.guestPage(of: "late@example.org") + date(2)).text
-            #expect(partial.ranges(of: "January 2090").count == 3, "\(partial)")
+            expectEqual(partial.ranges(of: "January 2090").count, 3, "\(partial)")
             #expect(!partial.contains("Salaries"), "\(partial)")
 
             try await olga.submit(world.page + "/cancel", [:])
@@ -113,7 +113,7 @@ import Testing
             let form = try await olga.open(editor).form()
             try await olga.submit(editor, ["agenda": "The roof"])
             let conflict = try await olga.send(form, ["agenda": "The cellar"])
-            #expect(conflict.status == 409)
+            expectEqual(conflict.status, 409)
             #expect(conflict.html.contains("The roof"))
             #expect(conflict.html.contains("The cellar"))
             let text = try await olga.send(form, ["minutes": "No quorum", "step": "cancel"]).text
@@ -145,7 +145,7 @@ extension InvitationSite {
 extension Browser {
     @discardableResult fileprivate func submit(_ address: String, _ typed: [String: String]) async throws -> Window {
         let page = try await send(open(address).form(), typed)
-        #expect(page.status == 200, "\(address): \(page.text)")
+        expectEqual(page.status, 200, "\(address): \(page.text)")
         return page
     }
 }

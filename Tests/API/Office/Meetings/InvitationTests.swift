@@ -14,11 +14,11 @@ import Testing
         try await InvitationSite.test { world in
             let invitation = try await world.newest("invited")
             #expect(invitation.text.contains("Content-Type: text/calendar; charset=utf-8; method=REQUEST"))
-            #expect(invitation.calendar.line("SEQUENCE") == "SEQUENCE:0")
-            #expect(invitation.calendar.count("ATTENDEE") == 1)
+            expectEqual(invitation.calendar.line("SEQUENCE"), "SEQUENCE:0")
+            expectEqual(invitation.calendar.count("ATTENDEE"), 1)
             let adas = try await world.newest("invited", to: InvitationSite.adasAddress).calendar
             #expect(adas.line("ORGANIZER") != invitation.calendar.line("ORGANIZER"))
-            #expect(adas.line("ATTENDEE")?.hasSuffix(":mailto:ada@example.org") == true)
+            expectEqual(adas.line("ATTENDEE")?.hasSuffix(":mailto:ada@example.org"), true)
 
             let rsvp = "/v1/rsvps/" + invitation.token(after: "/rsvps/")
             try await expectEqual(world.client.send(.put, rsvp, body: #"{"answer": "accepted"}"#).status, 200)
@@ -27,14 +27,14 @@ import Testing
             try await expectEqual(world.newest("changed").calendar.line("ATTENDEE")?.contains("=ACCEPTED"), true)
             try await world.change(#"{"start": "2090-01-03T10:00"}"#)
             let moved = try await world.newest("changed").calendar
-            #expect(moved.line("ATTENDEE")?.contains("=NEEDS-ACTION") == true)
-            #expect(moved.line("DTSTART") == "DTSTART:20900103T090000Z")
+            expectEqual(moved.line("ATTENDEE")?.contains("=NEEDS-ACTION"), true)
+            expectEqual(moved.line("DTSTART"), "DTSTART:20900103T090000Z")
 
             _ = try await world.client.send(.post, world.path + "/cancel", as: world.olga)
             let cancelled = try await world.newest("cancelled").calendar
-            #expect(cancelled.line("METHOD") == "METHOD:CANCEL")
-            #expect(cancelled.line("SEQUENCE") == "SEQUENCE:3")
-            #expect(cancelled.line("UID") == invitation.calendar.line("UID"))
+            expectEqual(cancelled.line("METHOD"), "METHOD:CANCEL")
+            expectEqual(cancelled.line("SEQUENCE"), "SEQUENCE:3")
+            expectEqual(cancelled.line("UID"), invitation.calendar.line("UID"))
             try await expectEqual(world.site.mails(to: Self.guest).count, 4)
             try await expectEqual(world.notices("changed", of: world.ada).count, 2)
             for kind in ["invited", "changed", "cancelled"] {
@@ -130,8 +130,8 @@ import Testing
             try await expectEqual(world.notices("answered", of: world.olga), ["Gus has declined: Board (2090-01-09)"])
             let path = "/v1/rsvps/\(invitation.token(after: "/rsvps/"))/calendar.ics"
             let file = CalendarLines(try await world.client.send(.get, path).text)
-            #expect(file.line("RECURRENCE-ID") == "RECURRENCE-ID;TZID=Europe/Berlin:20900109T100000")
-            #expect(file.all.filter { $0.hasPrefix("ATTENDEE") }.map { $0.contains("=DECLINED") } == [false, true])
+            expectEqual(file.line("RECURRENCE-ID"), "RECURRENCE-ID;TZID=Europe/Berlin:20900109T100000")
+            expectEqual(file.all.filter { $0.hasPrefix("ATTENDEE") }.map { $0.contains("=DECLINED") }, [false, true])
         }
     }
 

@@ -155,10 +155,10 @@ import Testing
                 ifMatch: tag,
                 body: #"{"location": "Hall"}"#
             )
-            #expect(third.json["previousId"].string == id)
+            expectEqual(third.json["previousId"].string, id)
             (id, tag) = (third.json["id"].string ?? "", third.headers[.eTag])
             let ended = try await world.client.send(.delete, following("03-06"), as: world.olga, ifMatch: tag)
-            #expect(ended.json["recurrence"].string == "FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=2")
+            expectEqual(ended.json["recurrence"].string, "FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=2")
         }
     }
 }

@@ -26,7 +26,7 @@ import Testing
             let base = String(attendees.address.prefix { $0 != "?" }.dropLast("/attendees".count))
 
             let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, @nobody"])
-            #expect(unknown.status == 422)
+            expectEqual(unknown.status, 422)
             #expect(unknown.text.contains("“nobody” is neither a username nor an email address"))
             let invited = try await ada.send(unknown.form(), ["people": "Gus Grey <gus@example.org>"])
             #expect(invited.text.contains("Gus Grey gus@example.org No answer"), "\(invited.text)")
@@ -97,7 +97,7 @@ import Testing
             let rule = RecurrencePicker.read(&form, start: start, zone: zone)
             expectEqual(rule, (try RecurrenceRule(parsing: text)))
             RecurrencePicker.suggest(rule, start: start, zone: zone, in: &again)
-            #expect(RecurrencePicker.read(&again, start: start, zone: zone) == rule)
+            expectEqual(RecurrencePicker.read(&again, start: start, zone: zone), rule)
         }
         let errors: [(fields: [String: String], name: String)] = [
             (["repeat": "hourly"], "repeat"), (["repeat": "weekly", "on-FR": "yes"], "weekdays"),
@@ -107,8 +107,8 @@ import Testing
         ]
         for (fields, name) in errors {
             var form = Form(for: .nobody, fields)
-            #expect(RecurrencePicker.read(&form, start: start, zone: zone) == nil)
-            #expect(form.faults.map(\.name) == [name])
+            expectNil(RecurrencePicker.read(&form, start: start, zone: zone))
+            expectEqual(form.faults.map(\.name), [name])
         }
     }
 
@@ -120,7 +120,7 @@ import Testing
             .guest(email: "gus@example.org", name: "Gus Grey"), .user(username: "carl@home"),
             .guest(email: "a@b.c", name: "a@b.c"), .guest(email: "d@e.f", name: "d@e.f"), .user(username: "Jo Doe"),
         ]
-        #expect(InviteeList(text).invitees == expected)
+        expectEqual(InviteeList(text).invitees, expected)
 
         // Whatever precedes it on other lines, an address is found once, and never with its delimiters.
         let pieces = ["\"", ",", ";", "<", ">", "@", " ", "\n", "a", "mailto:", "\u{301}", "„"]
@@ -131,7 +131,7 @@ import Testing
                 return pieces[Int(state >> 33) % pieces.count]
             }
             let found = InviteeList(noise.joined() + "\nZ <z@example.org>")
-            #expect(found.invitees.last == .guest(email: "z@example.org", name: "Z"), "\(noise)")
+            expectEqual(found.invitees.last, .guest(email: "z@example.org", name: "Z"), "\(noise)")
         }
     }
 }

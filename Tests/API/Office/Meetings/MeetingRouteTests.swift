@@ -65,13 +65,13 @@ import Testing
                 "durationMinutes": .int(60), "reminderMinutes": .int(1_440), "organizationId": .string(ada.id),
                 "agenda": .string("a\n    b"),
             ]
-            for (name, value) in expected { #expect(created.json[name] == value) }
+            for (name, value) in expected { expectEqual(created.json[name], value) }
 
             let one = uri + "/occurrences/2025-10-28T10%3A00"
             let move = #"{"start": "2025-10-29T09:30", "location": "Hall"}"#
             try await expectEqual(client.send(.patch, one, as: ada, body: move).status, 428)
             let moved = try await client.send(.patch, one, as: ada, ifMatch: created.headers[.eTag], body: move)
-            #expect(moved.json["occurrence"].string == "2025-10-28T10:00", "\(moved.text)")
+            expectEqual(moved.json["occurrence"].string, "2025-10-28T10:00", "\(moved.text)")
             try await expectEqual(client.send(.get, uri, as: ada).headers[.eTag], moved.headers[.eTag])
             try await expectEqual(
                 client.send(.patch, uri, as: ada, ifMatch: created.headers[.eTag], body: "{}").status,
@@ -79,7 +79,7 @@ import Testing
             )
             let listed = try await client.send(.get, uri + "/occurrences?from=2025-10-22T00:00:00Z", as: ada)
             let starts = listed.json["items"].array?.compactMap { $0["startsAt"].string }
-            #expect(starts == ["2025-10-29T08:30:00.000Z", "2025-11-04T09:00:00.000Z"])
+            expectEqual(starts, ["2025-10-29T08:30:00.000Z", "2025-11-04T09:00:00.000Z"])
             try await expectEqual(client.send(.get, uri + "/occurrences/2025-10-29T09:30", as: ada).status, 404)
 
             try await expectEqual(
@@ -93,7 +93,7 @@ import Testing
             try await expectEqual(client.send(.post, uri + "/archive", as: ada).json["status"].string, "archived")
             try await expectEqual(client.patchCurrent(uri, #"{"minutes": "Late"}"#, as: ada).code, "archived")
             let found = try await client.send(.get, "/v1/meetings?status=archived&q=board", as: ada)
-            #expect(found.json["items"].array?.count == 1)
+            expectEqual(found.json["items"].array?.count, 1)
 
             for rule in ["FREQ=HOURLY", "FREQ=WEEKLY;BYDAY=FR", ""] {
                 let refused = try await Self.create(
@@ -101,11 +101,11 @@ import Testing
                     client,
                     as: ada
                 )
-                #expect(refused.status == 422, "\(refused.text)")
-                #expect(refused.code == "unsupported-recurrence", "\(refused.text)")
+                expectEqual(refused.status, 422, "\(refused.text)")
+                expectEqual(refused.code, "unsupported-recurrence", "\(refused.text)")
             }
             let offset = try await Self.create(#""start": "2025-10-21T10:00:00Z""#, client, as: ada)
-            #expect(offset.json["errors"].array?.first?["pointer"].string == "/start")
+            expectEqual(offset.json["errors"].array?.first?["pointer"].string, "/start")
         }
     }
 
@@ -121,10 +121,10 @@ import Testing
             let keyed: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
             let invited = try await client.send(.post, uri + "/attendees", keyed, body: people)
             let items = try #require(invited.json["items"].array, "\(invited.text)")
-            #expect(items.map { $0["name"].string } == ["berta", "Gus"])
+            expectEqual(items.map { $0["name"].string }, ["berta", "Gus"])
             let replay = try await client.send(.post, uri + "/attendees", keyed, body: people)
-            #expect(replay.text == invited.text)
-            #expect(replay.headers[.idempotentReplayed] == "true")
+            expectEqual(replay.text, invited.text)
+            expectEqual(replay.headers[.idempotentReplayed], "true")
             let other = #"{"attendees": [{"username": "ada"}]}"#
             try await expectEqual(
                 client.send(.post, uri + "/attendees", keyed, body: other).code,
@@ -149,12 +149,12 @@ import Testing
             let rating = #"{"rating": 4, "comment": "Short"}"#
             try await expectEqual(client.send(.put, uri + "/feedback", as: berta, body: rating).status, 200)
             let feedback = try await client.send(.get, uri + "/feedback", as: ada)
-            #expect(feedback.json["count"].int == 2)
-            #expect(feedback.json["average"] == .fraction(4.5))
+            expectEqual(feedback.json["count"].int, 2)
+            expectEqual(feedback.json["average"], .fraction(4.5))
             #expect(!feedback.text.contains("berta") && !feedback.text.contains(berta.id))
 
             let export = try await client.send(.get, "/v1/users/me/export", as: berta).json["meetingInvitations"]
-            #expect(export.array?.first?["feedback"].array?.first?["comment"].string == "Short")
+            expectEqual(export.array?.first?["feedback"].array?.first?["comment"].string, "Short")
         }
     }
 

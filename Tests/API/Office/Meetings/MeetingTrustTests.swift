@@ -21,7 +21,7 @@ import Testing
     @Test func aNameIsShownOnlyAfterItsUserAccepts() async throws {
         try await InvitationSite.test { world in
             let invited = try await world.items("attendees")[0]
-            #expect(invited["name"].string == "ada")
+            expectEqual(invited["name"].string, "ada")
             try await world.answer("rejected", as: world.ada)
             try await expectEqual(world.notices("answered", of: world.olga), ["ada has declined: Board"])
             let path = world.path + "/attendees/\(invited["id"].string ?? "")/rsvp"
@@ -71,7 +71,7 @@ import Testing
                     guard case .bytes(let bytes) = row.entry.content else { return false }
                     return (row.key + bytes).firstRange(of: Array(text.utf8)) != nil
                 }
-                #expect(rows.map(\.key) == [], "\(text)")
+                expectEqual(rows.map(\.key), [], "\(text)")
             }
         }
     }
@@ -92,7 +92,7 @@ import Testing
                 try await expectEqual(world.client.send(.get, path, as: world.ada).status, 404)
             }
             let feed = try await world.client.send(.get, CalendarFeedTests.path(of: url))
-            #expect(feed.status == 200)
+            expectEqual(feed.status, 200)
             #expect(!feed.text.contains("Outing"))
             try await world.site.advance(seconds: 4 * 86_400)
             let admin: HTTPFields = [.authorization: "Bearer " + (try await world.site.server.adminToken())]
@@ -101,8 +101,8 @@ import Testing
                 "cancelled"
             )
             let mails = try await world.site.mails(to: "jo@example.org")
-            #expect(mails.map(\.kind) == ["meeting-invited", "meeting-cancelled"])
-            #expect(mails.map { $0.calendar.all.contains("DESCRIPTION:Cheap pills") } == [true, false])
+            expectEqual(mails.map(\.kind), ["meeting-invited", "meeting-cancelled"])
+            expectEqual(mails.map { $0.calendar.all.contains("DESCRIPTION:Cheap pills") }, [true, false])
         }
     }
 

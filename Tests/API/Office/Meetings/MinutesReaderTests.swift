@@ -46,7 +46,7 @@ import Testing
             try await expectMinutes(areShown: true)
 
             let cancelledByAdmin = try await client.send(.post, meeting + "/cancel")
-            #expect(cancelledByAdmin.status == 200)
+            expectEqual(cancelledByAdmin.status, 200)
             #expect(!cancelledByAdmin.text.contains("Zebra"))
             expect(try await client.send(.get, meeting, as: ada).text.contains("Zebra"))
         }
@@ -58,9 +58,9 @@ import Testing
             .guest(email: "jo@example.org", name: "Doe, Jo"), .guest(email: "gus@example.org", name: "Grey, Gus"),
             .user(username: "berta"),
         ]
-        #expect(list.invitees == expected)
+        expectEqual(list.invitees, expected)
         #expect(list.ambiguous.isEmpty)
-        #expect(InviteeList("berta, carl").invitees == [.user(username: "berta"), .user(username: "carl")])
+        expectEqual(InviteeList("berta, carl").invitees, [.user(username: "berta"), .user(username: "carl")])
     }
 
     @Test(arguments: [
@@ -69,17 +69,17 @@ import Testing
     ])
     func aWordAmongAddressesIsNotTakenForAUsername(text: String) {
         let list = InviteeList(text)
-        #expect(list.ambiguous.first == "Doe")
-        #expect(list.invitees.count == 1)
+        expectEqual(list.ambiguous.first, "Doe")
+        expectEqual(list.invitees.count, 1)
     }
 
     @Test func neitherAUsernameNorANameIsGuessed() {
-        #expect(InviteeList("berta, Gus Grey <gus@example.org>").ambiguous == ["berta"])
-        #expect(InviteeList("Doe, Jo").ambiguous == ["Doe", "Jo"])
+        expectEqual(InviteeList("berta, Gus Grey <gus@example.org>").ambiguous, ["berta"])
+        expectEqual(InviteeList("Doe, Jo").ambiguous, ["Doe", "Jo"])
     }
 
     @Test func anAddressInADisplayNameIsNotInvited() {
         let list = InviteeList("\"jo@old.example\" <jo@new.example>")
-        #expect(list.invitees == [.guest(email: "jo@new.example", name: "jo@new.example")])
+        expectEqual(list.invitees, [.guest(email: "jo@new.example", name: "jo@new.example")])
     }
 }

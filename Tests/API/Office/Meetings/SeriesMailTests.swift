@@ -16,7 +16,7 @@ import Testing
                 let mail = try await world.newest("changed")
                 #expect(mail.text.contains(mail.token(after: "/rsvps/") + "/dates/2090-01-09T10:00"))
                 let statuses = try SchedulingMessage(mail: mail.text)?.instances().map(\.status)
-                #expect(statuses == ["ACCEPTED", "NEEDS-ACTION", "ACCEPTED", "ACCEPTED"])
+                expectEqual(statuses, ["ACCEPTED", "NEEDS-ACTION", "ACCEPTED", "ACCEPTED"])
             }
         }
     }
@@ -47,8 +47,8 @@ import Testing
             let id = try await world.guestRecord()["id"].string ?? ""
             _ = try await world.client.send(.delete, world.path + "/attendees/" + id, as: world.olga)
             let removal = try await world.newest("cancelled").calendar
-            #expect(removal.line("SEQUENCE") == "SEQUENCE:1")
-            #expect(removal.line("STATUS") == nil)
+            expectEqual(removal.line("SEQUENCE"), "SEQUENCE:1")
+            expectNil(removal.line("STATUS"))
 
             try await world.site.advance(seconds: days * 86_400)
             let olga = try await world.client.again("olga", id: world.olga.id)

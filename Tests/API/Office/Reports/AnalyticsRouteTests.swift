@@ -22,25 +22,26 @@ import Testing
 
             let dashboard = try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: olga).json
             let row = try #require(dashboard["events"].array?.first)
-            #expect(row["id"].string == site.event)
-            #expect(row["name"].string == Site.eventName)
+            expectEqual(row["id"].string, site.event)
+            expectEqual(row["name"].string, Site.eventName)
             let counts = ["gifts", "sold", "used", "available", "openRefunds"].map { row[$0].int }
-            #expect(counts == [2, 2, 1, nil, 0])
-            #expect(row["raised"]["amount"].int == 1_000)
+            expectEqual(counts, [2, 2, 1, nil, 0])
+            expectEqual(row["raised"]["amount"].int, 1_000)
 
             _ = try await site.make("/v1/donations/\(donation)/refunds", "{}", as: olga)
             let at = try #require(dashboard["at"].string)
             let totals = try await client.send(.get, "/v1/events/\(site.event)/totals?at=\(at)", as: olga).json
-            #expect(totals["raised"]["amount"].int == 1_000)
+            expectEqual(totals["raised"]["amount"].int, 1_000)
             let analytics = try await client.send(.get, "/v1/events/\(site.event)/analytics", as: olga).json
             let day = try #require(analytics["days"].array?.first)
-            #expect(
-                [day["gifts"], day["raised"]["amount"], day["tickets"], day["sales"]["amount"]].map(\.int) == [
+            expectEqual(
+                [day["gifts"], day["raised"]["amount"], day["tickets"], day["sales"]["amount"]].map(\.int),
+                [
                     2, 500, 2, 0,
                 ]
             )
-            #expect(analytics["attendance"]["used"].int == 1)
-            #expect(analytics["ages"].array?.isEmpty == true)
+            expectEqual(analytics["attendance"]["used"].int, 1)
+            expectEqual(analytics["ages"].array?.isEmpty, true)
 
             try await expectEqual(
                 client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: site.dora).status,

@@ -26,18 +26,19 @@ import Testing
             let query =
                 #"select donor, message, sum(amount) as given\r\n\tfrom gifts where at >= :from group by donor, message, currency"#
             let answer = try await post("/v1/queries", #"{"query": "\#(query)", "timeZone": "Asia/Tokyo"}"#)
-            #expect(answer.json["rows"] == .array([.array([.string("Name of ada"), .null, .int(1_250)])]))
-            #expect(
-                answer.json["columns"].array?.last == .object(["name": .string("given"), "type": .string("money")])
+            expectEqual(answer.json["rows"], .array([.array([.string("Name of ada"), .null, .int(1_250)])]))
+            expectEqual(
+                answer.json["columns"].array?.last,
+                .object(["name": .string("given"), "type": .string("money")])
             )
             let totals = try await client.send(
                 .get,
                 "/v1/events/\(event)/totals?at=\(answer.json["at"].string ?? "")",
                 as: ada
             )
-            #expect(totals.json["raised"]["amount"] == .int(1_250))
+            expectEqual(totals.json["raised"]["amount"], .int(1_250))
             let later = try await post("/v1/queries", #"{"query": "\#(query)", "from": "3000-01-01T00:00:00Z"}"#)
-            #expect(later.json["rows"] == .array([]))
+            expectEqual(later.json["rows"], .array([]))
         }
     }
 
@@ -49,19 +50,19 @@ import Testing
             }
             let wrong = try await post(#""query": "select id,\n  emial from gifts""#)
             let error = try #require(wrong.json["errors"].array?.first)
-            #expect(wrong.status == 422)
-            #expect(wrong.code == "invalid-query")
-            #expect(error["pointer"] == .string("/query"))
-            #expect(error["code"] == .string("unknown-column"))
-            #expect(error["line"] == .int(2))
-            #expect(error["column"] == .int(3))
+            expectEqual(wrong.status, 422)
+            expectEqual(wrong.code, "invalid-query")
+            expectEqual(error["pointer"], .string("/query"))
+            expectEqual(error["code"], .string("unknown-column"))
+            expectEqual(error["line"], .int(2))
+            expectEqual(error["column"], .int(3))
 
             let valid = #""query": "select id from gifts""#
             let period = #""from": "2027-01-02T00:00:00Z", "to": "2027-01-01T00:00:00Z""#
             for (members, pointer) in [(#""timeZone": "Mars/Base""#, "/timeZone"), (period, "/to")] {
                 let answer = try await post("\(valid), \(members)")
-                #expect(answer.status == 422)
-                #expect(answer.json["errors"].array?.first?["pointer"] == .string(pointer))
+                expectEqual(answer.status, 422)
+                expectEqual(answer.json["errors"].array?.first?["pointer"], .string(pointer))
             }
             for (organization, status) in [(ada.id, 200), (bob.id, 403), ("123456", 403)] {
                 try await expectEqual(post(#"\#(valid), "organizationId": "\#(organization)""#).status, status)

@@ -29,7 +29,7 @@ import Testing
         try await Self.organize { browser, reports, client, _ in
             let form = try await browser.open(reports).form()
             let wrong = try await browser.send(form, ["from": "2025-06-30", "to": "2025-06-01", "timeZone": "Mars"])
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("The last day is before the first day."))
             #expect(wrong.text.contains("Please enter a name such as Europe/Berlin."))
 
@@ -86,7 +86,7 @@ import Testing
                 form,
                 ["query": "\r\nselect id,\r\n  mesage from gifts", "step": "save"]
             )
-            #expect(wrong.status == 422)
+            expectEqual(wrong.status, 422)
             #expect(wrong.text.contains("Line 2, column 3:"))
             #expect(wrong.html.contains("<mark>mesage</mark>") && wrong.text.contains("Name : Please fill this in."))
             let query = "select message from gifts where at >= :from and at < :to"
@@ -96,7 +96,7 @@ import Testing
             let editor = try await browser.send(preview.form(), ["name": "Messages", "step": "schedule"])
             editor.text.expect(has: "Cash and cheques are dated at the start of their day", lacks: "Outlook")
             let past = try await browser.send(editor.form(), ["start": "2020-01-01T08:00", "repeat": "once"])
-            #expect(past.status == 422)
+            expectEqual(past.status, 422)
             #expect(past.text.contains("This time has passed"))
             let made = try await browser.send(editor.form(), ["timeZone": "Europe/Berlin"])
             #expect(
@@ -121,7 +121,7 @@ import Testing
             let renamed = try await browser.send(saved, ["name": "Greetings", "step": "save"])
             #expect(renamed.text.contains("The query is saved."))
             let stale = try await browser.send(saved, ["name": "Words", "step": "save"])
-            #expect(stale.status == 409)
+            expectEqual(stale.status, 409)
             #expect(stale.text.contains("It now says: Greetings"))
             try await expectEqual(browser.send(stale.form(), ["step": "save"]).status, 200)
             try await expectEqual(browser.send(saved, ["step": "delete"]).status, 409)

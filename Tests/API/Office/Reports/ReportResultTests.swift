@@ -16,9 +16,9 @@ import Testing
             let text = "select amount from gifts where source != 'cash'"
             let (query, advice) = (#""query": "\#(text)""#, "It is one of wallet, card.")
             let direct = try await world.post("/v1/queries", world.owned(query)).json
-            #expect(direct["warnings"].array?.map { $0["code"].string } == ["impossible-value"])
+            expectEqual(direct["warnings"].array?.map { $0["code"].string }, ["impossible-value"])
             let saved = try await world.post("/v1/report-definitions", world.owned(#""name": "Cash", \#(query)"#))
-            #expect(saved.json["warnings"] == direct["warnings"])
+            expectEqual(saved.json["warnings"], direct["warnings"])
 
             let json = try await world.report(query, "json")
             try await expectEqual(world.get("/v1/reports/\(json)").json["warnings"], direct["warnings"])
@@ -47,7 +47,7 @@ import Testing
             let report = try #require(
                 try await world.get("/v1/reports?scheduleId=\(schedule)").json["items"].array?.first
             )
-            #expect(report["warnings"].array?.map { $0["code"].string } == ["period-ignored"])
+            expectEqual(report["warnings"].array?.map { $0["code"].string }, ["period-ignored"])
             let text = try await world.printedText(report["id"].string ?? "")
             #expect(text.contains("Period: All time") && text.contains("The query ignores the chosen period"))
         }
@@ -111,7 +111,7 @@ import Testing
             let file = try #require(try await world.mails("report-ready", to: "amelie").last?.attachedFiles.first)
             let bytes = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
             try await expectEqual(Data(world.file(id).bytes), bytes)
-            #expect(file.value("Content-Disposition")?.contains("donations-\(id).csv") == true)
+            expectEqual(file.value("Content-Disposition")?.contains("donations-\(id).csv"), true)
         }
     }
 

@@ -26,8 +26,8 @@ import Testing
             }
             let accepted = try await request("csv")
             let path = try #require(accepted.headers[.location])
-            #expect(accepted.status == 202)
-            #expect(accepted.json["status"].string == "queued")
+            expectEqual(accepted.status, 202)
+            expectEqual(accepted.json["status"].string, "queued")
             try await expectEqual(request("csv").headers[.location], path)
             try await expectEqual(client.send(.get, path + "/file", as: ada).code, "not-ready")
             let json = try #require(try await request("json").headers[.location])
@@ -36,32 +36,32 @@ import Testing
 
             let ready = try await client.send(.get, path, as: ada).json
             let file = try await client.send(.get, path + "/file", as: ada)
-            #expect(file.bytes == Array("\u{FEFF}amount,currency,message\r\n12.50,USD,<b>Grüße</b>\r\n".utf8))
-            #expect(ready["rows"].int == 1)
-            #expect(ready["bytes"].int == file.bytes.count)
-            #expect(ready["percent"].int == 100)
-            #expect(file.headers[.contentDisposition]?.hasPrefix("attachment; filename=\"custom-report-") == true)
+            expectEqual(file.bytes, Array("\u{FEFF}amount,currency,message\r\n12.50,USD,<b>Grüße</b>\r\n".utf8))
+            expectEqual(ready["rows"].int, 1)
+            expectEqual(ready["bytes"].int, file.bytes.count)
+            expectEqual(ready["percent"].int, 100)
+            expectEqual(file.headers[.contentDisposition]?.hasPrefix("attachment; filename=\"custom-report-"), true)
             let totals = try await client.send(
                 .get,
                 "/v1/events/\(event)/totals?at=\(ready["at"].string ?? "")",
                 as: ada
             )
-            #expect(totals.json["raised"]["amount"].int == 1_250)
+            expectEqual(totals.json["raised"]["amount"].int, 1_250)
             try await expectEqual(
                 client.send(.get, json + "/file", as: ada).json["rows"].array?.first?.array?.first,
                 .int(1_250)
             )
             expect(try await client.send(.get, pdf + "/file", as: ada).text.hasPrefix("%PDF-"))
             let inbox = try await client.send(.get, "/v1/notifications", as: ada).json["items"].array ?? []
-            #expect(inbox.count { $0["kind"].string == "report-ready" } == 3, "\(inbox)")
+            expectEqual(inbox.count { $0["kind"].string == "report-ready" }, 3, "\(inbox)")
 
             try await expectEqual(client.send(.delete, pdf, as: ada).status, 204)
             try await expectEqual(client.send(.get, "/v1/reports", as: ada).json["items"].array?.count, 2)
             server.backend.advance(by: .seconds(31 * 86_400))
             try await client.runReportJobs()
             let expired = try await client.send(.get, path + "/file", as: ada)
-            #expect(expired.status == 410)
-            #expect(expired.code == "expired")
+            expectEqual(expired.status, 410)
+            expectEqual(expired.code, "expired")
         }
     }
 
@@ -73,7 +73,7 @@ import Testing
             let path = try #require(try await client.send(.post, "/v1/reports", as: ada, body: body).headers[.location])
             try await client.runReportJobs()
             let file = try await client.send(.get, path + "/file", as: ada)
-            #expect(file.headers[.contentDisposition]?.contains("-2025-05-01-to-2025-05-31-") == true)
+            expectEqual(file.headers[.contentDisposition]?.contains("-2025-05-01-to-2025-05-31-"), true)
             expect(try await client.send(.get, "/v1/notifications", as: ada).text.contains("2025-05-01 – 2025-05-31"))
         }
     }
@@ -88,7 +88,7 @@ import Testing
             let first = try await client.send(.get, "/v1/report-definitions?limit=4", as: ada).json
             let cursor = try #require(first["nextCursor"].string)
             let second = try await client.send(.get, "/v1/report-definitions?limit=4&cursor=\(cursor)", as: ada).json
-            #expect(second["items"].array?.map { $0["id"].string } == ["statement", "orders", id])
+            expectEqual(second["items"].array?.map { $0["id"].string }, ["statement", "orders", id])
             expect(try await client.send(.get, "/v1/report-definitions/sales", as: ada).json["query"].string != nil)
 
             let draft =
@@ -96,11 +96,11 @@ import Testing
                 + #""recurrence": "FREQ=DAILY", "period": "all", "recipients": ["\#(ada.id)"]}"#
             let made = try await client.send(.post, "/v1/report-schedules", as: ada, body: draft)
             let schedule = try #require(made.headers[.location], "\(made.text)")
-            #expect(made.status == 201)
-            #expect(made.json["status"].string == "active")
+            expectEqual(made.status, 201)
+            expectEqual(made.json["status"].string, "active")
             let change = #"{"query": "select id from gifts"}"#
             let changed = try await client.send(.patch, path, as: ada, ifMatch: saved.headers[.eTag], body: change)
-            #expect(changed.json["version"].int == 2)
+            expectEqual(changed.json["version"].int, 2)
             try await expectEqual(
                 client.send(.patch, path, as: ada, ifMatch: saved.headers[.eTag], body: change).status,
                 412
@@ -111,16 +111,19 @@ import Testing
             try await client.runReportJobs()
             let list = "/v1/reports?scheduleId=\(made.json["id"].string ?? "")"
             let reports = try await client.send(.get, list, as: ada).json["items"].array ?? []
-            #expect(reports.map { $0["version"].int } == [2])
-            #expect(reports.first?["to"] == made.json["nextAt"])
+            expectEqual(reports.map { $0["version"].int }, [2])
+            expectEqual(reports.first?["to"], made.json["nextAt"])
 
             let tag = try await client.send(.get, schedule, as: ada).headers[.eTag]
             let paused = try await client.send(.patch, schedule, as: ada, ifMatch: tag, body: #"{"status": "paused"}"#)
-            #expect(paused.json["status"].string == "paused")
-            #expect(paused.json["nextAt"] == .null)
+            expectEqual(paused.json["status"].string, "paused")
+            expectEqual(paused.json["nextAt"], .null)
 
             let export = try await client.send(.get, "/v1/users/me/export", as: ada).json
-            #expect(["reports", "reportDefinitions", "reportSchedules"].map { export[$0].array?.count } == [1, 1, 1])
+            expectEqual(
+                ["reports", "reportDefinitions", "reportSchedules"].map { export[$0].array?.count },
+                [1, 1, 1]
+            )
             try await expectComparison(client.send(.delete, "/v1/users/\(ada.id)").status, <, 300)
             try await server.platform.work.workers.drain()
             #expect(!server.backend.contents.contains { (0xBC...0xC7).contains($0.key[3]) })
@@ -151,8 +154,8 @@ import Testing
             let before = server.backend.contents
             for (path, members, pointer) in cases {
                 let answer = try await client.send(.post, "/v1/\(path)", as: ada, body: "{\(members)}")
-                #expect(answer.status == 422, "\(members)")
-                #expect(answer.json["errors"].array?.first?["pointer"].string == pointer, "\(members)")
+                expectEqual(answer.status, 422, "\(members)")
+                expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer, "\(members)")
             }
             for organization in [bob.id, "123456"] {
                 let body = #"{"organizationId": "\#(organization)", "report": "sales", "format": "csv"}"#
@@ -164,7 +167,7 @@ import Testing
                     )
                 }
             }
-            #expect(server.backend.contents == before)
+            expectEqual(server.backend.contents, before)
         }
     }
 }

@@ -24,15 +24,15 @@ import Testing
                     key: "\(content.count)",
                     as: ada
                 )
-                #expect(file.status == 201)
-                #expect(file.json["bytes"].int == content.count)
-                #expect(file.json["name"].string == "Pläne \"a/b\".pdf")
+                expectEqual(file.status, 201)
+                expectEqual(file.json["bytes"].int, content.count)
+                expectEqual(file.json["name"].string, "Pläne \"a/b\".pdf")
                 let download = try await world.download(file.json["id"].string, as: ada)
                 #expect(download.bytes.elementsEqual(content))
-                #expect(download.headers[.contentType] == "application/pdf")
-                #expect(
-                    download.headers[.contentDisposition]
-                        == "attachment; filename=\"Pl_ne _a_b_.pdf\"; filename*=UTF-8''Pl%C3%A4ne%20%22a_b%22.pdf"
+                expectEqual(download.headers[.contentType], "application/pdf")
+                expectEqual(
+                    download.headers[.contentDisposition],
+                    "attachment; filename=\"Pl_ne _a_b_.pdf\"; filename*=UTF-8''Pl%C3%A4ne%20%22a_b%22.pdf"
                 )
             }
         }
@@ -43,11 +43,11 @@ import Testing
             let ada = try await world.client.user("ada")
             for type in ["text/html", "image/svg+xml", "text/javascript", "text/css"] {
                 let file = try await world.upload(name: "a%E2%80%AEgpj.exe", type: type + "; charset=utf-8", as: ada)
-                #expect(file.json["mediaType"].string == type)
-                #expect(file.json["name"].string == "agpj.exe")
+                expectEqual(file.json["mediaType"].string, type)
+                expectEqual(file.json["name"].string, "agpj.exe")
                 let headers = try await world.download(file.json["id"].string, as: ada).headers
-                #expect(headers[.contentType] == "application/octet-stream")
-                #expect(headers[.xContentTypeOptions] == "nosniff")
+                expectEqual(headers[.contentType], "application/octet-stream")
+                expectEqual(headers[.xContentTypeOptions], "nosniff")
             }
         }
     }
@@ -58,7 +58,7 @@ import Testing
             let first = try await world.upload(Self.large, key: "k", as: ada)
             try await expectEqual(world.upload(Self.large, key: "k", as: ada).text, first.text)
             try await expectEqual(world.upload(Self.large + [1], key: "k", as: ada).code, "idempotency-key-reused")
-            #expect(world.storedParts == 5)
+            expectEqual(world.storedParts, 5)
         }
     }
 
@@ -88,7 +88,7 @@ import Testing
             world.server.backend.level = .tickets
             try await expectEqual(world.upload(as: ada).code, "upgrade-not-finished")
             world.server.backend.level = level
-            #expect(world.server.backend.contents == before)
+            expectEqual(world.server.backend.contents, before)
             try await expectEqual(world.upload([1, 2, 3], as: ada).status, 201)
         }
     }
@@ -104,9 +104,9 @@ import Testing
             try await expectEqual(world.upload(as: ada).status, 201)
 
             try await world.runJobs(after: .seconds(86_000))
-            #expect(world.storedParts == 51)
+            expectEqual(world.storedParts, 51)
             try await world.runJobs(after: .seconds(500))
-            #expect(world.storedParts == 1)
+            expectEqual(world.storedParts, 1)
             try await expectEqual(world.download(ids[0], as: ada).status, 200)
             try await expectEqual(world.download(ids[1], as: ada).status, 404)
         }
@@ -121,7 +121,7 @@ import Testing
             )
             for (ids, user) in [([id], bob), ([id, id], ada), ([id, "77"], ada), (["\(staged)"], ada)] {
                 let error = await #expect(throws: DomainError.self) { try await world.raiseCase(with: ids, by: user) }
-                #expect(error?.faults.map(\.pointer) == ["/attachmentIds/\(ids.count - 1)"])
+                expectEqual(error?.faults.map(\.pointer), ["/attachmentIds/\(ids.count - 1)"])
             }
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(id)").status, 404)
 
@@ -130,7 +130,7 @@ import Testing
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(id)").status, 200)
             try await expectEqual(world.download(id, as: bob).status, 404)
             try await world.runJobs(after: AttachmentLimits.stagedLifetime + .seconds(1))
-            #expect(world.storedParts == 1)
+            expectEqual(world.storedParts, 1)
         }
     }
 
@@ -141,11 +141,11 @@ import Testing
             _ = try await world.raiseCase(with: [id], by: ada)
             _ = try await world.upload(name: "unbound.txt", as: ada)
             let export = try await world.client.send(.get, "/v1/users/me/export", as: ada).json
-            #expect(export["attachments"].array?.compactMap { $0["name"].string } == ["bound.txt", "unbound.txt"])
+            expectEqual(export["attachments"].array?.compactMap { $0["name"].string }, ["bound.txt", "unbound.txt"])
             try await expectEqual(world.client.send(.delete, "/v1/users/\(ada.id)").status, 204)
             try await world.runJobs(after: .seconds(1))
             try await world.runJobs(after: .seconds(1))
-            #expect(world.storedParts == 0)
+            expectEqual(world.storedParts, 0)
         }
     }
 

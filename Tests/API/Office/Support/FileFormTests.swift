@@ -28,9 +28,9 @@ import Testing
             Self.body(["text": "a\r\nb", "none": ""], files: files),
             contentType: Self.contentType
         )
-        #expect(form.fields == ["text": "a\r\nb", "none": ""])
-        #expect(form.files.map(\.name) == ["a; b=\"ü\".txt", "empty"])
-        #expect(form.files.map { Array($0.content) } == [Array("\r\n--\r\n\r\n".utf8), []])
+        expectEqual(form.fields, ["text": "a\r\nb", "none": ""])
+        expectEqual(form.files.map(\.name), ["a; b=\"ü\".txt", "empty"])
+        expectEqual(form.files.map { Array($0.content) }, [Array("\r\n--\r\n\r\n".utf8), []])
     }
 
     @Test func discardsFilesWhereverTheChunksEnd() throws {
@@ -39,7 +39,7 @@ import Testing
         for size in 1...whole.count {
             var filter = MultipartForm.FileFilter(delimiter: try MultipartForm.delimiter(in: Self.contentType))
             for start in stride(from: 0, to: whole.count, by: size) { filter.append(whole[start...].prefix(size)) }
-            #expect(filter.body == expected)
+            expectEqual(filter.body, expected)
         }
     }
 
@@ -79,16 +79,16 @@ import Testing
             var fields = try await browser.open(page).form().fields
             fields["files"] = nil
             try await expectEqual(send(fields.merging(["token": "forged"]) { $1 }, [("a.txt", "a")]).status, 403)
-            #expect(world.storedParts == 0)
+            expectEqual(world.storedParts, 0)
 
             let files = [("<b>.txt", "small"), ("big.txt", "too large")]
             let (refused, again) = (try await send(fields, files), try await send(fields, files))
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("“big.txt” is larger than 5 bytes."))
             let ticked = try refused.form().fields.filter { $0.key.hasPrefix("file-") }
-            #expect(Array(ticked.values) == ["<b>.txt"])
+            expectEqual(Array(ticked.values), ["<b>.txt"])
             #expect(!refused.html.contains("<b>.txt"))
-            #expect(world.storedParts == 1)
+            expectEqual(world.storedParts, 1)
             try expectEqual(again.form().fields.filter { $0.key.hasPrefix("file-") }, ticked)
 
             let link = "/files/\(ticked.keys.first?.dropFirst(5) ?? "")"
@@ -97,9 +97,9 @@ import Testing
             browser.session = nil
             fields["name"] = "Trustees"
             let signIn = try await send(fields, [("b.txt", "b")])
-            #expect(signIn.status == 401)
+            expectEqual(signIn.status, 401)
             #expect(signIn.html.contains("Trustees"))
-            #expect(world.storedParts == 1)
+            expectEqual(world.storedParts, 1)
             let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
             expect(try await send(fields, large).html.contains("Trustees"))
             expectEqual(world.storedParts, 1)

@@ -23,15 +23,15 @@ import Testing
             try await expectEqual(world.mail("1", header, body), id)
 
             let found = try await world.read(id)
-            #expect(found.record.requester == .mail("ada@example.org"))
-            #expect(found.messages.map(\.text) == ["Hello"])
+            expectEqual(found.record.requester, .mail("ada@example.org"))
+            expectEqual(found.messages.map(\.text), ["Hello"])
             let file = try #require(found.messages.first?.attachments.first)
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(file)").text, "file")
             // The case belongs to the address, not to the account that names it.
             try await expectEqual(world.download("\(file)", as: world.client.user("ada")).status, 404)
             try await world.runJobs(after: .seconds(1_000))
             // The file and the original.
-            #expect(world.storedParts == 2)
+            expectEqual(world.storedParts, 2)
 
             try await expectComparison(world.mail("1", from: "bob@example.org"), !=, id)
             let unnamed = try await world.mail(nil, "Received: by a")
@@ -69,8 +69,8 @@ import Testing
             try await expectComparison(world.mail("2", from: "eve@example.org", answer), !=, id)
             try await expectEqual(world.mail("3", answer), id)
             let message = try #require(try await world.read(id).messages.last)
-            #expect(message.author.user?.description == ada.id)
-            #expect(message.text == "(no text)")
+            expectEqual(message.author.user?.description, ada.id)
+            expectEqual(message.text, "(no text)")
             try await expectEqual(world.download(message.attachments.first?.description, as: ada).text, "Hello")
         }
     }
@@ -100,11 +100,11 @@ import Testing
             try await expectNil(world.mail("own", from: own, automatic + "\nGala-Notice: welcome"))
             try await expectNil(world.mail("report", "Content-Type: multipart/report; boundary=x"))
             try await expectNil(world.mail("daemon", from: "MAILER-DAEMON@example.org"))
-            #expect(world.server.backend.contents == before)
+            expectEqual(world.server.backend.contents, before)
             try await expectNil(world.mail("away", automatic + "\nIn-Reply-To: <receipt.\(own)>"))
             var opened = 0
             for number in 0..<11 where try await world.mail("\(number)", automatic) != nil { opened += 1 }
-            #expect(opened == 10)
+            expectEqual(opened, 10)
             expect(try await world.sentMail(to: "ada@example.org").isEmpty)
         }
     }
@@ -116,7 +116,7 @@ import Testing
             expect(try await world.mail("forged", "Authentication-Results: mx; dmarc=fail") != nil)
             for number in 0..<4 { expect(try await world.mail("1", from: "victim\(number)@example.org") != nil) }
             try await world.runJobs()
-            #expect(world.outside.mails.map(\.recipient).sorted() == ["victim0@example.org", "victim1@example.org"])
+            expectEqual(world.outside.mails.map(\.recipient).sorted(), ["victim0@example.org", "victim1@example.org"])
             try await expectEqual(world.inbound("From: ada+tag@example.org\n\nAgain").code, "rate-limited")
             try await world.runJobs(after: .seconds(86_401))
             expect(try await world.mail("next day") != nil)
@@ -134,8 +134,8 @@ import Testing
             let id = try #require(try await world.mail("1", header, "--x\n\n\(text)\n\(files.joined())--x--"))
             let found = try await world.read(id)
             let message = try #require(found.messages.first)
-            #expect(found.record.subject.count == 200)
-            #expect(message.attachments.count == 20)
+            expectEqual(found.record.subject.count, 200)
+            expectEqual(message.attachments.count, 20)
             #expect(
                 message.text.hasSuffix("a…\n\n[Not attached, too large: f0]\n\n[Not attached, too many files: f20]")
             )
@@ -161,8 +161,8 @@ import Testing
                 first.text
             )
             let found = try await world.read(id)
-            #expect(found.record.subject == "Hi there")
-            #expect(found.messages.map(\.text) == ["Hi\n there", "More"])
+            expectEqual(found.record.subject, "Hi there")
+            expectEqual(found.messages.map(\.text), ["Hi\n there", "More"])
             try await expectEqual(chat(#""from": "@ada", "text": " ""#).json["errors"].array?.count, 2)
             try await expectEqual(chat("").code, "malformed-json")
             try await world.runJobs()
@@ -194,8 +194,8 @@ import Testing
             world.settings.set(.supportInbound, to: false)
             let before = world.server.backend.contents
             let answer = try await world.inbound("From: ada@example.org\n\nHello")
-            #expect(answer.text == #"{"result":"ignored"}"#)
-            #expect(world.server.backend.contents == before)
+            expectEqual(answer.text, #"{"result":"ignored"}"#)
+            expectEqual(world.server.backend.contents, before)
         }
     }
 }
@@ -220,8 +220,8 @@ extension FileWorld {
     ) async throws -> SupportCaseID? {
         let field = id.map { "Message-ID: <\($0)@example.org>\n" } ?? ""
         let answer = try await inbound("From: Ada <\(from)>\n\(field)\(header)\n\n\(body)")
-        #expect(answer.status == 200, "\(answer.text)")
-        #expect(answer.json["result"].string == "ignored", "\(answer.text)")
+        expectEqual(answer.status, 200, "\(answer.text)")
+        expectEqual(answer.json["result"].string, "ignored", "\(answer.text)")
         return answer.json["caseId"].string.flatMap { SupportCaseID($0) }
     }
 

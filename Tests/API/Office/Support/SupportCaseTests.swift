@@ -16,9 +16,9 @@ import Testing
         try await SupportScene.run { scene in
             let (jo, gil, path) = (scene.jo, scene.gil, try await scene.raise())
             let new = try await scene.get(path, as: jo).json
-            #expect(new["number"].int == 1_001)
-            #expect(new["status"].string == "new")
-            #expect(new["team"].string == "general")
+            expectEqual(new["number"].int, 1_001)
+            expectEqual(new["status"].string, "new")
+            expectEqual(new["team"].string, "general")
             try await expectEqual(scene.post(path + "/wait", as: gil).code, "illegal-transition")
             try await expectEqual(scene.post(path + "/claim", as: jo).status, 403)
             try await expectEqual(scene.patch(path, as: jo, #"{"priority": "urgent"}"#).status, 403)
@@ -28,7 +28,7 @@ import Testing
             try await scene.say("Hello", in: path, as: gil)
             try await expectEqual(scene.get(path, as: jo).json["assigneeId"].string, gil.id)
             let pending = try await scene.post(path + "/wait", as: gil)
-            #expect(pending.json["status"].string == "pending")
+            expectEqual(pending.json["status"].string, "pending")
             try await expectEqual(scene.post(path + "/wait", as: gil).bytes, pending.bytes)
             try await scene.say("Here", in: path, as: jo)
             try await expectEqual(scene.status(path), "open")
@@ -61,14 +61,14 @@ import Testing
             async let first = claim(scene.gil)
             async let second = claim(scene.hana)
             let answers = try await [first, second]
-            #expect(answers.map(\.status).sorted() == [200, 409])
+            expectEqual(answers.map(\.status).sorted(), [200, 409])
             let (winner, loser) = answers[0].status == 200 ? (scene.gil, scene.hana) : (scene.hana, scene.gil)
             #expect(answers.allSatisfy { $0.json["assigneeId"].string == winner.id })
             let (replayed, keyless) = (try await claim(loser), try await scene.post(path + "/claim", as: loser))
-            #expect(replayed.headers[.idempotentReplayed] == "true")
+            expectEqual(replayed.headers[.idempotentReplayed], "true")
             for refusal in [replayed, keyless] {
-                #expect(refusal.code == "already-claimed")
-                #expect(refusal.json["assigneeId"].string == winner.id)
+                expectEqual(refusal.code, "already-claimed")
+                expectEqual(refusal.json["assigneeId"].string, winner.id)
             }
             try await expectEqual(scene.post(path + "/claim", as: winner).status, 200)
         }
@@ -146,8 +146,8 @@ import Testing
             try await expectEqual(scene.merge(a, into: a).code, "not-mergeable")
             try await expectEqual(scene.merge(a, into: "/5").status, 422)
             let merged = try await scene.merge(a, into: b)
-            #expect(merged.json["status"].string == "closed")
-            #expect(merged.json["mergedInto"].string == SupportScene.id(in: b))
+            expectEqual(merged.json["status"].string, "closed")
+            expectEqual(merged.json["mergedInto"].string, SupportScene.id(in: b))
             try await expectEqual(scene.merge(a, into: b).bytes, merged.bytes)
             try await expectEqual(scene.merge(b, into: a).code, "not-mergeable")
             try await expectEqual(scene.merge(a, into: c).code, "illegal-transition")
@@ -193,7 +193,10 @@ import Testing
             )
             try await expectEqual(scene.notices(of: gil), ["[#1002] New support case", "[#1001] New message"])
             try await expectEqual(scene.notices(of: scene.jo).count, 2)
-            #expect(scene.mails(to: "joe@example.org").count { $0.contains("Answer") && $0.contains("Reply-To") } == 1)
+            expectEqual(
+                scene.mails(to: "joe@example.org").count { $0.contains("Answer") && $0.contains("Reply-To") },
+                1
+            )
 
             try await expectEqual(scene.patch(path, as: gil, #"{"team": "none"}"#).status, 422)
             try await expectEqual(scene.patch(path, as: gil, #"{"assigneeId": "\#(scene.jo.id)"}"#).status, 422)

@@ -30,8 +30,8 @@ import Testing
             try await scene.pass()
             try await scene.say("Here", in: path, as: scene.gil, #", "attachmentIds": \#(ids)"#)
             let mail = try await scene.lastMail(to: ada)
-            #expect(mail.files.map(\.name) == ["a.txt"])
-            #expect(mail.files.first?.content == Array("x".utf8))
+            expectEqual(mail.files.map(\.name), ["a.txt"])
+            expectEqual(mail.files.first?.content, Array("x".utf8))
             let link = String(try #require(mail.text.firstMatch(of: #//support/files/\w+/#)).0)
             let isEqual =
                 try await Array(scene.client.client.execute(uri: link, method: .get).body.readableBytesView) == large
@@ -51,8 +51,8 @@ import Testing
             let id = try #require(try await scene.list("id", SupportScene.cases, as: scene.gil).first)
             try await scene.say("Hier", in: "\(SupportScene.cases)/\(id)", as: scene.gil)
             let answer = try await scene.lastMail(to: ada)
-            #expect(answer.subject == "Re: [#1001] Mein Beleg")
-            #expect(answer.from?.name?.hasPrefix("Name of gil") == true)
+            expectEqual(answer.subject, "Re: [#1001] Mein Beleg")
+            expectEqual(answer.from?.name?.hasPrefix("Name of gil"), true)
             #expect(!answer.isAutomatic && answer.text.contains("antworten Sie auf diese E-Mail"))
         }
     }
@@ -80,7 +80,7 @@ import Testing
             for address in [ada, "gil@example.org", "hana@example.org"] {
                 ids.insert(try await scene.lastMail(to: address).messageID)
             }
-            #expect(ids.count == 3)
+            expectEqual(ids.count, 3)
             try await scene.post(path + "/close", as: scene.gil)
             expect(try await scene.lastMail(to: "hana@example.org").text.contains("The case was closed."))
         }
@@ -110,8 +110,8 @@ import Testing
             let original = "From: \(ada)\r\n\(reply)\r\n\r\nSee below\n\n\(history)"
             try await scene.receive(original)
             let message = try await scene.lastMessage(path)
-            #expect(message["text"].string == "See below")
-            #expect(message["envelope"]["omittedText"].string == history)
+            expectEqual(message["text"].string, "See below")
+            expectEqual(message["envelope"]["omittedText"].string, history)
             let file = "/v1/attachments/\(message["envelope"]["originalId"].string ?? "")"
             try await expectEqual(scene.get(file, as: scene.gil).text, original)
             try await expectEqual(scene.get(file, as: scene.jo).status, 404)
@@ -218,8 +218,8 @@ import Testing
             let body = "--x\n\nWhy this?\n--x\nContent-Type: message/delivery-status\n\nAction: failed\n--x--"
             let path = try await scene.mail(body, from: "Ada King \(ada)", "Content-Type: multipart/mixed; boundary=x")
             let message = try await scene.lastMessage(path)
-            #expect(message["authorAddress"].string == ada)
-            #expect(message["attachmentIds"].array?.count == 1)
+            expectEqual(message["authorAddress"].string, ada)
+            expectEqual(message["attachmentIds"].array?.count, 1)
         }
     }
 
@@ -231,8 +231,8 @@ import Testing
             let path = try await scene.mail("Hello")
             try await scene.mail("More\n\nOn Monday, Gala wrote:\n> Old", reply)
             let message = try await scene.lastMessage(path)
-            #expect(message["envelope"]["channel"].string == nil)
-            #expect(message["attachmentIds"].array?.count == 1)
+            expectNil(message["envelope"]["channel"].string)
+            expectEqual(message["attachmentIds"].array?.count, 1)
         }
     }
 

@@ -38,10 +38,10 @@ import Testing
                 #expect(page.html.contains(#"form="reply" name="step" value="\#(step)""#))
                 page = try await gil.send(form, ["step": step])
                 form = try page.form()
-                #expect(page.status == 200, "\(page.text)")
+                expectEqual(page.status, 200, "\(page.text)")
                 #expect(page.text.contains("not sent yet"), "\(page.text)")
-                #expect(form.fields["text"] == "Unfinished")
-                #expect(form.fields["priority"] == "high")
+                expectEqual(form.fields["text"], "Unfinished")
+                expectEqual(form.fields["priority"], "high")
             }
             expect(try await !jo.open(address).html.contains("Unfinished"))
             expect(try await gil.send(form).text.contains("with you"))
@@ -77,7 +77,7 @@ import Testing
             let form = try await gil.open(address).form()
             _ = try await hana.send(hana.open(address).form(), change)
             let refused = try await gil.send(form, ["text": "Dear Una"])
-            #expect(refused.status == 409)
+            expectEqual(refused.status, 409)
             refused.html.expect(has: "now has another requester", "Dear Una")
             try await hana.open(address).html.expect(lacks: "Dear Una")
         }
@@ -91,7 +91,7 @@ import Testing
             )
             let form = try await jo.open("/support/new").form()
             let refused = try await jo.send(form, ["text": "Kept"])
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             #expect(refused.text.contains("Subject"))
             #expect(refused.text.contains("Kept"))
             let typed = ["subject": "<b>Twice</b>", "text": " Charged\ttwice?\r\nHelp "]
@@ -103,7 +103,7 @@ import Testing
             let (gils, hanas) = (try await gil.open(page), try await hana.open(page))
             expect(try await hana.send(hanas.form(), ["step": "claim"]).text.contains("with you"))
             let late = try await gil.send(gils.form(), ["text": "Only once"])
-            #expect(late.status == 409, "\(late.text)")
+            expectEqual(late.status, 409, "\(late.text)")
             #expect(late.text.contains("Name of hana took this case first"), "\(late.text)")
             let noted = try await gil.send(late.form(), ["to": "note"])
             #expect(noted.text.contains("Internal note, Name of gil") && noted.text.contains("Only once"))
@@ -137,8 +137,8 @@ import Testing
 
             try await expectEqual(gil.send(saved.form(), ["priority": "low", "then": "wait"]).status, 200)
             let found = try await scene.get(path, as: scene.gil).json
-            #expect(found["priority"].string == "low")
-            #expect(found["status"].string == "pending")
+            expectEqual(found["priority"].string, "low")
+            expectEqual(found["status"].string, "pending")
             try await expectEqual(scene.lastMessage(path)["text"].string, "A draft")
         }
     }
@@ -175,7 +175,7 @@ import Testing
             let form = try await gil.open(pages[0]).form(pages[0] + "?merge")
             expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
             let target = try await gil.send(form, ["into": "# 1002"])
-            #expect(target.address == pages[1])
+            expectEqual(target.address, pages[1])
             #expect(target.text.contains("About A"))
             expect(try await gil.open(pages[0]).text.contains("This case continues in another case"))
         }
@@ -198,7 +198,7 @@ import Testing
             let editor = try await admin.open("/console/support/team?team=Money")
             try expectEqual(editor.form().fields["member-\(scene.gil.id)"], "on")
             let deleted = try await admin.send(editor.form("/console/support/team?delete"), ["step": "delete"])
-            #expect(deleted.status == 200)
+            expectEqual(deleted.status, 200)
             #expect(!deleted.text.contains("Refunds"))
         }
     }

@@ -54,13 +54,13 @@ import Testing
             for path in paths { try await scene.note("secret", in: path, as: scene.gil) }
 
             let after = try await Self.view(of: requester, paths, scene)
-            #expect(after.count == before.count)
-            for (old, new) in zip(before, after) { #expect(old == new) }
+            expectEqual(after.count, before.count)
+            for (old, new) in zip(before, after) { expectEqual(old, new) }
             try await expectEqual(scene.get("/v1/attachments/\(file)", as: requester).status, 404)
             try await expectEqual(scene.get("/v1/attachments/\(file)", as: scene.gil).status, 200)
             try await expectEqual(scene.list("subject", SupportScene.cases + "?q=secret", as: scene.gil).count, 3)
             let texts = try await scene.list("text", paths[1] + "/messages", as: scene.gil)
-            #expect(texts == ["About Open", "About Merged", "Hello", "secret", "secret"])
+            expectEqual(texts, ["About Open", "About Merged", "Hello", "secret", "secret"])
         }
     }
 

@@ -105,7 +105,7 @@ import Testing
             try await expectEqual(scene.client.send(.delete, scene.raise(), as: scene.jo).status, 403)
             try await expectEqual(scene.client.send(.delete, path, as: scene.gil).status, 204)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
-            #expect(tables(with: "zebra", scene) == [])
+            expectEqual(tables(with: "zebra", scene), [])
             try await expectEqual(scene.status(path), "closed")
         }
     }
@@ -121,16 +121,19 @@ import Testing
             try await scene.receive("From: \(joe)\nPrecedence: bulk\nReferences: <1@example.net>\n\nzebra held")
             try await scene.pass()
             let export = try await scene.get("/v1/users/me/export", as: scene.jo).json
-            #expect(export["supportCases"].array?.map { $0["subject"].string } == ["zebra"])
-            #expect(export["supportMails"].array?.map { $0["text"].string } == ["zebra too", "zebra", "zebra answer"])
-            #expect(export["supportHeldMails"].array?.count == 1)
+            expectEqual(export["supportCases"].array?.map { $0["subject"].string }, ["zebra"])
+            expectEqual(
+                export["supportMails"].array?.map { $0["text"].string },
+                ["zebra too", "zebra", "zebra answer"]
+            )
+            expectEqual(export["supportHeldMails"].array?.count, 1)
 
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
-            #expect(tables(with: "zebra", scene) == [])
+            expectEqual(tables(with: "zebra", scene), [])
             try await expectEqual(scene.list("text", adas + "/messages", as: scene.gil), ["Hers", "(deleted)"])
             // Ada's own mail still says whom she copied: in its envelope and in its original.
-            #expect(tables(with: joe, scene).count == 2)
+            expectEqual(tables(with: joe, scene).count, 2)
         }
     }
 
@@ -145,12 +148,12 @@ import Testing
             )
             try await scene.pass()
             let export = try await scene.get("/v1/users/me/export", as: scene.jo).json
-            #expect(export["supportCases"].array?.count == 1)
-            #expect(export["supportHeldMails"].array?.count == 1)
+            expectEqual(export["supportCases"].array?.count, 1)
+            expectEqual(export["supportHeldMails"].array?.count, 1)
 
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
-            #expect(tables(with: "zebra", scene) == [])
+            expectEqual(tables(with: "zebra", scene), [])
         }
     }
 
@@ -238,7 +241,7 @@ import Testing
             }
             scene.settings.set(.supportVisitorCases, to: 5)
             let refused = try await visitor.send(form, typed.merging(["email": "ben@example.com"]) { $1 })
-            #expect(refused.status == 429)
+            expectEqual(refused.status, 429)
             #expect(refused.text.contains("I cannot sign in"))
         }
     }
@@ -246,7 +249,7 @@ import Testing
     @Test func theAPIAcceptsTabsAsTheFormDoes() async throws {
         try await SupportScene.run { scene in
             let response = try await scene.say(#"\tMay\t$50"#, in: scene.raise(), as: scene.jo)
-            #expect(response.json["text"].string == "May    $50")
+            expectEqual(response.json["text"].string, "May    $50")
         }
     }
 }

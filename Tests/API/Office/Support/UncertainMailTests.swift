@@ -37,7 +37,7 @@ import Testing
                 let sample = text.replacing("answer@gala.example.org", with: "receipt." + scene.ownAddress)
                 let response = try await scene.receive((isForwarded ? rule + "\n" : "") + sample)
                 let isKept = response.json["caseId"].string != nil || response.json["heldId"].string != nil
-                #expect(response.status == 200, "\(name): \(response.text)")
+                expectEqual(response.status, 200, "\(name): \(response.text)")
                 #expect(isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
             }
         }
@@ -147,7 +147,7 @@ import Testing
                     let response = try await scene.receive(
                         "From: joe@example.org\n\(header)\nIn-Reply-To: <\(id)>\n\n\(text)"
                     )
-                    #expect(response.text == #"{"result":"ignored"}"#)
+                    expectEqual(response.text, #"{"result":"ignored"}"#)
                 }
             }
         }
@@ -179,12 +179,12 @@ import Testing
             for (history, header) in zip(histories, [to, to + "\n" + rule]) {
                 try await scene.mail("\(transfer)\n\n\(history)", from: gil, header)
                 let answer = try await scene.lastMessage(path)
-                #expect(answer["text"].string == transfer)
-                #expect(answer["internal"] == .bool(false))
+                expectEqual(answer["text"].string, transfer)
+                expectEqual(answer["internal"], .bool(false))
                 try await scene.mail("Hm\n\n\(history)\n\n#note This may be fraud", from: gil, header)
                 let note = try await scene.lastMessage(path)
-                #expect(note["text"].string?.hasSuffix("fraud") == true)
-                #expect(note["internal"] == .bool(true))
+                expectEqual(note["text"].string?.hasSuffix("fraud"), true)
+                expectEqual(note["internal"], .bool(true))
             }
             for text in ["Fraud.#note", "“#note” Fraud"] {
                 try await scene.mail("\(text)\n\n\(histories[1])", from: gil, to)
@@ -211,7 +211,7 @@ import Testing
             }
             for (browser, form, text) in [(second, late, "Dear Jo"), (first, form, "Ask Hana")] {
                 let refused = try await browser.send(form, ["answer": id, "text": text])
-                #expect(refused.status == 409)
+                expectEqual(refused.status, 409)
                 refused.html.expect(has: "Your text was not used", text)
             }
             try await expectEqual(scene.list("text", path + "/messages", as: scene.gil), ["About Help", "Ask Hana"])
@@ -284,7 +284,7 @@ import Testing
             let quoting = try await scene.hold("From: \(gil)\n\(to)\n\nNo\n\n> A secret")
             for id in [second, second, quoting] {
                 let released = try await scene.post("\(SupportScene.held)/\(id)/release", as: scene.gil)
-                #expect(released.json["id"].string == SupportScene.id(in: path), "\(released.text)")
+                expectEqual(released.json["id"].string, SupportScene.id(in: path), "\(released.text)")
             }
             let edited = try await scene.hold("From: \(gil)\n\(to)\n\nYes\n\n> A secret")
             let browser = try await scene.browser(of: scene.gil)

@@ -63,8 +63,8 @@ import Testing
     @Test func anEntryCountsOnceAndCanBeUndone() async throws {
         try await Raise.run { raise, scene in
             let again = try await raise.enter(50_000)
-            #expect(again.status == 200)
-            #expect(again.json["id"].string == raise.first)
+            expectEqual(again.status, 200)
+            expectEqual(again.json["id"].string, raise.first)
             try await raise.enter(10_000)
             try await expectEqual(raise.screen(), [0, 60_000])
             try await expectEqual(raise.change("write-off", as: scene.clerk.accessToken).status, 404)
@@ -156,7 +156,7 @@ import Testing
             scene.base.world.pay(session: session.id, at: scene.base.now)
             try await scene.wait(hours: 1)
             let own = try await scene.get(raise.party.path + "/commitments", as: raise.token)
-            #expect(own["commitments"].array?.map { $0["status"].string } == ["paid"])
+            expectEqual(own["commitments"].array?.map { $0["status"].string }, ["paid"])
             try await expectEqual(raise.screen(), [meanwhile == "undo" ? 50_000 : 100_000, 0])
         }
     }
@@ -168,7 +168,7 @@ import Testing
                 try await scene.wait(hours: hours)
                 counts.append(try await raise.reminders())
             }
-            #expect(counts == [0, 1, 2, 3, 3])
+            expectEqual(counts, [0, 1, 2, 3, 3])
             let link = try #require(try await scene.base.links("/guest/open", inMailsWith: "commitments-reminder").last)
             let browser = Browser(scene.base.client.client)
             _ = try await browser.send(browser.open("/guest/open?token=\(link)&page=commitments").form())
@@ -219,8 +219,8 @@ import Testing
             try await scene.must(.delete, "/v1/guests/me", as: token)
             try await scene.wait(hours: 2)
             let latest = try await scene.get(scene.event + "/paddle-raise")["latest"].array
-            #expect(latest?.count == 1)
-            #expect(latest?.first?["name"].string == nil)
+            expectEqual(latest?.count, 1)
+            expectNil(latest?.first?["name"].string)
         }
     }
 }

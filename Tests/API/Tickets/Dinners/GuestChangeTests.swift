@@ -17,8 +17,8 @@ import Testing
         ("Van Morrison", "Morrison"), ("Cher", "Cher"),
     ])
     func aNameIsSplitBeforeItsLastName(full: String, last: String) {
-        #expect(GuestName(full).last == last)
-        #expect(GuestName(full).full == full)
+        expectEqual(GuestName(full).last, last)
+        expectEqual(GuestName(full).full, full)
     }
 
     @Test func aHostCorrectsAnAddressAndNeverSeesWhatTheGuestAdds() async throws {
@@ -54,8 +54,8 @@ import Testing
             let carl = #""replaces": 0, "firstName": "Carl", "lastName": "Cole""#
             for _ in 0..<2 { try await scene.change(place, carl, as: cleo) }
             let guest = try #require(try await scene.items(scene.event + "/guests?q=cole").first)
-            #expect(guest["guestNumber"].int == 1)
-            #expect(guest["email"].string == nil)
+            expectEqual(guest["guestNumber"].int, 1)
+            expectNil(guest["email"].string)
             let scan = #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#
             try await expectEqual(scene.must(.post, "/v1/check-ins", scan).json["reason"].string, "transferred")
             try await expectEqual(scene.send(.get, "/v1/tickets/\(place)", as: vera).status, 404)
@@ -109,7 +109,7 @@ import Testing
             let (office, list) = (try await scene.browser(), "/organize/\(scene.id)/guests")
             let form = try await office.open(list + "/names?order=\(party.id)").form()
             let refused = try await office.send(form, ["names": "Ada Zorn\nBo Young, Beef"])
-            #expect(refused.status == 422, "\(refused.text)")
+            expectEqual(refused.status, 422, "\(refused.text)")
             #expect(refused.text.contains("Line 2"), "\(refused.text)")
             let names = "Ada Zorn\tvegan\nHugh\tBell\thugh@example.org"
             for saved in ["2 guests", "0 guests"] {
@@ -149,12 +149,12 @@ import Testing
             try await scene.change(places[1], #""lastName": "Nair""#)
             let typed = ["guest\(places[1])-note": "Speaks first", "guest\(places[2])-email": "a,b@example.org"]
             let refused = try await office.send(form, typed)
-            #expect(refused.status == 422)
+            expectEqual(refused.status, 422)
             try await expectNil(scene.items(scene.event + "/guests")[1]["note"].string)
             _ = try await office.send(refused.form(), ["guest\(places[2])-email": ""])
             let guest = try await scene.items(scene.event + "/guests")[1]
-            #expect(guest["name"].string == "Nair")
-            #expect(guest["note"].string == "Speaks first")
+            expectEqual(guest["name"].string, "Nair")
+            expectEqual(guest["note"].string, "Speaks first")
         }
     }
 

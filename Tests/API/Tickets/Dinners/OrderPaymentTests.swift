@@ -194,8 +194,8 @@ import Testing
             try await scene.change(gift, "refunds", #"{"amount": 70, "date": "2022-03-01"}"#)
 
             let (sales, refunds) = try await (scene.years(of: .sales), scene.years(of: .refunds))
-            #expect(sales == [2020: 20_001, 2021: 3_999, 2022: -20_001])
-            #expect(refunds == [2021: 501, 2022: 70])
+            expectEqual(sales, [2020: 20_001, 2021: 3_999, 2022: -20_001])
+            expectEqual(refunds, [2021: 501, 2022: 70])
             for year in 2020...2022 {
                 let period = "?from=\(year)-01-01&to=\(year)-12-31"
                 try await expectEqual(scene.balance("tickets", in: period), -sales[year, default: 0])
@@ -280,7 +280,7 @@ import Testing
             try await scene.receive(12_000, for: party)
             try await scene.change(party.id, "correct", #"{"refunds": [{"amount": 5000, "date": "2020-01-03"}]}"#)
             let payment = try await scene.get(scene.organization + "/offline-payments/" + party.id)
-            #expect(payment["refunds"].array?.map { $0["dueAgain"] } == [.bool(true)])
+            expectEqual(payment["refunds"].array?.map { $0["dueAgain"] }, [.bool(true)])
         }
     }
 

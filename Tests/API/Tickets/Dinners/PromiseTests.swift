@@ -89,7 +89,7 @@ extension DinnerScene {
             try await scene.sendLinks()
             for address in [GuestScene.address, "ann@example.org", "bell@example.org"] {
                 let mails = try await scene.requests(to: address)
-                #expect(mails.count == 1, "\(mails)")
+                expectEqual(mails.count, 1, "\(mails)")
                 #expect(mails.allSatisfy { $0.contains("Pay $1,000") }, "\(mails)")
             }
             try await scene.must(.delete, "/v1/guests/me", as: scene.base.token(of: scene.base.signInLink()))
@@ -201,7 +201,7 @@ extension DinnerScene {
             let path = scene.event + "/promisers/\(party.id)"
             let likely =
                 try await scene.get(path + "/likely-gifts")["gifts"].array?.compactMap { $0["id"].string } ?? []
-            #expect(likely.count == 1)
+            expectEqual(likely.count, 1)
             for gift in try await scene.items(scene.event + "/donations").compactMap({ $0["id"].string }) {
                 let response = try await scene.send(.post, path + "/attached-gifts", #"{"giftId": "\#(gift)"}"#)
                 #expect(response.status == (likely.contains(gift) ? 200 : 422))
@@ -237,7 +237,7 @@ extension DinnerScene {
                 try await scene.sendLinks()
                 counts.append(try await scene.requests().count)
             }
-            #expect(counts == [1, 1, 2, 3])
+            expectEqual(counts, [1, 1, 2, 3])
         }
     }
 
@@ -249,9 +249,9 @@ extension DinnerScene {
             let (path, clerk) = (scene.event + "/commitments", scene.clerk.accessToken)
             let again = try await scene.must(.post, path, #"{"paddle": 101, "amount": 10000}"#, as: clerk).json
             for entry in [again, try #require(try await scene.get(path, as: clerk)["items"].array?.first)] {
-                #expect(entry["status"].string == "open")
-                #expect(entry["gifts"].array == [])
-                #expect(entry["balance"]["paid"].int == nil)
+                expectEqual(entry["status"].string, "open")
+                expectEqual(entry["gifts"].array, [])
+                expectNil(entry["balance"]["paid"].int)
             }
             try await scene.wait(hours: 24)
             try await expectEqual(scene.get(path, as: clerk)["items"].array, [])
@@ -319,7 +319,7 @@ extension DinnerScene {
                 #"{"promiserId": "\#(party.id)", "name": "Acme Ltd", "sendReceipt": true, "method": "cheque", "date": "2020-01-01"}"#
             try await scene.make(scene.event + "/commitment-payments", cheque)
             let mails = try await scene.base.mails(to: "zelda@example.org")
-            #expect(mails.count { $0.contains("Gala-Notice: offline-gift-receipt") } == 1, "\(mails)")
+            expectEqual(mails.count { $0.contains("Gala-Notice: offline-gift-receipt") }, 1, "\(mails)")
             try await expectComparison(scene.base.client.send(.delete, "/v1/users/\(zelda.id)").status, <, 300)
             try await scene.wait(hours: 2)
             let tables = try await scene.base.tables(containing: "zelda@example.org")

@@ -35,8 +35,8 @@ import Testing
             func sum(_ rows: [ReadJSON], _ member: String) -> Int {
                 rows.reduce(0) { $0 + ($1[member]["amount"].int ?? 0) }
             }
-            #expect(sum(sales, "paid") - sum(sales, "returned") == income)
-            #expect(sum(sales, "due") == due)
+            expectEqual(sum(sales, "paid") - sum(sales, "returned"), income)
+            expectEqual(sum(sales, "due"), due)
             try await expectEqual(sum(scene.get(scene.event + "/analytics")["days"].array ?? [], "totalSales"), income)
             try await expectEqual(
                 sum(scene.get(scene.organization + "/dashboard")["events"].array ?? [], "totalSales"),
@@ -49,7 +49,7 @@ import Testing
                 "/v1/queries",
                 #"{"query": "\#(query)", "organizationId": "\#(organization)"}"#
             )
-            #expect(rows.json["rows"] == .array([.array([.int(income), .int(due)])]), "\(rows.text)")
+            expectEqual(rows.json["rows"], .array([.array([.int(income), .int(due)])]), "\(rows.text)")
             let overview = try await scene.browser().open("/organize/\(scene.id)").text
             #expect(overview.contains("$1,630.01") && overview.contains("$600.01"), "\(overview)")
         }
@@ -59,7 +59,7 @@ import Testing
         try await DinnerScene.run { scene in
             let party = try await scene.add("Vera", scene.table, Self.byInvoice)
             let payments = party.path + "/offline-payment"
-            #expect(party.tickets.count == 10)
+            expectEqual(party.tickets.count, 10)
             try await expectEqual(scene.send(.post, payments, Self.cheque(100_002)).status, 422)
             try await scene.must(.post, payments, Self.cheque(1))
             try await expectEqual(scene.send(.get, party.path + "/receipt").code, "not-paid")
@@ -126,7 +126,7 @@ import Testing
             try await expectEqual(scene.get(party.path + "/sale")["paid"]["amount"].int, 0)
             let charge = try #require(scene.base.world.charges().first)
             let refunds = scene.base.world.with { $0.refunds(of: charge.id, at: scene.base.now) }
-            #expect(refunds.map(\.amount) == [12_000])
+            expectEqual(refunds.map(\.amount), [12_000])
         }
     }
 
@@ -168,7 +168,7 @@ import Testing
                     try await scene.send(.put, party.path + "/billing", #"{"company": "\#(number)"}"#, as: token).code
                 )
             }
-            #expect(codes == [nil, nil, nil, "limit-reached"])
+            expectEqual(codes, [nil, nil, nil, "limit-reached"])
         }
     }
 
@@ -212,7 +212,7 @@ import Testing
                 try await scene.add("Guest", scene.seat, #""payment": "free", "email": "guest\#(number)@example.org""#)
             }
             let notices = try await scene.base.mails(to: "olga@example.org").filter { $0.contains("your email quota") }
-            #expect(notices.count == 1)
+            expectEqual(notices.count, 1)
             #expect(notices.joined().contains("confirm your email address"))
             let page = try await scene.browser().open("/organize/\(scene.id)/guests/new")
             #expect(page.text.contains("are delayed"))

@@ -36,8 +36,8 @@ import Testing
             let (zoe, abe) = (try await scene.add("Zoe", scene.seat), try await scene.add("Abe", scene.seat))
             for _ in 0..<2 {
                 let parties = try await scene.must(.post, scene.event + "/paddles", "{}").json["parties"].array
-                #expect(parties?.map { $0["paddle"].int } == [101, 102])
-                #expect(parties?.first?["name"].string == "Abe")
+                expectEqual(parties?.map { $0["paddle"].int }, [101, 102])
+                expectEqual(parties?.first?["name"].string, "Abe")
             }
             try await scene.must(.post, scene.event + "/commitments", #"{"paddle": 101, "amount": 100}"#)
             for number in [7, 8] {

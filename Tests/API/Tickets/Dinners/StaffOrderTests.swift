@@ -15,8 +15,8 @@ import Testing
         try await DinnerScene.run { scene in
             try await scene.add("Sam Speaker", scene.seat)
             let guest = try #require(try await scene.items(scene.event + "/guests?q=speaker").first)
-            #expect(guest["name"].string == "Sam Speaker")
-            #expect(guest["email"].string == nil)
+            expectEqual(guest["name"].string, "Sam Speaker")
+            expectNil(guest["email"].string)
             let organization = try await scene.get(scene.organization)["id"].string ?? ""
             let query = #"{"query": "select holder from tickets", "organizationId": "\#(organization)"}"#
             expect(try await scene.must(.post, "/v1/queries", query).text.contains("Sam Speaker"))
@@ -92,7 +92,7 @@ import Testing
                 #"{"source": \#(GuestScene.card)}"#,
                 as: token
             )
-            #expect(paid.json["tickets"].array?.count == 10)
+            expectEqual(paid.json["tickets"].array?.count, 10)
             let cheque = #"{"method": "cheque", "date": "2020-01-01"}"#
             try await expectEqual(scene.send(.post, party.path + "/offline-payment", cheque).code, "already-paid")
         }
@@ -107,7 +107,7 @@ import Testing
                 party.path + "/offline-payment",
                 #"{"method": "cheque", "date": "2020-01-01"}"#
             )
-            #expect(paid.json["paidOffline"]["amount"].int == 12_000)
+            expectEqual(paid.json["paidOffline"]["amount"].int, 12_000)
             try await expectEqual(scene.available(), 13)
             try await scene.wait(hours: 15 * 24)
             try await expectEqual(scene.available(), 23)
@@ -120,7 +120,7 @@ import Testing
             let token = try await scene.base.token(of: scene.base.link(to: party.id))
             try await scene.must(.post, party.path + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#, as: token)
             try await scene.must(.post, party.path + "/offline-payment", #"{"method": "cheque", "date": "2020-01-01"}"#)
-            #expect(scene.base.world.sessions(at: scene.base.now).map { $0.status == .open } == [false])
+            expectEqual(scene.base.world.sessions(at: scene.base.now).map { $0.status == .open }, [false])
             try await expectEqual(scene.balance("undeposited"), 12_000)
         }
     }

@@ -11,13 +11,13 @@ import Testing
             let (vera, walt) = (try await scene.base.visit(), try await scene.base.visit("Walt", "walt@example.org"))
             let party = try await scene.buy(scene.table, as: vera)
             let tickets = try #require(try await scene.get(party.path, as: vera)["tickets"].array)
-            #expect(tickets.map { $0["groupId"].string } == Array(repeating: party.tickets.first, count: 10))
+            expectEqual(tickets.map { $0["groupId"].string }, Array(repeating: party.tickets.first, count: 10))
             try await scene.buy(scene.seat, 5, as: walt)
             try await expectEqual(scene.available(), 9)
             try await expectEqual(scene.reserve(scene.table, as: walt).code, "sold-out")
             let prices = try await scene.must(.get, scene.event + "/guests/export").text
-            #expect(prices.ranges(of: ",100.00,").count == 9, "\(prices)")
-            #expect(prices.ranges(of: ",100.01,").count == 1, "\(prices)")
+            expectEqual(prices.ranges(of: ",100.00,").count, 9, "\(prices)")
+            expectEqual(prices.ranges(of: ",100.01,").count, 1, "\(prices)")
         }
     }
 
@@ -37,12 +37,12 @@ import Testing
             let event = try await browser.open("/events/\(scene.id)")
             #expect(event.text.contains("You are on the waitlist for one table"), "\(event.text)")
             let part = try await scene.send(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[3])"]}"#)
-            #expect(part.status == 422)
+            expectEqual(part.status, 422)
             #expect(part.text.contains("incomplete"))
             try await scene.must(.post, party.path + "/refunds", "{}")
             try await scene.base.runJobs()
             let offer = try #require(try await scene.get("/v1/users/me/reservations", as: cleo)["items"].array?.first)
-            #expect(offer["items"].array?.first?["admits"].int == 10)
+            expectEqual(offer["items"].array?.first?["admits"].int, 10)
             try await expectEqual(scene.available(), 4)
         }
     }
@@ -59,8 +59,8 @@ import Testing
             #expect(saved.text.contains("1 guest has their ticket"), "\(saved.text)")
             try await expectEqual(scene.base.mails(to: "pat@example.org").count, 1)
             let names = try await scene.items(scene.event + "/guests").map { $0["name"].string }
-            #expect(names.compactMap(\.self) == ["Vera Verity", "Pat <Partner>", "Quinn"])
-            #expect(names.count == 10)
+            expectEqual(names.compactMap(\.self), ["Vera Verity", "Pat <Partner>", "Quinn"])
+            expectEqual(names.count, 10)
         }
     }
 
@@ -76,8 +76,8 @@ import Testing
                 ifMatch: read.headers[.eTag],
                 body: #"{"admits": 8}"#
             )
-            #expect(read.json["admits"].int == 10)
-            #expect(changed.status == 422)
+            expectEqual(read.json["admits"].int, 10)
+            expectEqual(changed.status, 422)
             #expect(changed.text.contains("/admits"))
         }
     }
@@ -90,16 +90,16 @@ import Testing
             try await scene.add("Acme", scene.table)
             let made = try await scene.must(.post, scene.event + "/copies", #"{"startsAt": "2091-05-05T18:00:00Z"}"#)
                 .json
-            #expect(made["endsAt"].string?.hasPrefix("2091-05-05T23:00") == true)
-            #expect(made["draft"] == .bool(true))
+            expectEqual(made["endsAt"].string?.hasPrefix("2091-05-05T23:00"), true)
+            expectEqual(made["draft"], .bool(true))
             let copy = "/v1/events/\(made["id"].string ?? "")"
             let types = try await scene.items(copy + "/ticket-types")
-            #expect(types.map { $0["admits"].int } == [10, nil])
+            expectEqual(types.map { $0["admits"].int }, [10, nil])
             let question = try await scene.get(copy + "/ticket-questions")["questions"].array?.first
-            #expect(question?["ticketTypeId"].string == types.last?["id"].string)
+            expectEqual(question?["ticketTypeId"].string, types.last?["id"].string)
             let seating = try await scene.get(copy + "/seating")
-            #expect(seating["tables"].array?.count == 1)
-            #expect(seating["parties"].array == [])
+            expectEqual(seating["tables"].array?.count, 1)
+            expectEqual(seating["parties"].array, [])
             try await expectEqual(scene.get(copy + "/availability")["capacity"]["available"].int, 24)
         }
     }

@@ -141,7 +141,7 @@ struct ConsentScene: Sendable {
         let browser = try await browser("mia")
         let form = try await browser.open("/dispatch/\(self["organization"])/helpers/new").form()
         let page = try await browser.send(form, ["person": Self.email])
-        #expect(page.status == 200)
+        expectEqual(page.status, 200)
         #expect(!page.html.contains(Self.name))
         #expect(!page.html.contains(Self.username))
         let (positions, point) = (api.server.platform.positions, GeoPoint(latitude: 47.00095, longitude: 8.00075))

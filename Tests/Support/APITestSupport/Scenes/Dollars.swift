@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 /// Writes and finds amounts in cents, without the product's formatters.
@@ -36,6 +37,6 @@ enum Dollars {
     static func check(_ text: String, exactly booked: [Int64], sourceLocation: SourceLocation = #_sourceLocation) {
         let stated = amounts(in: text).subtracting([0])
         let expected = Set(booked).subtracting([0])
-        #expect(stated == expected, "\(text)", sourceLocation: sourceLocation)
+        expectEqual(stated, expected, "\(text)", sourceLocation: sourceLocation)
     }
 }

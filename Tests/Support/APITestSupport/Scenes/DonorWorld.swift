@@ -111,7 +111,7 @@ struct DonorWorld {
     func finish(_ preview: APIResponse, _ step: String = "confirm") async throws -> ReadJSON {
         let path = "/v1/imports/\(try #require(preview.json["id"].string, "\(preview.text)"))"
         let begun = try await post("\(path)/\(step)")
-        #expect(begun.status == 202, "\(begun.text)")
+        expectEqual(begun.status, 202, "\(begun.text)")
         try await runJobs()
         return try await get(path).json
     }

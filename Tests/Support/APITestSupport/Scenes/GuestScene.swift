@@ -5,6 +5,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -197,7 +198,7 @@ struct GuestScene: Sendable {
     /// Requests a sign-in link, and returns the newest.
     func signInLink() async throws -> String {
         let asked = try await send(.post, "/v1/guests/sign-in-links", "", #"{"email": "\#(Self.address)"}"#)
-        #expect(asked.status == 202)
+        expectEqual(asked.status, 202)
         return try #require(try await links("/guest/sign-in").last)
     }
 

@@ -6,6 +6,7 @@ import HummingbirdTesting
 import KVStore
 import Logging
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -141,7 +142,7 @@ final class MoneyServer: Sendable {
             let text = String(repeating: "\u{1F3D7}", count: 5_000)
             let body = #"{"name": "A well", "currency": "USD", "description": "\#(text)"}"#
             let answer = try await send(.post, "/v1/events", as: .organizer, body: body)
-            #expect(answer.status == 201)
+            expectEqual(answer.status, 201)
             return try #require(answer.json["id"].string)
         }
 
@@ -149,7 +150,7 @@ final class MoneyServer: Sendable {
         func event(_ currency: String = "USD") async throws -> String {
             let body = #"{"name": "A well for the village", "currency": "\#(currency)"}"#
             let answer = try await send(.post, "/v1/events", as: .organizer, body: body)
-            #expect(answer.status == 201)
+            expectEqual(answer.status, 201)
             return try #require(answer.json["id"].string)
         }
 

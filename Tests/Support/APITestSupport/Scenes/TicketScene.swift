@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -26,7 +27,7 @@ struct TicketScene {
             let id = try #require(made.json["id"].string, "\(made.text)")
             let type = #"{"name": "Runner", "price": \#(price), "refundableUntil": "2031-09-01T00:00:00Z"}"#
             let typed = try await client.send(.post, "/v1/events/\(id)/ticket-types", as: organizer, body: type)
-            #expect(typed.status == 201, "\(typed.text)")
+            expectEqual(typed.status, 201, "\(typed.text)")
             let scene = TicketScene(server: server, client: client, organizer: organizer, event: id)
             try await script(scene, Browser(client.client))
         }

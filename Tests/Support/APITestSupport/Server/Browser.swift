@@ -3,6 +3,7 @@ import Hummingbird
 import HummingbirdTesting
 import NIOConcurrencyHelpers
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -129,7 +130,7 @@ final class Browser: Sendable {
             "password": "password of \(username)",
         ]
         let window = try await send(open("/sign-up").form(), fields)
-        #expect(window.address == "/", "\(window.text)")
+        expectEqual(window.address, "/", "\(window.text)")
     }
 
     /// The session cookie.

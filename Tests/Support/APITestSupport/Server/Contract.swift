@@ -2,6 +2,7 @@ import HTTPTypes
 import NIOConcurrencyHelpers
 import NIOCore
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import API
@@ -95,7 +96,7 @@ struct Contract: Sendable {
     func check(webhook body: ReadJSON) {
         let request = document["webhooks"][body["type"].string ?? ""]["post"]["requestBody"]
         #expect(request != .null, "\(body["type"]) is not described")
-        #expect(violations(of: body, in: request["content"]["application/json"]["schema"], isOpen: false) == [])
+        expectEqual(violations(of: body, in: request["content"]["application/json"]["schema"], isOpen: false), [])
     }
 
     // MARK: Schemas

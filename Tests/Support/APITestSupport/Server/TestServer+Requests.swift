@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 extension TestServer.Client {
@@ -8,7 +9,7 @@ extension TestServer.Client {
         let path = "/v1/config/\(name)"
         let tag = try #require(try await send(.get, path).headers[.eTag])
         let answer = try await send(.put, path, [.ifMatch: tag], body: #"{"value": \#(value)}"#)
-        #expect(answer.status == status, "\(name): \(answer.text)")
+        expectEqual(answer.status, status, "\(name): \(answer.text)")
         return answer
     }
 

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -14,6 +15,6 @@ extension RouteAccess.Part {
         ]
     ) { user, client, ids in
         let answer = try await client.setPicture(SamplePicture.png, of: ids["events"] ?? "", as: user)
-        #expect(answer.status == 200, "\(answer.text)")
+        expectEqual(answer.status, 200, "\(answer.text)")
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import Foundation
 import NIOConcurrencyHelpers
+import TestAssertions
 import TestTier
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
             }
         }
         guard ProcessInfo.processInfo.environment[Self.variable] == nil else { return }
-        #expect(missing.withLockedValue { $0 } == [], "no seed takes these steps")
+        expectEqual(missing.withLockedValue { $0 }, [], "no seed takes these steps")
     }
 
     /// A delayed mail would leave a calendar behind the model.
