@@ -20,7 +20,8 @@ struct CardMoneySimulationTests {
             "restricted keys", "unfunded refunds", "funds added", "stored server errors",
             "requests for a recurring gift", "turns taken", "turns given up", "gifts in slices",
         ]
-        let seeds = stride(from: 202 as UInt64, through: 400, by: 2)
+        // The seeds with the rarest events come first.
+        let seeds = [216, 224, 232] + stride(from: 202 as UInt64, through: 400, by: 2)
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 4, long: 30), seconds: 8, covering: required)
     }
 

@@ -23,7 +23,9 @@ struct PaymentSimulationTests {
     @Test(arguments: [101, 102] as [UInt64]) func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
 
     @Test func aRushSharesCommitsAndYields() {
-        let seeds = stride(from: 7 as UInt64, to: 400, by: 8)
-        runner.run(seeds: seeds, atLeast: 1, covering: ["shared commits of fees", "pauses of background work"])
+        // Pauses are rare, so a seed that has them comes first.
+        let seeds = [159] + stride(from: 7 as UInt64, to: 400, by: 8)
+        let required: Set = ["shared commits of fees", "pauses of background work"]
+        runner.run(seeds: seeds, atLeast: TestTier.choose(short: 1, long: 20), covering: required)
     }
 }

@@ -1,5 +1,6 @@
 import Raft
 import TestAssertions
+import TestTier
 import Testing
 
 @testable import KVStore
@@ -68,7 +69,10 @@ struct LeaderBalanceTests {
         expectEqual(tries.prefix(4).map(\.partition.rawValue), [4, 3, 2, 1])
     }
 
-    @Test("Any cluster converges to a stable difference of at most one between nodes", arguments: 0..<40)
+    @Test(
+        "Any cluster converges to a stable difference of at most one between nodes",
+        arguments: 0..<TestTier.choose(short: 12, long: 40)
+    )
     func convergence(seed: UInt64) {
         var cluster = BalancingCluster(seed: seed)
         let nodes = cluster.nodes

@@ -103,9 +103,8 @@ import Testing
             #expect(!page.contains("<script") && !page.contains("src=") && !page.contains("url("))
             let links = page.matches(of: /href="([^"]*)"/).map { String($0.output.1) }
             #expect(links.count > 100)
-            for link in Set(links) where link != "/openapi.json" {
-                #expect(link.hasPrefix("#") && page.contains("id=\"\(link.dropFirst())\""), "\(link)")
-            }
+            let anchors = page.matches(of: /id="([^"]*)"/).map { "#\($0.output.1)" }
+            expectEqual(Set(links).subtracting(anchors + ["/openapi.json"]), [])
         }
     }
 

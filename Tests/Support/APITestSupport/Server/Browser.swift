@@ -1,3 +1,4 @@
+import Glibc
 import HTTPTypes
 import Hummingbird
 import HummingbirdTesting
@@ -62,17 +63,16 @@ final class Browser: Sendable {
 
         init(head: String, body: String, on address: String) {
             isPost = head.contains("method=\"post\"")
-            let named = head.firstMatch(of: #/action="([^"]*)"/#).map { Browser.unescaped(String($0.1)) }
+            let named = Self.attribute("action", in: head).map(Browser.unescaped)
             let path = String(address.prefix { $0 != "?" })
             action = named.map { $0.hasPrefix("?") ? path + $0 : $0 } ?? path
             for input in body.matches(of: #/<(input|button)\b([^>]*)>/#.matchingSemantics(.unicodeScalar)) {
                 let tag = String(input.2)
-                guard let name = tag.firstMatch(of: #/ name="([^"]*)"/#)?.1 else { continue }
-                let valued = #/ value="([^"]*)"/#.matchingSemantics(.unicodeScalar)
-                let value = tag.firstMatch(of: valued).map { Browser.unescaped(String($0.1)) }
+                guard let name = Self.attribute("name", in: tag) else { continue }
+                let value = Self.attribute("value", in: tag).map(Browser.unescaped)
                 let isChoice = tag.contains("type=\"radio\"") || tag.contains("type=\"checkbox\"")
                 if input.1 == "button" || isChoice && !tag.contains(" checked") { continue }
-                fields[String(name)] = value ?? (isChoice ? "on" : "")
+                fields[name] = value ?? (isChoice ? "on" : "")
             }
             for area in body.matches(of: #/<textarea\b[^>]* name="([^"]*)"[^>]*>(.*?)</textarea>/#.dotMatchesNewlines())
             {
@@ -83,6 +83,16 @@ final class Browser: Sendable {
                 let chosen = options.first { $0.1.contains("selected") } ?? options.first
                 let value = chosen?.1.firstMatch(of: #/value="([^"]*)"/#)?.1 ?? chosen?.2 ?? ""
                 fields[String(select.1)] = Browser.unescaped(String(value))
+            }
+        }
+
+        /// Avoids a regex literal, which is compiled again at each use.
+        private static func attribute(_ name: String, in tag: String) -> String? {
+            tag.withCString { text in
+                let opening = " \(name)=\""
+                guard let start = strstr(text, opening)?.advanced(by: opening.utf8.count) else { return nil }
+                let bytes = UnsafeRawBufferPointer(start: start, count: Int(strcspn(start, "\"")))
+                return String(decoding: bytes, as: UTF8.self)
             }
         }
     }

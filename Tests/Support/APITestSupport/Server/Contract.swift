@@ -12,7 +12,7 @@ import Testing
 /// Validates the status, problem code and body of every response in a test against the OpenAPI document.
 struct Contract: Sendable {
     private let document: ReadJSON
-    /// By ``group(of:)``, so that a request is compared with few paths.
+    /// By ``group(of:)``, so that a request is compared with few paths. Those with the fewest parameters come first.
     private let paths: [String: [(parts: [String], methods: ReadJSON)]]
 
     private static let known = NIOLockedValueBox<[[Int]: Contract]>([:])
@@ -33,7 +33,8 @@ struct Contract: Sendable {
     private init(_ document: ReadJSON) {
         self.document = document
         let all = (document["paths"].object ?? [:]).map { (parts: Self.parts($0.key), methods: $0.value) }
-        paths = Dictionary(grouping: all) { Self.group(of: $0.parts) }
+        let sorted = all.sorted { a, b in a.parts.count { $0.hasPrefix("{") } < b.parts.count { $0.hasPrefix("{") } }
+        paths = Dictionary(grouping: sorted) { Self.group(of: $0.parts) }
     }
 
     private static func parts(_ path: String) -> [String] { path.split(separator: "/").map(String.init) }
@@ -55,11 +56,9 @@ struct Contract: Sendable {
         {
             return document["paths"]["/v1/kv/{key}"].object?[name]
         }
-        let fitting = paths[Self.group(of: parts), default: []].filter { path in
-            zip(path.parts, parts).allSatisfy { $0.hasPrefix("{") || $0 == $1 }
+        let best = paths[Self.group(of: parts)]?.first { path in
+            path.parts.elementsEqual(parts) { $0 == $1 || $0.hasPrefix("{") }
         }
-        // Literal paths take precedence over parameters.
-        let best = fitting.min { a, b in a.parts.count { $0.hasPrefix("{") } < b.parts.count { $0.hasPrefix("{") } }
         return best?.methods.object?[name]
     }
 

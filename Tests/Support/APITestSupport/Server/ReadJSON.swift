@@ -22,12 +22,13 @@ enum ReadJSON: Equatable, Sendable {
         self.init(parsed: value)
     }
 
+    /// Numbers come last, because a failed cast to a class bridges a whole collection first.
     private init(parsed value: Any) {
         switch value {
         case let text as String: self = .string(text)
-        case let number as NSNumber: self = ReadJSON(number: number)
         case let members as [String: Any]: self = .object(members.mapValues(ReadJSON.init(parsed:)))
         case let elements as [Any]: self = .array(elements.map(ReadJSON.init(parsed:)))
+        case let number as NSNumber: self = ReadJSON(number: number)
         default: self = .null
         }
     }
