@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # The C compiler of the Makefile's optimized builds. The two copies of BoringSSL spend most of their compile time on the
 # same headers, so it precompiles them. SwiftPM has no flags for a single dependency. See docs/decisions/0047.
+#
+# SwiftPM does not track this file: run `swift package clean` after changing it or CC.
 
 overlay=${0%/*}/..
 clang=$(readlink "$overlay/clang")
 
-arguments=("$@") flags=()
+arguments=("$@") flags=() source=''
 while [ $# -gt 0 ]; do
     case $1 in
     -c) source=$2 && shift ;;
@@ -30,7 +32,8 @@ flags+=("$prefix_by_macros" -fpch-instantiate-templates)
 precompiled=$overlay/${root##*/}-${header%%/*}.pch
 {
     flock 9
-    [ -f "$precompiled" ] || "$clang" "${flags[@]}" -x c++-header "$root/$header" -o "$precompiled" || exit
+    [ "$precompiled" -nt "$overlay/started" ] ||
+        "$clang" "${flags[@]}" -x c++-header "$root/$header" -o "$precompiled" || exit
 } 9>"$precompiled.lock"
 
 exec "$clang" "$prefix_by_macros" -include-pch "$precompiled" "${arguments[@]}"

@@ -19,13 +19,14 @@ mkdir -p "$overlay/bin"
 ln -sfn "$toolchain/lib" "$overlay/lib"
 cmp -s "$here/frontend.sh" "$overlay/bin/swift-frontend" || install "$here/frontend.sh" "$overlay/bin/swift-frontend"
 
-clang=$(command -v "${CC:-$toolchain/bin/clang}")
+clang=${CC:-$toolchain/bin/clang}
+[ "$clang" != "$overlay/bin/cc" ] || clang=$(readlink "$overlay/clang")
 [ -f "$overlay/empty.o" ] || "$clang" -x c -c /dev/null -o "$overlay/empty.o"
 
 ln -sfn "$clang" "$overlay/clang"
 cmp -s "$here/clang.sh" "$overlay/bin/cc" || install "$here/clang.sh" "$overlay/bin/cc"
-# SwiftPM does not track the precompiled headers, so none outlives a build.
-rm -f "$overlay"/*.pch
+# SwiftPM does not track the precompiled headers, so each build that needs them makes new ones.
+touch "$overlay/started"
 
 # SwiftPM plans the whole build again if the environment changes, so it must not see what differs between make's targets.
 unset MAKEFLAGS MAKELEVEL MAKEOVERRIDES MFLAGS
