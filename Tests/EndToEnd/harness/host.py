@@ -27,8 +27,10 @@ def faketime(host, offset, preload=()):
     if not timers.exists():
         host.run(["clang", "-shared", "-fPIC", pathlib.Path(__file__).with_name("real_timers.c"), "-o", timers])
     libraries = ":".join(map(str, [*preload, timers, library]))
+    # With libfaketime's workaround for glibc, a timed wait on the monotonic clock can return at once, and then spins.
+    real_monotonic = ["FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"]
     # libfaketime moves the environment of the first process that loads it, and Swift would then lose its arguments.
-    return ["env", f"LD_PRELOAD={libraries}", f"FAKETIME={offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "env"]
+    return ["env", f"LD_PRELOAD={libraries}", f"FAKETIME={offset}", *real_monotonic, "env"]
 
 
 def tail(log, count=25):

@@ -152,7 +152,8 @@ enum FakeClock {
         guard isAvailable else { return [] }
         return [
             "FAKETIME_TIMESTAMP_FILE=\(file)", "FAKETIME_CACHE_DURATION=1",
-            "FAKETIME_DONT_FAKE_MONOTONIC=1",
+            // With libfaketime's workaround for glibc, a timed wait can return at once, and then spins.
+            "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
         ]
     }
 
