@@ -148,7 +148,7 @@ router-tests:
 computing-tests:
 	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=$$(nproc) $(SWIFT_TESTS) --filter '$(COMPUTING_TESTS)'
 
-smoke: python # run the main journeys on real nodes, with the programs that were built last
+smoke: python ## run the main journeys on real nodes, with the programs that were built last
 	$(TRIAL) smoke $(OPTIONS)
 
 etcd-answers: python # compare the etcd gateway's answers with those of etcd, and run etcdctl
