@@ -139,7 +139,7 @@ import Testing
         machine.fails = { !starts && $0.contains("restart") }
         let update = Result { try Caddy(installation: installation).update() }
         if starts { try update.get() } else { #expect(throws: Failure.self) { try update.get() } }
-        for path in files { #expect(try (installation.text(path) != "# old") == starts) }
+        for path in files { expectEqual(try installation.text(path) != "# old", starts, "\(path)") }
         expectEqual(Installation.execute(["stat", "--format=%a", machine.root + files[0]]).output, "640")
     }
 

@@ -20,7 +20,10 @@ import Testing
         await #expect(throws: CancellationError.self) { try await large.value }
         let admitted = try await small.value
         held.shrink(to: 3)
-        withExtendedLifetime((held, admitted)) { #expect(pool.held(by: owner) == 4 && pool.queued(by: owner) == 0) }
+        withExtendedLifetime((held, admitted)) {
+            expectEqual(pool.held(by: owner), 4)
+            expectEqual(pool.queued(by: owner), 0)
+        }
     }
 
     @Test func anotherNamespaceGetsCreditForOneLargeRequest() {

@@ -70,7 +70,10 @@ import Testing
         let other = try await world.service.open("other")
         watches.append(try await other.watch(KeySelection(), after: nil))
         try await other.take("job", other.grant())
-        withExtendedLifetime(watches) { #expect(shop.load.waiters == 9 && other.load.waiters == 1) }
+        withExtendedLifetime(watches) {
+            expectEqual(shop.load.waiters, 9)
+            expectEqual(other.load.waiters, 1)
+        }
     }
 
     @Test func aConnectionCountsOnceForTheNamespaceThatUsedItLast() async throws {

@@ -57,9 +57,9 @@ refuse 'a timeout is named timeout; patience remains only as a released argument
 
 # The patterns find only simple comparisons on one line.
 refuse 'compare with expectEqual, expectNil or expectComparison, which show the values' \
-    '^ *(expect\(|#expect\((try|await) )[^{&|"]* (==|<=?|>=?) [^()&|]*\)$' Tests
+    '(^ *|\{ )(expect\(|#expect\((try|await) )[^{&|"]* (==|<=?|>=?) [^()&|]*\)( \})?$' Tests
 
 refuse 'check each condition by itself, so that a failure shows its values' \
-    '^ *#?expect\([^{|"()]* == [^{|"()]* && [^|]*\)$' Tests
+    '(^ *|\{ )#?expect\([^{|"()]* == [^{|"()]* && [^|]*\)( \})?$' Tests
 
 exit $status

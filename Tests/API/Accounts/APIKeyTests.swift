@@ -39,7 +39,7 @@ import Testing
                 TestAPIKey(id: key.id, secret: key.secret.dropLast(4) + "\(1_000 + number)")
             }
             // A program that retries with one invalid key counts once.
-            for _ in 0..<200 { #expect(try await client.send(.get, Self.shop, invented(0).headers).status == 401) }
+            for _ in 0..<200 { expectEqual(try await client.send(.get, Self.shop, invented(0).headers).status, 401) }
             for number in 1..<120 {
                 try await expectEqual(client.send(.get, Self.shop, invented(number).headers).status, 401)
             }

@@ -33,7 +33,7 @@ struct EngineIteratorTests {
     @Test("Writes stay visible however often the engine is read", arguments: EngineKind.allCases)
     func manyIterators(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
-        for _ in 0..<20 { #expect(try engine.contents() == letters("bdfh")) }
+        for _ in 0..<20 { expectEqual(try engine.contents(), letters("bdfh")) }
         try engine.put(letters("c"))
         try expectEqual(engine.contents(), letters("bcdfh"))
     }

@@ -56,7 +56,7 @@ struct EngineWriteTests {
         for _ in 0..<2 {
             try expectEqual(fixture.engine.contents(), pairs)
             try expectEqual(fixture.engine.reversedContents(), pairs.reversed())
-            for pair in pairs { #expect(try fixture.engine.value(of: pair.key) == pair.value) }
+            for pair in pairs { expectEqual(try fixture.engine.value(of: pair.key), pair.value) }
             try fixture.engine.flush()
             try fixture.crash()
         }

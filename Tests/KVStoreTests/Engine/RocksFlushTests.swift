@@ -60,7 +60,7 @@ struct RocksFlushTests {
         let contents = model.contents()
         try expectEqual(reader.contents(), contents)
         try expectEqual(reader.reversedContents(), contents.reversed())
-        for pair in contents { #expect(try reader.value(of: pair.key) == pair.value) }
+        for pair in contents { expectEqual(try reader.value(of: pair.key), pair.value) }
     }
 
     @Test("An intermittently full disk neither loses nor duplicates writes", arguments: 1...6)

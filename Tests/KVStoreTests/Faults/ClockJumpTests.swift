@@ -75,7 +75,9 @@ import Testing
         expectComparison(abs(try nodes.timeError), <, 10)
         for _ in 0..<2 { try expectEqual(step(by: .seconds(7_200)), .done) }
         // Until a node has fetched a timestamp, its deadlines are in the past, and its attempts end with a conflict.
-        for node: UInt64 in 1...3 { expect(try nodes.timestamp(at: node).get() > now.advanced(by: .seconds(7_200))) }
+        for node: UInt64 in 1...3 {
+            expectComparison(try nodes.timestamp(at: node).get(), >, now.advanced(by: .seconds(7_200)))
+        }
         try expectNil(nodes.commit(FaultCluster.keys.map { .init(key: $0, .put([1])) }, at: 2))
         try nodes.restart()
         try expectComparison(nodes.timestamp().get(), >, now.advanced(by: .seconds(7_200)))

@@ -95,7 +95,9 @@ import Testing
         let range = PartitionKeys(partition).range
         expectEqual(engines.map(\.reclaimed), Array(repeating: [range, range], count: 3))
         try expectEqual(nodes.rows(PartitionKeys.Space.current, near: keys[0]), 0)
-        for loop in nodes.loops { expect(try #require(loop.store.status(of: partition)).base.index > LogIndex(4)) }
+        for loop in nodes.loops {
+            expectComparison(try #require(loop.store.status(of: partition)).base.index, >, LogIndex(4))
+        }
     }
 
     @Test(arguments: [(3, 1), (4, 0)])
