@@ -17,7 +17,7 @@ struct ReadBudget {
     /// The bytes that the store loop reads per tick before it offloads reads to the read pool. Without this limit, a
     /// burst of large reads delays heartbeats beyond the election timeout.
     static let loopBytesPerTick = 8 << 20
-    /// Point reads of values up to this size are never offloaded, so that counter reads are not retried.
+    /// A lookup of a value up to this size may exceed the budget, so that counter reads are not retried.
     static let smallValueBytes = 4 << 10
 
     /// Returns the budget of a scan on the store loop.
