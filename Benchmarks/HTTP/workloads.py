@@ -130,6 +130,8 @@ def mailed_gifts(binaries: str, size: Size) -> Figures:
     ):
         tokens, [event] = open_wallets(cluster, min(size.users, warm_up + 2 * count), 1)
         give(range(warm_up))
+        # The set-up's jobs would count as idle work.
+        untyped_costs.drained(cluster)
         first, rested = used()
         time.sleep(size.seconds)
         before, began = used()
