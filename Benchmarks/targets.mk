@@ -29,6 +29,16 @@ bench-targets: bench-programs # measure all performance targets beside etcd, Pos
 	old=$(or $(OLD),$$(Tests/Nightly/previous-release.sh)) && \
 		Benchmarks/HTTP/targets.py --old "$$old" $(if $(SHORT),--short) $(OPTIONS)
 
+bench-figures: bench-programs # measure the rates and latencies of docs/reference/benchmarks.md in one run
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl postgresql-15"
+	$(SWIFT_RELEASE) build --product bench-users
+	Benchmarks/HTTP/night.py --rounds 3
+	Benchmarks/HTTP/targets.py --short --rounds 3 --only rush mail gifts import tickets
+	Benchmarks/HTTP/namespaces.py --rounds 3 --seconds 3 --only keys watch locks
+	Benchmarks/HTTP/etcd_gateway.py --rounds 3 --seconds 3 --only lists keys pause
+	Benchmarks/HTTP/idle.py --partitions 5 --seconds 10
+	Benchmarks/HTTP/night.py --rivals 8 --guests 333
+
 bench-http: bench-programs # benchmark puts and gets over HTTP, compared with etcd's JSON gateway
 	Benchmarks/HTTP/throughput.py $(OPTIONS)
 
