@@ -68,7 +68,11 @@ def try_providers(machine, provider):
     check("seven days" in screen and limits() == (0, None), "Google's conditions replace Microsoft's", limits())
     do(machine, "echo sk_live_trial > live.key")
     start_sandbox(machine, "live")
-    do(machine, f"{SETUP} --stripe-key-file live.key --stripe-url {SANDBOXES['live']} --go-live")
+    # Each restart moves cluster time past the timestamps that were reserved.
+    for _ in range(8):
+        do(machine, "systemctl restart gala && galactl config get mail.perMinute")
+    screen = do(machine, f"{SETUP} --stripe-key-file live.key --stripe-url {SANDBOXES['live']} --go-live 2>&1")
+    check("ahead of the clock" in screen, "the site goes live although cluster time is ahead", screen)
     check('"live-' in do(machine, "cat /etc/gala/node.json") and mail_works(), "the live cluster has the latest token")
     journal = do(machine, "journalctl --no-pager")
     check(not any(token in journal for token in provider.grants), "no token is logged")

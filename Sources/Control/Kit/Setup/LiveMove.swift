@@ -93,7 +93,13 @@ struct LiveMove: Codable, Equatable {
     func finish(_ installation: Installation) async throws {
         let chain = try BackupChain(carried(installation), key: nil) { FolderStorage($0) }
         try await installation.withCluster { cluster in
-            try await BackupRestore.restore(chain, into: cluster)
+            do {
+                try await BackupRestore.restore(chain, into: cluster)
+            } catch Failure.failed(let refusal) where refusal.contains("--advance-clock") {
+                // Cluster time runs ahead of the clocks after a restart, such as the set-up's own.
+                printError("The rehearsal's time is ahead of the clock, so the live cluster continues from it.")
+                try await BackupRestore.restore(chain, into: cluster, advancesClock: true)
+            }
             _ = try await ConfigCommands.Change.parse(["effects", "run", "--comment", "The site went live."]).set(
                 cluster
             )
