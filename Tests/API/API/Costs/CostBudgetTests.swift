@@ -10,14 +10,15 @@ import Testing
 @testable import APIKit
 @testable import APITestSupport
 
-/// Pins what the main journeys cost the store. A gift or sale follows one that is not measured, because a cause's first
-/// also creates shared rows.
+/// Pins what the main journeys and pages cost the store. A gift or sale follows one that is not measured, because a
+/// cause's first also creates shared rows.
 @Suite struct CostBudgetTests {
     @Test func journeysCostWhatTheTableSays() async throws {
         var sections = try await CostScene.run(hasCards: true) { try await Self.giveByCard(&$0) }
         sections += try await CostScene.run { try await Self.giveFromWallet(&$0) }
         sections += try await CostScene.run { try await Self.buyTicket(&$0) }
         sections += try await CostScene.run { try await Self.importGifts(&$0) }
+        sections += try await CostScene.run { try await Self.openPages(&$0) }
         guard let report = try ExpectedText("costs.txt").difference(from: sections.joined(separator: "\n")) else {
             return
         }
@@ -82,10 +83,7 @@ import Testing
     private static func giveFromWallet(_ scene: inout CostScene) async throws {
         let world = scene.world
         let (ugo, vera) = (try await donor("ugo", world), try await donor("vera", world))
-        let gift = """
-            {"allocations": [{"eventId": "\(world.event)", "amount": 300}], "currency": "USD", \
-            "source": {"type": "wallet"}}
-            """
+        let gift = walletGift(to: world.event)
         let gifts: [(TestUser, String?)] = [
             (ugo, nil), (vera, "a first wallet gift"), (vera, "a repeated wallet gift"),
         ]
@@ -130,6 +128,41 @@ import Testing
             expectEqual(begun.status, 202, "\(begun.text)")
         }
         try await expectEqual(world.offline(), 2_010_000)
+    }
+
+    /// The organization has a cause with three donors, and a dinner with one ticket type. The pages' caches are empty.
+    private static func openPages(_ scene: inout CostScene) async throws {
+        let world = scene.world
+        let details = """
+            {"name": "A dinner", "currency": "USD", "organizationId": "\(world.organization)", \
+            "startsAt": "2027-05-01T19:00:00Z"}
+            """
+        let dinner = try await post("/v1/events", details, 0, as: world.tess, world)
+        let seat = #"{"name": "Seat", "price": 1200}"#
+        try await post("/v1/events/\(dinner)/ticket-types", seat, 1, as: world.tess, world)
+        for name in ["ugo", "vera", "walter"] {
+            let user = try await donor(name, world)
+            try await post("/v1/donations", walletGift(to: world.event), 1, as: user, world)
+        }
+
+        let visitor = Browser(CostScene.UncachedClient(server: world.server))
+        try await scene.measurePage("the start page", at: "/", in: visitor, showing: "A well")
+        try await scene.measurePage("a cause's page", at: "/causes/\(world.event)", in: visitor, showing: "A well")
+        try await scene.measurePage("an event's page", at: "/events/\(dinner)", in: visitor, showing: "Seat")
+
+        let organizer = Browser(CostScene.UncachedClient(server: world.server))
+        let form = try await organizer.open("/sign-in").form()
+        _ = try await organizer.send(form, ["username": world.tess.username, "password": world.tess.password])
+        let summary = "/organize/\(world.event)"
+        try await scene.measurePage("an organizer's summary", at: summary, in: organizer, showing: "Gifts per day")
+        let donors = "/organizations/\(world.organization)/donors"
+        try await scene.measurePage("the list of donors", at: donors, in: organizer, showing: "Name of vera")
+    }
+
+    private static func walletGift(to event: String) -> String {
+        """
+        {"allocations": [{"eventId": "\(event)", "amount": 300}], "currency": "USD", "source": {"type": "wallet"}}
+        """
     }
 
     /// Returns a user with a confirmed address and money in their wallet.

@@ -93,12 +93,33 @@ struct CostScene {
             return !Self.polledTables.contains(Self.catalog.name(of: ranges[0].lower))
         }
         guard let name else { return }
-        if ProcessInfo.processInfo.environment["GALA_PRINT_TRIPS"] == "1" {
-            print(CostTable.trace(ofRequests, Self.catalog, title: "\(name): requests"))
-            print(CostTable.trace(ofJobs, Self.catalog, title: "\(name): jobs"))
+        sections.append(Self.section("\(name): requests", ofRequests, from: before, to: between))
+        sections.append(Self.section("\(name): jobs", ofJobs, from: between, to: model.contents))
+    }
+
+    /// Opens a page, which must show `text`, and records the cost of that request.
+    mutating func measurePage(_ name: String, at path: String, in browser: Browser, showing text: String) async throws {
+        try await runJobs()
+        let before = model.contents
+        let trips = try await model.trips {
+            let page = try await browser.open(path)
+            expectEqual(page.status, 200, "\(name)")
+            expectEqual(page.address, path, "\(name)")
+            expect(page.html.contains(text), "\(name): \(page.text)")
         }
-        sections.append(CostTable(ofRequests, from: before, to: between, Self.catalog).text("\(name): requests"))
-        sections.append(CostTable(ofJobs, from: between, to: model.contents, Self.catalog).text("\(name): jobs"))
+        sections.append(Self.section(name, trips, from: before, to: model.contents))
+    }
+
+    private static func section(
+        _ title: String,
+        _ trips: [ModelBackend.Trip],
+        from before: [EntryPage.Entry],
+        to after: [EntryPage.Entry]
+    ) -> String {
+        if ProcessInfo.processInfo.environment["GALA_PRINT_TRIPS"] == "1" {
+            print(CostTable.trace(trips, catalog, title: title))
+        }
+        return CostTable(trips, from: before, to: after, catalog).text(title)
     }
 
     /// Runs the jobs that only commit, and a minute later all.
