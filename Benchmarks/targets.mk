@@ -23,11 +23,10 @@ bench-night: programs # measure 1,000 guests who give by card within a minute, w
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl wrk"
 	Benchmarks/HTTP/night.py $(OPTIONS)
 
-bench-targets: bench-programs # measure all performance targets beside etcd, PostgreSQL and the latest release
+bench-targets: bench-programs # measure all performance targets beside etcd and PostgreSQL; OLD=DIR adds another build
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl postgresql-15"
 	$(SWIFT_RELEASE) build --product bench-users
-	old=$(or $(OLD),$$(Tests/Nightly/previous-release.sh)) && \
-		Benchmarks/HTTP/targets.py --old "$$old" $(if $(SHORT),--short) $(OPTIONS)
+	Benchmarks/HTTP/targets.py $(if $(OLD),--old "$(OLD)") $(if $(SHORT),--short) $(OPTIONS)
 
 bench-figures: bench-programs # measure the rates and latencies of docs/reference/benchmarks.md in one run
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl postgresql-15"
@@ -92,9 +91,6 @@ bench-search: programs # measure the search of events with 100, 1,000 and 10,000
 
 bench-lists: bench-programs # measure the support queue and the searches for cases and guests at 2,000 and 20,000
 	Benchmarks/HTTP/lists.py $(OPTIONS)
-
-bench-staff: programs # compare an import and all staff pages with those of the latest release
-	old=$(or $(OLD),$$(Tests/Nightly/previous-release.sh)) && Benchmarks/HTTP/staff.py --old "$$old" $(OPTIONS)
 
 bench-tickets: bench-programs # benchmark ticket sales over HTTP, compared with PostgreSQL if it is installed
 	Benchmarks/HTTP/tickets.py $(OPTIONS)

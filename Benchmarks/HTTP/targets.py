@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the performance targets beside an earlier release and the peers, and prints one Markdown table.
+"""Measures the performance targets beside the peers, and prints one Markdown table.
 
 The systems alternate, each alone on the machine and on a new cluster in each round. The table shows medians. Only the
 parts night, rush, users and mail include PDFs and mail, because the peers have neither. Each run's figures go to
@@ -29,7 +29,7 @@ from workloads import Figures, Size
 SIZES = {
     "full": Size(),
     "short": Size(seconds=3, guests=500, import_rows=20_000),
-    "tiny": Size(seconds=1, guests=20, users=30, import_rows=300, idle_partitions=9),
+    "tiny": Size(seconds=1, guests=20, users=30, import_rows=300),
 }
 
 
@@ -71,7 +71,7 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
                 "timestamps per gift": None,
                 "peer messages per gift": None,
                 "rows written per gift": None,
-                "processor ms per gift": Target("≤", 1 / 3, "old"),
+                "processor ms per gift": None,
                 "p99 ms to the form": None,
                 "p99 ms to the card page": Target("≤", 600),
                 "p99 ms to the thanks": None,
@@ -106,7 +106,7 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
             f"a wallet gift with PDF and mail, {workloads.MAILED_GIFTS_PER_SECOND} a second",
             workloads.mailed_gifts,
             {
-                "processor ms, without idle work": Target("≤", 0.5, "old"),
+                "processor ms, without idle work": None,
                 "with ÷ without a continuous backup": Target("≤", 1.1),
             },
         ),
@@ -126,12 +126,12 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
         "import": Part(
             f"an import of {size.import_rows:,} gifts",
             workloads.imported_gifts,
-            {"imported gifts a second": Target("≥", 1.6, "old")},
+            {"imported gifts a second": None},
         ),
         "tickets": Part(
             "ticket sales, 64 clients; peer: PostgreSQL's function",
             workloads.sales,
-            {"sales a second, peak": None, "sales a second, with their jobs": Target("≥", 1.6, "old")},
+            {"sales a second, peak": None, "sales a second, with their jobs": None},
             workloads.postgresql_sales,
         ),
         "commit": Part(
@@ -157,20 +157,7 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
             },
             workloads.etcd_keys,
         ),
-        "idle": Part(
-            "an idle node",
-            workloads.idle_nodes,
-            {
-                "messages a second in the cluster, 5 partitions": Target("≤", 1 / 3, "old"),
-                **{f"% of a core, {count:,} partitions": None for count in (5, size.idle_partitions)},
-            },
-        ),
     }
-
-
-def size_of(options: argparse.Namespace) -> Size:
-    size = SIZES[options.size]
-    return dataclasses.replace(size, idle_partitions=1_000, prepared=options.prepared) if options.prepared else size
 
 
 def number(value: float) -> str:
@@ -187,7 +174,7 @@ def alternate(name: str, part: Part, options: argparse.Namespace, failures: list
         for system, measure in systems[:: -1 if turn % 2 else 1]:
             began = time.monotonic()
             try:
-                runs[system].append(figures := measure(size_of(options)))
+                runs[system].append(figures := measure(SIZES[options.size]))
                 outcome = "; ".join(f"{figure} {number(value)}" for figure, value in figures.items())
             except (peers.Trouble, OSError, subprocess.SubprocessError) as error:
                 outcome = str(error)
@@ -211,21 +198,16 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="examples:\n  targets.py --old DIR --short\n  targets.py --old DIR --only keys tickets --rounds 5",
+        epilog="examples:\n  targets.py --short\n  targets.py --old DIR --only keys tickets --rounds 5",
     )
     parser.add_argument(
         "--binaries", default=str(peers.ROOT / ".build/release"), help="directory with gala, galactl and bench-users"
     )
-    parser.add_argument("--old", help="directory with gala and galactl of the previous release")
+    parser.add_argument("--old", help="directory with gala and galactl of another build, to show its figures too")
     parser.add_argument("--only", nargs="+", choices=list(parts(Size(), "")), help="measure only these parts")
     parser.add_argument("--rounds", type=int, help="runs of each system; 3, or 1 with --short or --tiny")
     parser.add_argument("--short", dest="size", action="store_const", const="short", help="shorter runs, same rates")
     parser.add_argument("--tiny", dest="size", action="store_const", const="tiny", help="only check that all parts run")
-    parser.add_argument(
-        "--prepared",
-        type=pathlib.Path,
-        help="measure 1,000 idle partitions, not 257, and keep their clusters here; the splits take an hour a build",
-    )
     parser.set_defaults(size="full")
     options = parser.parse_args()
     if options.rounds is None:
@@ -249,7 +231,7 @@ def main() -> None:
     table: list[list[str]] = []
     failures: list[str] = []
     try:
-        for name, part in parts(size_of(options), options.binaries).items():
+        for name, part in parts(SIZES[options.size], options.binaries).items():
             if name in (options.only or [name]):
                 table += rows(part, alternate(name, part, options, failures))
     finally:

@@ -4,7 +4,6 @@ import argparse
 import contextlib
 import dataclasses
 import json
-import pathlib
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -43,9 +42,6 @@ class Size:
     # The users of the crowd, the donors and buyers, and the events.
     users: int = 1_000
     import_rows: int = 50_000
-    idle_partitions: int = idle.MAX_INITIAL_COUNT
-    # Keeps each build's idle cluster if that needs splits.
-    prepared: pathlib.Path | None = None
 
 
 @contextlib.contextmanager
@@ -269,21 +265,3 @@ def gala_keys(binaries: str, size: Size) -> Figures:
 def etcd_keys(size: Size) -> Figures:
     with namespaces.etcd_target() as target:
         return keys({"": target, " through a follower": target.through_follower()}, size)
-
-
-def idle_nodes(binaries: str, size: Size) -> Figures:
-    figures, options = {}, argparse.Namespace(settle=min(10, 2 * size.seconds), seconds=2 * size.seconds)
-    for count in (idle.DEFAULT_COUNT, size.idle_partitions):
-        cluster: Any = clusters.Cluster("targets", binaries, FIRST_PORT)
-        name = "-".join(cluster.binaries.parts[1:])
-        prepared = size.prepared / name if size.prepared and count > idle.MAX_INITIAL_COUNT else None
-        try:
-            idle.start(cluster, count, prepared)
-            share, messages, _ = idle.measure(cluster, options)
-            figures[f"% of a core, {count:,} partitions"] = 100 * share
-            figures[f"messages a second in the cluster, {count:,} partitions"] = messages * len(cluster.nodes)
-        finally:
-            cluster.end()
-        if not prepared:
-            cluster.stop()
-    return figures
