@@ -16,7 +16,7 @@
 /// | 6 | reads without values, the index by time, counted puts, closed leases, large values |
 /// | 7 | changes of sizes, usage ledgers, due times in the marks of TTLs |
 ///
-/// Levels 1 to 6 are released, so their formats are fixed. A new format belongs to level 7.
+/// Levels 1 to 7 are released, so their formats are fixed. A new format belongs to level 8.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
     /// At least 1.
     public let rawValue: UInt32
