@@ -25,7 +25,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 .DEFAULT_GOAL := help
 .PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
 	demo demo-failover package test test-programs tools typecheck-tools kills \
-	server-tests router-tests computing-tests smoke etcd-answers releases \
+	server-tests router-tests computing-tests smoke etcd-answers allocations releases \
 	released-data released-library deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example example-client papers
 
@@ -114,7 +114,7 @@ package: programs ## build the Debian package, .build/package/gala.deb
 test: MORE_PACKAGES = $(TEST_PACKAGES)
 test: packages ## lint, build, and run everything that CI runs
 	@MAKE='$(MAKE)' Tests/phases.sh programs:lint,mutations-apply,local-cluster \
-		test-programs:released-data,deployment,smoke,etcd-answers server-tests router-tests \
+		test-programs:released-data,deployment,smoke,etcd-answers,allocations server-tests router-tests \
 		computing-tests:released-library,typecheck-tools,kills
 
 test-programs: # build the tests and the tools, on top of the programs
@@ -153,6 +153,9 @@ smoke: python ## run the main journeys on real nodes, with the programs that wer
 
 etcd-answers: python # compare the etcd gateway's answers with those of etcd, and run etcdctl
 	$(TRIAL) etcd-answers etcdctl --short $(OPTIONS)
+
+allocations: python # compare the allocations of common requests with their budgets; OPTIONS=--rewrite updates those
+	$(TRIAL) allocations $(OPTIONS)
 
 releases: released-data released-library # check the programs built by `make test` against earlier releases
 

@@ -1,5 +1,5 @@
-// Counts how often a process asks for memory, for `donations.py --allocations`: preloaded into a node, it passes every call
-// on to the C library, and adds it to the number at the beginning of the file that ALLOCATIONS_FILE names.
+// Counts how often a process asks for memory, for `donations.py --allocations` and `make allocations`. Preloaded into a
+// node, it passes every call on to the C library, and adds it to the number in the file that ALLOCATIONS_FILE names.
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,7 +15,10 @@ extern void *__libc_realloc(void *memory, size_t size);
 extern void *__libc_memalign(size_t alignment, size_t size);
 
 // Threads add what they have counted together, so that they do not wait for each other's cache line at every call.
-enum { TOGETHER = 256 };
+// Compile with -DTOGETHER=1 for an exact count.
+#ifndef TOGETHER
+#define TOGETHER 256
+#endif
 
 static uint64_t *total;
 static _Thread_local uint32_t counted __attribute__((tls_model("initial-exec")));

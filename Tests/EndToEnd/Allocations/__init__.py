@@ -1,0 +1,6 @@
+import sys
+
+from harness import ROOT
+
+# The mail sink is the benchmarks'.
+sys.path.append(str(ROOT / "Benchmarks/HTTP"))
