@@ -62,7 +62,7 @@ class Charity:
         counter_file = host.directory / "allocations"
         host.run(["gcc", "-O2", "-DTOGETHER=1", "-shared", "-fPIC", "-o", library, *PRELOADED_SOURCES])
         self.cluster[1].environment = {"LD_PRELOAD": str(library), "ALLOCATIONS_FILE": str(counter_file)}
-        self.cluster.configure(SETTINGS | self.mail.settings).bootstrap().lift_mail_quota()
+        self.cluster.configure(SETTINGS).bootstrap().lift_mail_quota()
         with counter_file.open("rb") as file:
             self.counter = memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ)).cast("Q")
 
@@ -77,6 +77,7 @@ class Charity:
         event = {"currency": "USD", "goal": 2_000_000, "organizationId": self.organization}
         causes = [self.create("/v1/events", event | {"name": f"Well {number}"}) for number in range(CAUSES)]
         self.cause = causes[-1]
+        self.other_cause = causes[0]
         self.dinner = self.create("/v1/events", event | {"name": "Dinner", "startsAt": f"{date_in(30)}T19:00:00Z"})
         seat = {"name": "Seat", "price": 1_000, "quantity": 1_000, "maxPerUser": 100}
         self.seat = self.create(f"/v1/events/{self.dinner}/ticket-types", seat)
@@ -104,6 +105,12 @@ class Charity:
         self.cluster.operator.must("POST", "/v1/namespaces", {"name": "app"})
         key = {"name": "app", "namespace": "app", "scopes": ["read", "write"]}
         self.api_key = self.cluster.operator.must("POST", "/v1/api-keys", key)["secret"]
+
+    def add_mail_server(self):
+        """Restarts the node. The receipts of earlier gifts are not emailed."""
+        self.wait_for_jobs()
+        self.cluster[1].configure(self.mail.settings)
+        self.cluster[1].restart()
 
     def wait_for_jobs(self):
         def is_none_due():
@@ -136,8 +143,8 @@ class Charity:
         headers = bearer(self.donor.token) | {"Idempotency-Key": next(self.idempotency_keys)}
         return self.send("POST", path, headers, body).json
 
-    def give(self):
-        self.post_as_donor("/v1/donations", gift(self.cause, 100))
+    def give(self, cause):
+        self.post_as_donor("/v1/donations", gift(cause, 100))
 
     def buy_ticket(self):
         order = {"eventId": self.dinner, "items": [{"ticketTypeId": self.seat, "quantity": 1}]}

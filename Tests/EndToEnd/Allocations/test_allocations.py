@@ -1,8 +1,8 @@
 """Common requests must allocate as often as Tests/Expected/allocations.txt says.
 
-The number of calls of malloc follows a request's processor time, but does not depend on the machine's speed. The count is
-that of the whole node, whose timers and jobs allocate too. They can only add to it, so each request is sent many times,
-and its least count is compared. A median would depend on the machine's load.
+The number of calls of malloc follows a request's processor time, but does not depend on the machine's speed. The count
+is that of the whole node, whose timers and jobs allocate too. They can only add to it, so each request is sent many
+times, and its least count is compared. A median would depend on the machine's load.
 """
 
 import collections
@@ -25,12 +25,12 @@ READ_TOLERANCE = 0.05
 # A count below this share of its budget fails too, because that budget would no longer detect a slowdown.
 MIN_SHARE = 0.5
 
+WALLET_GIFTS = 300
 EMAILED_ROUNDS = 3
 EMAILS_PER_BURST = 10
 # Each round opens the cause's page once. After more than ten visits, the node may begin to share one rendering of it,
 # depending on their rate (`CauseDemand`).
 READ_ROUNDS = 10
-WALLET_GIFTS = 300
 # Spreads the samples over time, so that no single background task overlaps all of them.
 PAUSE_SECONDS = 0.01
 
@@ -63,8 +63,13 @@ def sample_burst(charity, send):
 def measure(charity):
     """Returns the least count of each request. The gifts and sales come first, so that the pages show them."""
     samples = collections.defaultdict(list)
+    # These must precede the sales, whose deleted timers make the donor's later gifts cost more (`DeletedRanges`).
+    charity.wait_for_jobs()
+    samples["wallet gift"] = sample(charity, lambda: charity.give(charity.other_cause), WALLET_GIFTS)
+
+    charity.add_mail_server()
     for _ in range(EMAILED_ROUNDS):
-        samples["emailed gift"].append(sample_burst(charity, charity.give))
+        samples["emailed gift"].append(sample_burst(charity, lambda: charity.give(charity.cause)))
         samples["emailed ticket sale"].append(sample_burst(charity, charity.buy_ticket))
 
     charity.wait_for_backfills()
@@ -80,11 +85,6 @@ def measure(charity):
         samples["event's page"] += sample(charity, lambda: charity.open_page(f"/events/{charity.dinner}"), 3)
         samples["organizer's summary"] += sample(charity, lambda: charity.open_staff_page(summary), 3)
         samples["list of donors"] += sample(charity, lambda: charity.open_staff_page(donors), 3)
-
-    # Otherwise the node would render the earlier gifts' receipts during every sample.
-    charity.cluster.galactl("config", "set", "effects", "hold")
-    charity.wait_for_jobs()
-    samples["wallet gift"] = sample(charity, charity.give, WALLET_GIFTS)
     return {name: min(counts) for name, counts in samples.items()}
 
 
