@@ -3,6 +3,7 @@
 
 EXAMPLES
   Tests/Releases/check.py
+  Tests/Releases/check.py --short
   Tests/Releases/check.py --programs .build/debug --only openapi,libraries a32339c
 """
 import argparse
@@ -16,6 +17,7 @@ import time
 import typing
 
 from promises import (
+    administration,
     backups,
     books,
     closed,
@@ -24,7 +26,7 @@ from promises import (
     libraries,
     openapi,
     order_books,
-    queued,
+    payers,
     reimports,
     site,
     split_series,
@@ -34,6 +36,7 @@ from promises import (
 from promises.comparison import Comparison
 from promises.contents import play_all
 from promises.folder import Folder, label
+from promises.story import Story
 
 from harness import Failed  # isort: skip (`promises` puts it on the path)
 
@@ -42,6 +45,10 @@ HERE = pathlib.Path(__file__).resolve().parent
 SETTLING_SECONDS = 5
 # They were recorded with the basic login rules, which their other checks keep, but `galactl setup` made sites strict.
 STRICT_RELEASES = ["acea2bb1"]
+# `--short` omits the two oldest releases, because a32339c has every capability that they have.
+OLDEST_RELEASES = ["364f874", "f683285"]
+# It uses only these backups: the latest one without a key, and the latest encrypted one, which is of an earlier level.
+LATEST_BACKUPS = ["22e23611", "acea2bb1"]
 
 
 def replay(folder, session):
@@ -139,6 +146,11 @@ def check_series(folder, player):
     return report(folder, "series", breaks), compared
 
 
+def check_payers(folder, player):
+    breaks, compared = yield from payers.breaks(player)
+    return report(folder, "payers", breaks), compared
+
+
 def check_closed(folder, player):
     breaks, compared = yield from closed.breaks(folder, player)
     return report(folder, "closed", breaks), compared
@@ -214,6 +226,7 @@ SHARED = {
     "closed": (check_closed, closed.FILE),
     "series": (check_series, "start.json"),
     "jobs": (check_jobs, "start.json"),
+    "payers": (check_payers, "start.json"),
     "site": (check_site, "tables.json"),
 }
 CHECKS = SEPARATE | SHARED
@@ -236,11 +249,22 @@ def applies(folder, name):
         return folder.path.name == dispatch_jobs.RELEASE
     if name == "series":
         return folder.path.name == split_series.RELEASE
+    if name == "payers":
+        return folder.path.name == payers.RELEASE
     if name == "imports":
         return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.
     excluded = "books" if folder.has_additions else "follower"
     return name != excluded and folder.has(CHECKS[name][1])
+
+
+def short_selection(folder, selected):
+    """Returns those of the selected checks that repeat nothing which a later release's checks cover."""
+    if folder.path.name in OLDEST_RELEASES:
+        return []
+    if folder.path.name in LATEST_BACKUPS:
+        return selected
+    return [name for name in selected if name not in ("backup", "follower")]
 
 
 def jobs_of(folder, selected, programs):
@@ -257,7 +281,9 @@ def outcomes(folder, names, programs):
     with folder.signed_in(programs) as player:
         if folder.has_additions:
             # While effects are held, imports wait, and a follower takes the cluster for a copy.
-            play_all(player, queued.run_effects())
+            story = Story()
+            administration.run_effects(story)
+            play_all(player, story)
         checks = [SHARED[name][0](folder, player) for name in names]
         for check in checks:
             next(check)
@@ -299,12 +325,15 @@ def main():
     parser.add_argument("--programs", default=usual, help="the build directory (default: %(default)s)")
     parser.add_argument("--only", default=",".join(CHECKS), help="which checks (default: %(default)s)")
     parser.add_argument("--skip", action="append", default=[], choices=CHECKS, help="omit a check; may be repeated")
+    parser.add_argument("--short", action="store_true", help="omit the two oldest releases, and the older backups")
     options = parser.parse_args()
     names = [name for name in options.only.split(",") if name not in options.skip]
     if unknown := (set(options.releases) - set(releases)) | (set(names) - set(CHECKS)):
         parser.error(f"unknown: {', '.join(sorted(unknown))}. Releases: {releases}. Checks: {list(CHECKS)}")
     folders = [Folder(HERE / release) for release in options.releases]
-    jobs = [job for folder in folders for job in jobs_of(folder, names, options.programs)]
+    jobs = []
+    for folder in folders:
+        jobs += jobs_of(folder, short_selection(folder, names) if options.short else names, options.programs)
     if not jobs:
         parser.error("these releases have none of these checks")
     # A restore idles for a minute, so each runs beside the other checks. So do the checks of a single node, in turn.

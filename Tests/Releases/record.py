@@ -16,15 +16,13 @@ import time
 
 from promises import (
     backups,
+    bookings,
     closed,
     commands,
     contents,
     coverage,
-    credentials,
-    leases,
-    orders,
+    payers,
     pending,
-    queued,
     starting,
     surface,
     symbols,
@@ -34,6 +32,7 @@ from promises import (
     unfinished,
 )
 from promises.accounts import PASSWORD
+from promises.actor import read_clock
 from promises.books import Books
 from promises.comparison import Comparison, Expectations
 from promises.contents import play_all
@@ -43,7 +42,7 @@ from promises.player import Player
 from promises.story import Story
 from promises.treasury import USERS
 
-from harness import Failed, say, write_json  # isort: skip (`promises` puts it on the path)
+from harness import Failed, say  # isort: skip (`promises` puts it on the path)
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Cluster time never goes back. So on every day before this one, the stored data is as old as it was at the kill.
@@ -57,17 +56,17 @@ LAG_SECONDS = 5
 
 
 def prepare(deployment):
-    """Creates the operator and the backups' key. Returns a player."""
+    """Creates the operator. Returns a player."""
     options = ["--directory", ".", "--credentials", "admin.json", "--cluster-id", "promises"]
     deployment.cluster.run_program("gala", "create-admin", *options, environment={"GALA_ADMIN_PASSWORD": PASSWORD})
-    (deployment.directory / backups.KEY_FILE).touch(0o600)
-    (deployment.directory / backups.KEY_FILE).write_text(backups.KEY + "\n")
     return Player(deployment, {**ADMIN, "run": contents.RUN})
 
 
 def begin(deployment):
     """Bootstraps the cluster with clocks in the future, and without TLS: certificates would have expired by then."""
     player = prepare(deployment)
+    (deployment.directory / backups.KEY_FILE).touch(0o600)
+    (deployment.directory / backups.KEY_FILE).write_text(backups.KEY + "\n")
     deployment.define(starting.nodes(has_tls=False))
     deployment.restart_sandbox("--smtp", "${unused}")
     for clock, story in ((WEEK_BEFORE, unfinished.week_before()), (BEGINNING, unfinished.week_later())):
@@ -142,7 +141,7 @@ def start_at(player, clock, users=()):
 
 
 def make_added_data(folder, programs):
-    """Stores the added topics on one node. The earlier ones are in the full backup, and the rest in its checkpoints."""
+    """Stores the added topics on one node. December is in the full backup, and January in its checkpoints."""
     nodes = starting.single_node()
     with deployed(programs, nodes) as deployment:
         player = prepare(deployment)
@@ -150,24 +149,24 @@ def make_added_data(folder, programs):
         Books(player).await_backfills()
         folder.save("openapi.json.xz", deployment.send(1, "GET", "/openapi.json").expect().json)
         # Their idempotency keys have expired by the time of the kill.
-        repeated = [step for step in play_all(player, topics.story_of(*topics.ADDED_EARLIER)) if "restored" in step]
+        repeated = [step for step in play_all(player, topics.december()) if "restored" in step]
         # A clean stop writes the tables to files; what comes later is only in the log.
         deployment.cluster.stop()
         start_at(player, LATE_JANUARY, USERS)
-        for name in ("backups", "settings"):
-            (deployment.directory / name).mkdir()
-        write_json(deployment.directory / "settings/node.json", {"cluster": {"id": "promises"}})
-        later = topics.story_of(*topics.ADDED_LATER)
-        orders.close_month(later)
-        with backups.following(player, "--settings", "settings"):
-            repeated += play_all(player, later)
-        queued.leave(player)
+        (deployment.directory / "backups").mkdir()
+        with backups.following(player):
+            repeated += play_all(player, topics.january())
+            repeated += payers.decide(player)
+        last = Story()
+        read_clock(last)
+        bookings.leave_due(last)
+        play_all(player, last)
         deployment.cluster.kill()
         deployment.sandbox.kill()
         repeated.sort(key=lambda step: "restored" not in step)
         folder.write("stored", [*contents.log_ins(USERS), *repeated])
         pack(deployment.directory, folder.path / "data.tar.xz", "node1", "gateway")
-        pack(deployment.directory, folder.path / "backup.tar.xz", "backups", backups.KEY_FILE)
+        pack(deployment.directory, folder.path / "backup.tar.xz", "backups")
     save_start(folder, player, nodes=nodes, additions=True, sameWhenFinalized=True)
 
 
@@ -236,12 +235,8 @@ def record_additions(folder, programs):
     make_added_data(folder, programs)
     folder.write("pending", topics.resumed())
     folder.write("routes", topics.added_routes())
-    command_lines = Story()
-    credentials.command_lines(command_lines)
-    folder.write("commands", command_lines.steps + backups.history_commands())
-    restored = Story()
-    leases.after_restore(restored)
-    folder.write("restore", backups.steps("backups", contents.log_ins(USERS)) + restored.steps)
+    folder.write("commands", backups.history_commands())
+    folder.write("restore", backups.steps("backups", contents.log_ins(USERS)))
     record_responses(folder, programs)
     closed.record(folder, programs)
 
@@ -250,7 +245,8 @@ def record_everything(folder, programs):
     make_data(folder, programs)
     folder.write("routes", topics.routes())
     folder.write("commands", topics.command_lines())
-    folder.write("restore", backups.steps("backups/incremental", contents.log_ins()))
+    restore = backups.steps(f"backups/incremental {backups.WITH_KEY}", contents.log_ins())
+    folder.write("restore", backups.key_is_needed("backups/incremental") + restore)
     record_responses(folder, programs)
     if missing := coverage.missing(folder, programs):
         raise Failed("no step has these, or none succeeds:\n  " + "\n  ".join(missing))

@@ -16,6 +16,10 @@ def steps(story):
     root.reads(SETTING, "/v1/config/history?name=reports.keepDays")
 
 
+def run_effects(story):
+    Actor(story, "root").edits("effects run", "/v1/config/effects", {"value": "run"}, "PUT")
+
+
 def finalize(story, nodes=(1, 2, 3)):
     """Raises the cluster to the level of the current programs, so that later steps write the current formats."""
     root = Actor(story, "root")

@@ -1,4 +1,4 @@
-"""Makes encrypted backups, incremental or continuous, and lists the steps that restore them."""
+"""Makes incremental or continuous backups, and lists the steps that restore them."""
 import contextlib
 import json
 
@@ -11,29 +11,35 @@ from .story import Story
 
 KEY_FILE = "backup.key"
 KEY = b"a key of 32 bytes for tests only".hex()
-HISTORY = f"backups --key-file {KEY_FILE}"
+WITH_KEY = f"--key-file {KEY_FILE}"
 
 
 def create(name, *options):
     story = Story()
-    story.run("a backup", f"galactl backup create backups/{name} --key-file {KEY_FILE} {CONNECTION}", *options)
+    story.run("a backup", f"galactl backup create backups/{name} {WITH_KEY} {CONNECTION}", *options)
     return story
+
+
+def history(deployment):
+    """Returns the arguments that name the continuous backup. It is encrypted if it was stored with a key."""
+    return f"backups {WITH_KEY}" if (deployment.directory / KEY_FILE).exists() else "backups"
 
 
 def latest_checkpoint(deployment):
     """Returns the timestamp that the continuous backup can restore; 0 if there is none."""
-    ended = deployment.cluster.run_program("galactl", *f"backup verify {HISTORY} --output json".split(), code=None)
+    line = f"backup verify {history(deployment)} --output json"
+    ended = deployment.cluster.run_program("galactl", *line.split(), code=None)
     return 0 if ended.code else int(json.loads(ended.stdout)["timestamp"])
 
 
 @contextlib.contextmanager
-def following(player, *options):
+def following(player):
     """Runs a follower. Yields once it has made the backup reach further. Its last checkpoint follows the block."""
     deployment = player.deployment
     before = latest_checkpoint(deployment)
-    line = texts.filled(f"backup follow {HISTORY} --interval 1 {CONNECTION}", player.variables)
+    line = texts.filled(f"backup follow {history(deployment)} --interval 1 {CONNECTION}", player.variables)
     log = deployment.directory / "follower.log"
-    with deployment.host.spawn([deployment.cluster.programs / "galactl", *line.split(), *options], log=log) as follower:
+    with deployment.host.spawn([deployment.cluster.programs / "galactl", *line.split()], log=log) as follower:
         wait_for(lambda: follower.poll() is not None or latest_checkpoint(deployment) > before, "a checkpoint")
         yield
     if follower.returncode or latest_checkpoint(deployment) <= before:
@@ -44,19 +50,22 @@ def history_commands():
     """The steps of commands.jsonl for a continuous backup. Its times are compared by form: they are not the clock's."""
     story = Story()
     story.run("its periods", "galactl backup list backups --output json", **BY_FORM)
-    story.run("its settings", f"galactl backup restore-settings {HISTORY} --to recovered")
     story.run("it is off for good", "galactl backup unfollow " + CONNECTION)
     sums = ["/body/counts", "/body/currencies", "/body/at"]
     story.run("the accounts add up", "galactl verify " + CONNECTION, form=sums)
     return story.steps
 
 
-def steps(location, log_ins):
-    """The steps of restore.jsonl."""
+def key_is_needed(location):
     story = Story()
-    chain = f"{location} --key-file {KEY_FILE}"
-    story.run("the chain is whole", f"galactl backup verify {chain} --output json", form=["/body/bytes"])
     story.run("it needs its key", "galactl backup verify " + location, fails=True)
+    return story.steps
+
+
+def steps(chain, log_ins):
+    """The steps of restore.jsonl. `chain` has the backup's folder, and the option for its key if it has one."""
+    story = Story()
+    story.run("the chain is whole", f"galactl backup verify {chain} --output json", form=["/body/bytes"])
     story.log_in("root", "${admin.username}", "${admin.password}")
     story.run("it is restored", f"galactl backup restore {chain} {CONNECTION}", form=["/body/bytes"])
     Actor(story).waits("the node is ready", "/readyz", {"status": 200})

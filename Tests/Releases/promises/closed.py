@@ -22,12 +22,9 @@ def record(folder, programs):
         books = Books(player)
         trust = "/v1/organizations/" + player.variables["saved.trust"]
         exports = [f"{trust}/books{suffix}" for suffix in ("", ".csv", ".journal")]
-        paths = [export + NOVEMBER for export in exports]
-        invoices = trust + "/ticket-invoices"
-        paths += [f"{invoices}/{each['number']}/paper" for each in books.items("tess", invoices)]
+        paths = [export + month for month in (NOVEMBER, DECEMBER) for export in exports]
         paths += [f"/v1/invoices/{each['id']}/paper" for each in books.items("tess", trust + "/invoices?year=2079")]
-        # The release books orders as unassigned, so their month is only compared with itself.
-        folder.save(FILE, contents(books, paths) | dict.fromkeys(export + DECEMBER for export in exports))
+        folder.save(FILE, contents(books, paths))
 
 
 def change_the_past(books):

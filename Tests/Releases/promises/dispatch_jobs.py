@@ -1,4 +1,4 @@
-"""Runs the jobs of dispatch that queued.py has left, timers included, and checks the effect of each kind."""
+"""Runs the jobs of dispatch that a release has queued, timers included, and checks the effect of each kind."""
 from harness import wait_for
 
 from .books import Books

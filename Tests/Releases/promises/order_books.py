@@ -34,12 +34,6 @@ def figures(books):
     return found
 
 
-def record(folder, programs):
-    """Needs the release's own programs."""
-    with folder.signed_in(programs) as player:
-        FILE.write_text(json.dumps(figures(Books(player)), indent=2) + "\n")
-
-
 def keeps(current, recorded):
     """New members are allowed."""
     if isinstance(recorded, dict):

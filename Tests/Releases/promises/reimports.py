@@ -1,13 +1,21 @@
-"""Checks that an upgrade mails nobody, and that the imports of imports.py can then be repeated and undone."""
+"""Checks that an upgrade mails nobody, and that the stored imports can then be repeated and undone."""
 import json
 
 from harness import wait_for
 
 from .books import Books
-from .imports import EXPORT, HEADER
 from .treasury import DECEMBER
 
 RELEASES = ("a25f5083", "acea2bb1")
+# The file of the stored import `saved.import`.
+HEADER = "Transaction ID,Name,Email,Amount,Date,Method,Status,Refund Amount"
+EXPORT = (
+    "TX-000001,Zoë Roth,zoe@example.org,50.00,2079-12-03,Bank transfer,Paid,",
+    "TX-000002,Ivo Berg,ivo@example.org,80.00,2079-12-04,Bank transfer,Paid,30.00",
+    "TX-000003,Al Noor,al@example.org,9.00,2079-12-05,Bank transfer,Failed,",
+    ",Eva Stone,eva@example.org,21.00,2079-12-06,Bank transfer,Paid,",
+    ",Tom Reed,,120.00,2079-12-09,Bank transfer,Paid,",
+)
 # The jobs between a change and the mail server.
 MAIL_JOBS = (
     "receipts-update", "ticket-receipt", "receipt-mail", "invoice-mail", "meeting-fact", "meeting-fan-out",

@@ -1,9 +1,10 @@
-"""Checks that the parts which series.py has stored act as one series after the upgrade, and lose nothing by it."""
+"""Checks that the two stored parts of a series act as one after the upgrade, and lose nothing by it."""
 import json
 
-from .series import LATER, NEXT
-
 RELEASE = "acea2bb1"
+# A coming date of each part, and the later one after its move to another weekday.
+NEXT = "2080-01-23T10:00"
+LATER = "2080-02-06T10:00"
 MOVED = "2080-02-07T10:00"
 
 

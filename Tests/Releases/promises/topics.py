@@ -1,47 +1,40 @@
-"""The order of the topics. Each runs twice: to make the stored data, and on top of it in the check."""
+"""The order of the topics. A full record plays each twice: to make the stored data, and on top of it in the check."""
 from . import (
     accounts,
     administration,
+    bookings,
     charities,
     commands,
-    credentials,
+    dates,
     debts,
     dispatch,
     donors,
-    etcd,
     guests,
-    imports,
-    leases,
-    lifetimes,
     meetings,
     money,
-    namespaces,
     notifications,
-    offline_payments,
     operations,
-    orders,
+    outcomes,
+    payers,
     payments,
-    queued,
     reports,
+    sales,
     security,
-    series,
-    statements,
     store,
     support,
     tickets,
     treasury,
 )
+from .actor import Actor
 from .story import Story
 
 # The full backup and the split come between these two.
 EARLIER = (accounts, money, payments, tickets, notifications, store)
 LATER = (charities, guests, donors, meetings, support, dispatch, reports, security, debts, administration)
-# What `record.py --additions` records. They need none of the others. The end of December and the full backup come
-# between these two.
-ADDED_EARLIER = (treasury, orders)
-ADDED_LATER = (imports, offline_payments, statements, series, namespaces, leases, lifetimes, etcd, credentials)
-# Those with routes that no earlier record has. Only they run again in the check.
-ADDED_ROUTES = (offline_payments, statements, series, etcd, credentials)
+# What `record.py --additions` records. They need none of the others, and the full backup comes between their two parts.
+ADDED_IN_DECEMBER = (sales, bookings)
+ADDED_IN_JANUARY = (sales, bookings, dates, outcomes, payers)
+ADDED_RESUMED = (sales, bookings, dates, payers, treasury)
 
 
 def story_of(*topics):
@@ -51,19 +44,37 @@ def story_of(*topics):
     return story
 
 
+def december():
+    story = story_of(treasury)
+    for topic in ADDED_IN_DECEMBER:
+        topic.december(story)
+    # The books get the gateway's fees and its balance.
+    sales.reconcile(story)
+    return story
+
+
+def january():
+    story = Story()
+    treasury.close_month(Actor(story, "tess"), "2079-12", treasury.DECEMBER)
+    for topic in ADDED_IN_JANUARY:
+        topic.january(story)
+    return story
+
+
 def resumed():
     story = Story()
-    for topic in (queued, *ADDED_EARLIER, *ADDED_LATER):
+    for topic in ADDED_RESUMED:
         topic.resume(story)
     return story.steps
 
 
 def added_routes():
+    """The routes that no earlier record has. They continue the stored data."""
     story = Story()
     administration.finalize(story, nodes=[1])
-    orders.become_platform(story)
-    treasury.found_charity(story)
-    return story.steps + story_of(*ADDED_ROUTES).steps
+    bookings.routes(story)
+    treasury.routes(story)
+    return story.steps
 
 
 def routes():
