@@ -157,12 +157,15 @@ etcd-answers: python # compare the etcd gateway's answers with those of etcd, an
 allocations: python # compare the allocations of common requests with their budgets; OPTIONS=--rewrite updates those
 	$(TRIAL) allocations $(OPTIONS)
 
-releases: released-data released-library # check the programs built by `make test` against earlier releases
+# `make test` omits the two oldest releases and the older backups. `make releases` checks them too.
+RELEASE_OPTIONS = --short
+releases: RELEASE_OPTIONS =
+releases: released-data released-library # check the programs built by `make test` against all earlier releases
 
 released-data: python # open the data of earlier releases, and repeat their requests
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="curl faketime"
 	Tests/Releases/test_comparisons.py
-	Tests/Releases/check.py --skip libraries
+	Tests/Releases/check.py --skip libraries $(RELEASE_OPTIONS)
 
 # The library products include KVStoreSamples, which only `test-programs` builds.
 released-library: # compare the public declarations, and run a program written against those of an earlier release

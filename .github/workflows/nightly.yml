@@ -45,7 +45,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [trials, conformance, package, chaos, crash, seeds, long, mutations, fuzz, builds]
+        part: [trials, conformance, package, chaos, crash, seeds, long, releases, mutations, fuzz, builds]
     runs-on: ubuntu-24.04
     container:
       image: swift:6.3-bookworm

@@ -25,6 +25,7 @@ class Part:
 # The upgrade trial needs a feature level to finalize.
 TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh --earlier-level)} && make trial NAME=trials OLD="$old"'
 LONG_TESTS = "GALA_LONG_TESTS=1 make test"
+RELEASES = ["make programs test-programs", "make releases"]
 BUILDS = ["make tools", "make bench-build", "make example", "make example-client"]
 PARTS = {
     "trials": Part("all trials with real nodes, but the next two", [TRIALS], [f"{TRIALS} SHORT=1"]),
@@ -49,6 +50,7 @@ PARTS = {
         ["make harness SEEDS=1..2000", "make sim SIM_SEEDS=1..50"],
     ),
     "long": Part("make test with all seeds and the largest data", [LONG_TESTS], [LONG_TESTS]),
+    "releases": Part("the data and the backups of all earlier releases", RELEASES, RELEASES),
     "mutations": Part(
         "a random sample of seeded defects",
         ["make mutants OPTIONS='--sample 5'"],
