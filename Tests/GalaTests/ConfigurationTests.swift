@@ -61,8 +61,8 @@ import Testing
         let connections = min(10_000, FileDescriptors.connections(of: limit))
         let tables = FileDescriptors.tables(of: limit, connections: connections)
         let spare = limit - tables - connections * 11 / 10
-        #expect(tables >= 256)
-        #expect(spare >= 256)
+        expectComparison(tables, >=, 256)
+        expectComparison(spare, >=, 256)
     }
 
     @Test func theEtcdGatewayIsOffByDefaultAndHasNoLoginOnlyOnLoopback() throws {
@@ -245,7 +245,7 @@ import Testing
         ), ("security.tokenSeconds", "59", "from 60 to 86400"), ("http.connections", "-1", "from 1 to 1000000"),
     ])
     func validationErrorsNameTheOption(name: String, value: String, rule: String) throws {
-        let option = try #require(SettingName(rawValue: name)).option
+        let option = try require(SettingName(rawValue: name)).option
         let reported = violations(Self.file, [:], [name: value])
         expectEqual(reported.count, 1)
         expectEqual(reported.first?.hasPrefix(option + ": "), true)

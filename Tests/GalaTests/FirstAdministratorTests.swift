@@ -24,10 +24,10 @@ import Testing
         try withDirectory { directory in
             expect(try write(["1", "2", "3"], directory))
             expectEqual(texts(directory), ["1\n", "2\n", "3\n"])
-            #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
+            expectThrows(StartFailure.self) { try write(["4", "5", "6"], directory) }
             // One file has been removed, but the others are still in use.
             try FileManager.default.removeItem(atPath: directory + "/c")
-            #expect(throws: StartFailure.self) { try write(["4", "5", "6"], directory) }
+            expectThrows(StartFailure.self) { try write(["4", "5", "6"], directory) }
             expectEqual(texts(directory), ["1\n", "2\n", nil])
         }
     }
@@ -66,14 +66,15 @@ import Testing
         try withDirectory { directory in
             let one = try configuration(directory, peers: "1=127.0.0.1:1,2=127.0.0.1:2")
             try FirstAdministrator.makeMissingFiles(one, password: "correct horse")
-            let accounts = try #require(text(one.accountsFile))
-            #expect(accounts.contains("admin") && !accounts.contains("correct horse"))
+            let accounts = try require(text(one.accountsFile))
+            expectContains(accounts, "admin")
+            expectNotContains(accounts, "correct horse")
             expectNil(text(one.tokenKeysFile), "other nodes would not accept tokens signed with these keys")
 
             let alone = try configuration(directory, peers: "1=127.0.0.1:1")
             try FirstAdministrator.makeMissingFiles(alone, password: "another horse")
             expectEqual(text(one.accountsFile), accounts)
-            let keys = try #require(text(one.tokenKeysFile))
+            let keys = try require(text(one.tokenKeysFile))
             try FirstAdministrator.makeMissingFiles(alone, password: "another horse")
             expectEqual(text(one.tokenKeysFile), keys)
         }
@@ -82,7 +83,7 @@ import Testing
     @Test func aPasswordThatIsTooShortIsRefused() throws {
         try withDirectory { directory in
             let configuration = try self.configuration(directory, peers: "1=127.0.0.1:1")
-            let refusal = #expect(throws: InvalidConfiguration.self) {
+            let refusal = expectThrows(InvalidConfiguration.self) {
                 try FirstAdministrator.makeMissingFiles(configuration, password: "short")
             }
             expectEqual(

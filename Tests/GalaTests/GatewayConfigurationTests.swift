@@ -41,7 +41,7 @@ import Testing
         (["gateway.url": "https://a", "gateway.secrets": "s", "gateway.answerSeconds": "0"], "from 1 to 20"),
     ])
     func invalidSettingsAreReported(settings: [String: String], rule: String) {
-        let error = #expect(throws: InvalidConfiguration.self) { try gateway(settings) }
+        let error = expectThrows(InvalidConfiguration.self) { try gateway(settings) }
         expectEqual(error?.description.contains(rule), true)
     }
 
@@ -50,7 +50,7 @@ import Testing
         expectEqual(secrets.apiKey, "sk_a")
         expectEqual(secrets.callbackSecrets, ["whsec_a"])
         for text in ["{}", #"{"apiKey": "", "callbackSecrets": ["a"]}"#, #"{"apiKey": "a", "callbackSecrets": []}"#] {
-            #expect(throws: SecretFile.Unusable.self) { try GatewaySecrets(text: Data(text.utf8)) }
+            expectThrows(SecretFile.Unusable.self) { try GatewaySecrets(text: Data(text.utf8)) }
         }
     }
 }

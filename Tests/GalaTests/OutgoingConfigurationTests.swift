@@ -29,19 +29,19 @@ import Testing
     @Test func twilioNeedsAnAccountASenderAndCredentials() throws {
         let digits = String(repeating: "a", count: 32)
         let valid = ["twilio.account": "AC" + digits, "twilio.from": "+1 500 555-0006", "twilio.secrets": "t"]
-        let twilio = try #require(try outgoing(valid).twilio)
+        let twilio = try require(try outgoing(valid).twilio)
         expectEqual(twilio.url, "https://api.twilio.com")
         expectEqual(twilio.sender, "+15005550006")
         for sender in ["MG" + digits, "Clean Water", "12345"] {
             try expectEqual(outgoing(valid.merging(["twilio.from": sender]) { $1 }).twilio?.sender, sender)
         }
         for name in valid.keys {
-            #expect(throws: InvalidConfiguration.self) { try outgoing(valid.filter { $0.key != name }) }
+            expectThrows(InvalidConfiguration.self) { try outgoing(valid.filter { $0.key != name }) }
         }
         for bad in [
             ["twilio.account": "SK" + digits], ["twilio.from": "5005550006"], ["twilio.url": "http://a.example"],
         ] {
-            #expect(throws: InvalidConfiguration.self) { try outgoing(valid.merging(bad) { $1 }) }
+            expectThrows(InvalidConfiguration.self) { try outgoing(valid.merging(bad) { $1 }) }
         }
         let account = try twilio.account(secrets: Data(#"{"apiKey": "SK\#(digits)", "apiSecret": "s"}"#.utf8))
         expectEqual(
@@ -58,7 +58,7 @@ import Testing
             "{}", #"{"authToken": ""}"#, #"{"authToken": "a", "apiSecret": "s"}"#,
             #"{"apiKey": "a", "apiSecret": "s"}"#,
         ] {
-            #expect(throws: SecretFile.Unusable.self) { try twilio.account(secrets: Data(text.utf8)) }
+            expectThrows(SecretFile.Unusable.self) { try twilio.account(secrets: Data(text.utf8)) }
         }
     }
 
@@ -95,7 +95,7 @@ import Testing
         ("webhooks.privateAddresses", "yes", "must be refuse or allow"),
     ])
     func invalidSettingsAreReported(name: String, value: String, rule: String) throws {
-        let option = try #require(SettingName(rawValue: name)).option
+        let option = try require(SettingName(rawValue: name)).option
         do {
             _ = try outgoing([name: value, Self.secrets: "s"])
             Issue.record("\(value) was taken")
@@ -116,8 +116,8 @@ import Testing
 
     @Test func plainMailNeverLeavesTheMachine() {
         let settings = ["mail.url": "smtp://10.0.0.1:25", "mail.tls": "none", Self.secrets: "s"]
-        #expect(throws: InvalidConfiguration.self) { try outgoing(settings) }
-        #expect(throws: InvalidConfiguration.self) {
+        expectThrows(InvalidConfiguration.self) { try outgoing(settings) }
+        expectThrows(InvalidConfiguration.self) {
             try outgoing(["mail.url": "smtps://127.0.0.1:25", "mail.tls": "none", Self.secrets: "s"])
         }
     }
@@ -153,7 +153,7 @@ import Testing
         for (old, new, member) in [
             ("https", "http", "tokenURL"), ("clientID", "scope", "clientID"), ("clientSecret", "password", "password"),
         ] {
-            let error = #expect(throws: NotificationSecrets.Unusable.self) {
+            let error = expectThrows(NotificationSecrets.Unusable.self) {
                 try secrets(text.replacing(old, with: new))
             }
             expectEqual(error?.rule.contains(member), true)
@@ -165,7 +165,7 @@ import Testing
         for url in [
             "proxy:3128", "http://proxy", "socks5://proxy:1080", "http://u:p@proxy:3128", "http://proxy:3128/a",
         ] {
-            #expect(throws: InvalidConfiguration.self) { try outgoing(["outbound.proxy": url]) }
+            expectThrows(InvalidConfiguration.self) { try outgoing(["outbound.proxy": url]) }
         }
     }
 
@@ -190,7 +190,7 @@ import Testing
             _ = try secrets(text)
             Issue.record("\(text) was taken")
         } catch {
-            #expect(error.rule.contains(rule), "\(error.rule)")
+            expectContains(error.rule, rule)
         }
     }
 
@@ -200,11 +200,11 @@ import Testing
         for text in [
             "", "{}", #"{"secrets": []}"#, #"{"secrets": ["short"]}"#, #"{"secrets": ["\#(secret)"], "a": []}"#,
         ] {
-            #expect(throws: SecretFile.Unusable.self, "\(text)") { try InboundSecrets(text: Data(text.utf8)) }
+            expectThrows(SecretFile.Unusable.self, "\(text)") { try InboundSecrets(text: Data(text.utf8)) }
         }
         var violations: [Settings.Violation] = []
         let outgoing = try outgoing(["inbound.secrets": "/nowhere"])
-        #expect(outgoing.readSecrets(&violations).inbound.isEmpty)
+        expectEmpty(outgoing.readSecrets(&violations).inbound)
         expectEqual(violations.map(\.description), ["inbound.secrets: /nowhere cannot be read"])
     }
 
@@ -225,8 +225,8 @@ import Testing
         try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
         violations = []
         let settings = outgoing.settings(outgoing.readSecrets(&violations))
-        #expect(violations.isEmpty)
-        #expect(settings.hasMail)
+        expectEmpty(violations)
+        expect(settings.hasMail)
         expectEqual(settings.linkKeys.count, 1)
     }
 }

@@ -24,7 +24,7 @@ import Testing
                     bind(socket, $0, socklen_t(MemoryLayout<sockaddr_un>.size)) == 0
                 }
             }
-            try #require(isBound)
+            try require(isBound)
         }
 
         deinit {
@@ -78,7 +78,7 @@ import Testing
         let inspector = Inspector()
         let (serving, nowServing) = AsyncStream.makeStream(of: Void.self)
         let notice = ReadinessNotifier(
-            manager: try #require(ServiceManager(environment: ["NOTIFY_SOCKET": manager.address])),
+            manager: try require(ServiceManager(environment: ["NOTIFY_SOCKET": manager.address])),
             inspector: inspector,
             serving: serving,
             maxPolls: 2,
@@ -103,7 +103,7 @@ import Testing
         inspector.isReady.store(true, ordering: .relaxed)
         let (serving, nowServing) = AsyncStream.makeStream(of: Void.self)
         let notice = ReadinessNotifier(
-            manager: try #require(ServiceManager(environment: ["NOTIFY_SOCKET": manager.address])),
+            manager: try require(ServiceManager(environment: ["NOTIFY_SOCKET": manager.address])),
             inspector: inspector,
             serving: serving
         )

@@ -10,10 +10,10 @@ import Testing
         let encoded = Data(key).base64EncodedString()
         try expectEqual(SocialSecrets(text: Data(#"{"secrets": ["whsec_\#(encoded)"]}"#.utf8)).keys, [key])
         for text in ["", #"{"secrets": []}"#, #"{"secrets": ["whsec_AAAA"]}"#, #"{"secrets": ["\#(encoded)"]}"#] {
-            #expect(throws: SecretFile.Unusable.self, "\(text)") { try SocialSecrets(text: Data(text.utf8)) }
+            expectThrows(SecretFile.Unusable.self, "\(text)") { try SocialSecrets(text: Data(text.utf8)) }
         }
         var violations: [Settings.Violation] = []
-        #expect(SocialSecrets.keys(in: "/nowhere", &violations).isEmpty)
+        expectEmpty(SocialSecrets.keys(in: "/nowhere", &violations))
         expectEqual(violations.map(\.description), ["dispatch.socialSecrets: /nowhere cannot be read"])
     }
 }

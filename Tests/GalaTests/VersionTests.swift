@@ -8,7 +8,7 @@ import Testing
 @Suite struct VersionTests {
     @Test func versionNamesTheCommitAndTheNewestFeatureLevel() throws {
         let version = Gala.configuration.version
-        let match = try #require(
+        let match = try require(
             version.wholeMatch(of: /gala \S+ \(commit ([0-9a-f]{7,}|unknown), feature level (\d+)\)/)
         )
         expectEqual(UInt32(match.2), FeatureLevel.newest.rawValue)

@@ -93,12 +93,12 @@ import Testing
             fixture.cluster.state.withLock { $0.level = level }
             try await fixture.step(follower)
             let bytes = try fixture.history().storage.read(BackupHistory.headerName, limit: .max) ?? []
-            #expect(String(decoding: bytes, as: UTF8.self).contains(#""format":\#(format)"#))
+            expectContains(String(decoding: bytes, as: UTF8.self), #""format":\#(format)"#)
         }
         let history = try fixture.history()
         let newer = #"{"format": 3, "id": "\#(history.id)", "cluster": "old"}"#
         try history.storage.write(Array(newer.utf8), to: BackupHistory.headerName)
-        let refusal = #expect(throws: Failure.self) { try fixture.restore() }
+        let refusal = expectThrows(Failure.self) { try fixture.restore() }
         expectEqual(refusal?.description.contains("newer galactl"), true)
     }
 
@@ -107,7 +107,7 @@ import Testing
         let follower = fixture.follower()
         try await fixture.step(follower)
         fixture.cluster.state.withLock { $0.losesResponse = true }
-        await #expect(throws: Failure.self) { try await fixture.step(follower, writes: 50) }
+        await expectThrows(Failure.self) { try await fixture.step(follower, writes: 50) }
         let last = try await fixture.step(follower)
         try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))
         try expectEqual(fixture.histories().count, 1)
@@ -118,7 +118,7 @@ import Testing
         let follower = fixture.follower()
         let (first, before) = (try await fixture.step(follower), try await fixture.step(follower))
         try FileManager.default.moveItem(atPath: fixture.destination.location, toPath: fixture.root + "/unmounted")
-        for _ in 0..<2 { await #expect(throws: Failure.self) { try await fixture.step(follower) } }
+        for _ in 0..<2 { await expectThrows(Failure.self) { try await fixture.step(follower) } }
         #expect(!FileManager.default.fileExists(atPath: fixture.destination.location))
         fixture.cluster.state.withLock { $0.safePoint = $0.now }
         try FileManager.default.moveItem(atPath: fixture.root + "/unmounted", toPath: fixture.destination.location)
@@ -131,7 +131,7 @@ import Testing
         let history = try fixture.history()
         try expectEqual(fixture.record().restorable.rawValue, before)
         try expectEqual(fixture.health().state, .late)
-        #expect(throws: Failure.self) { try fixture.restore() }
+        expectThrows(Failure.self) { try fixture.restore() }
 
         fixture.cluster.state.withLock { $0.failsPages = false }
         fixture.cluster.advance(seconds: 600)
@@ -165,7 +165,7 @@ import Testing
         func choose(_ arguments: String...) throws -> String? {
             try RestorePointOptions.parse(arguments).choose(in: fixture.destination, prefersNewest: false)?.0.id
         }
-        #expect(throws: Failure.self) { try choose() }
+        expectThrows(Failure.self) { try choose() }
         try expectEqual(choose("--history", original.id), original.id)
         try expectEqual(choose("--at", "\(last)"), original.id)
     }
@@ -214,7 +214,7 @@ import Testing
         let last = try await fixture.step(follower, writes: 20)
         let log = try fixture.history().storage.folder("log")
         let names = try log.names(after: "\(full.padded(to: 20))~")
-        let original = try #require(try log.read(names[0], limit: .max))
+        let original = try require(try log.read(names[0], limit: .max))
         #expect(String(decoding: original, as: UTF8.self).contains("secret") != isEncrypted)
         let expected = fixture.cluster.rows(at: last)
         for index in stride(from: 0, to: original.count, by: 7) {
@@ -222,11 +222,11 @@ import Testing
             changed[index] ^= 1 << (index % 8)
             try Data(changed).write(to: URL(filePath: log.path(of: names[0])))
             do { try expectEqual(fixture.restored(at: last), expected) } catch {
-                #expect("\(error)".contains(names[0]))
+                expectContains("\(error)", names[0])
             }
         }
-        try log.write(try #require(try log.read(names[1], limit: .max)), to: names[0])
-        #expect(throws: Failure.self) { try fixture.restored(at: last) }
+        try log.write(try require(try log.read(names[1], limit: .max)), to: names[0])
+        expectThrows(Failure.self) { try fixture.restored(at: last) }
     }
 
     @Test func aParallelIncrementalBackupAtAnEarlierTimeHasThatTimesKeys() async throws {
@@ -264,7 +264,7 @@ import Testing
         let archive = try RestorePointOptions.parse([])
             .settings(
                 in: fixture.destination,
-                key: #require(fixture.key),
+                key: require(fixture.key),
                 dialogue: PlanDialogue(say: { _ in }, confirm: nil)
             )
         let restored = try RestoredCluster(archive)
@@ -272,12 +272,12 @@ import Testing
         let cluster = restored.id
         let settings = try JSONDecoder().decode(SettingsFile.self, from: Data(new.read("node.json", limit: .max) ?? []))
         #expect(cluster != "old")
-        #expect(cluster.count <= 16)
+        expectComparison(cluster.count, <=, 16)
         expectEqual(settings.sections["cluster"], ["id": .text(cluster)])
         try expectEqual(new.read("backup/key", limit: .max), [0, 255])
         try expectEqual(new.read("first-start", limit: .max), Array("FIRST_START=--bootstrap --restore\n".utf8))
-        #expect(throws: Failure.self) { try restored.writeSingleNode(to: new.location) }
-        #expect(throws: Failure.self) { try WritingOptions.parse(["--settings", old.location]).check(nil) }
+        expectThrows(Failure.self) { try restored.writeSingleNode(to: new.location) }
+        expectThrows(Failure.self) { try WritingOptions.parse(["--settings", old.location]).check(nil) }
     }
 
     @Test(

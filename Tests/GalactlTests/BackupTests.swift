@@ -107,7 +107,7 @@ import Testing
         }
 
         func edit(_ name: String, _ file: String, _ change: (inout [UInt8]) -> Void) throws {
-            var bytes = try #require(try storage(name).read(file, limit: .max))
+            var bytes = try require(try storage(name).read(file, limit: .max))
             change(&bytes)
             try storage(name).write(bytes, to: file)
         }
@@ -123,7 +123,7 @@ import Testing
             let manifest = try await fixture.create("\(number)", base: number == 0 ? nil : "\(number - 1)")
             expectEqual(manifest.keys, expected[number].count)
             expectEqual(fixture.source.completed.last, manifest.timestamp)
-            if number > 0 { #expect(manifest.files.reduce(0) { $0 + $1.rows } <= changes) }
+            if number > 0 { expectComparison(manifest.files.reduce(0) { $0 + $1.rows }, <=, changes) }
         }
         for (number, rows) in expected.enumerated() { try expectEqual(fixture.rows("\(number)"), rows) }
         fixture.source.rows = [:]
@@ -138,8 +138,8 @@ import Testing
         fixture.source.change(40, &fixture.random)
         let expected = fixture.source.sorted
         fixture.source.pagesUntilFailure = 5
-        await #expect(throws: CancellationError.self) { try await fixture.create("a", base: base) }
-        #expect(fixture.failure("a").contains("manifest.json is missing"))
+        await expectThrows(CancellationError.self) { try await fixture.create("a", base: base) }
+        expectContains(fixture.failure("a"), "manifest.json is missing")
         fixture.source.change(40, &fixture.random)
         fixture.source.pagesUntilFailure = .max
         let manifest = try await fixture.create("a", base: base)
@@ -152,21 +152,21 @@ import Testing
         var writer = BackupWriter(source: fixture.source, storage: fixture.storage("a"), base: nil, key: nil)
         writer.limits = FileCutter.Limits(bytes: 150, keys: 1)
         fixture.source.pagesUntilFailure = 3
-        await #expect(throws: CancellationError.self) { try await writer.run() }
+        await expectThrows(CancellationError.self) { try await writer.run() }
         let stored = try fixture.files("a").count { $0.hasSuffix(".lz4") }
         fixture.source.pagesUntilFailure = .max
         var renewals = 0
         writer.notice = { _ in renewals = Int.max - fixture.source.pagesUntilFailure }
         _ = try await writer.run()
-        #expect(stored > BackupWriter.defaultConcurrency)
-        #expect(renewals * BackupWriter.defaultConcurrency >= stored)
+        expectComparison(stored, >, BackupWriter.defaultConcurrency)
+        expectComparison(renewals * BackupWriter.defaultConcurrency, >=, stored)
     }
 
     @Test(arguments: [false, true])
     func aBackupStartsAgainIfItsTimestampIsGone(isClusterNew: Bool) async throws {
         let fixture = Fixture()
         fixture.source.pagesUntilFailure = 5
-        await #expect(throws: CancellationError.self) { try await fixture.create("a") }
+        await expectThrows(CancellationError.self) { try await fixture.create("a") }
         fixture.source.snapshots = isClusterNew ? fixture.source.snapshots.mapValues { _ in [] } : [:]
         fixture.source.change(40, &fixture.random)
         fixture.source.pagesUntilFailure = .max
@@ -191,9 +191,9 @@ import Testing
         let fixture = Fixture()
         let storage = LosingStorage(inner: fixture.storage("a"))
         let writer = BackupWriter(source: fixture.source, storage: storage, base: nil, key: nil)
-        await #expect(throws: Failure.self) { try await writer.run() }
-        #expect(fixture.source.completed.isEmpty)
-        #expect(fixture.failure("a").contains("manifest.json is missing"))
+        await expectThrows(Failure.self) { try await writer.run() }
+        expectEmpty(fixture.source.completed)
+        expectContains(fixture.failure("a"), "manifest.json is missing")
         try await fixture.create("a")
         try expectEqual(fixture.rows("a"), fixture.source.sorted)
     }
@@ -201,10 +201,10 @@ import Testing
     @Test func aFolderWithABackupAndTheBaseOfAnotherClusterAreRefused() async throws {
         let fixture = Fixture()
         let manifest = try await fixture.create("a")
-        await #expect(throws: Failure.self) { try await fixture.create("a") }
+        await expectThrows(Failure.self) { try await fixture.create("a") }
         try expectEqual(fixture.chain("a").manifest, manifest)
         fixture.source.cluster = "other"
-        await #expect(throws: Failure.self) { try await fixture.create("b", base: "a") }
+        await expectThrows(Failure.self) { try await fixture.create("b", base: "a") }
         try expectEqual(fixture.files(""), ["a"])
     }
 
@@ -227,13 +227,13 @@ import Testing
     func noChangeOfTheManifestGoesUnnoticed(isEncrypted: Bool) async throws {
         let fixture = Fixture(isEncrypted: isEncrypted)
         let manifest = try await fixture.create("a")
-        let original = try #require(try fixture.storage("a").read("manifest.json", limit: .max))
+        let original = try require(try fixture.storage("a").read("manifest.json", limit: .max))
         for _ in 0..<60 {
             var bytes = original
             bytes[Int.random(in: bytes.indices, using: &fixture.random)] ^= 1 << (fixture.random.next() % 7)
             try Data(bytes).write(to: URL(filePath: fixture.storage("a").path(of: "manifest.json")))
             do { try expectEqual(fixture.chain("a").manifest, manifest) } catch {
-                #expect("\(error)".contains("manifest.json"))
+                expectContains("\(error)", "manifest.json")
             }
         }
     }
@@ -245,7 +245,7 @@ import Testing
             var manifest = complete
             manifest.files.remove(at: index)
             try manifest.write(to: BackupManifest.name, in: fixture.storage("a"), .none)
-            #expect(fixture.failure("a").contains("its ranges have a gap"))
+            expectContains(fixture.failure("a"), "its ranges have a gap")
         }
     }
 
@@ -257,7 +257,7 @@ import Testing
         try expectEqual(fixture.rows("there/b"), fixture.source.sorted)
         try FileManager.default.removeItem(atPath: fixture.root + "/there/a")
         try await fixture.create("there/a")
-        #expect(fixture.failure("there/b").contains("there/a/manifest.json belongs to another backup"))
+        expectContains(fixture.failure("there/b"), "there/a/manifest.json belongs to another backup")
     }
 
     @Test func anEncryptedBackupShowsNoKeysAndNeedsItsOwnKey() async throws {
@@ -265,14 +265,15 @@ import Testing
         try await fixture.create("a")
         for name in try fixture.files("a") {
             let text = String(decoding: try fixture.storage("a").read(name, limit: .max) ?? [], as: UTF8.self)
-            #expect(!text.contains("secret") && !text.contains("secret".utf8.hexadecimal))
+            expectNotContains(text, "secret")
+            expectNotContains(text, "secret".utf8.hexadecimal)
         }
         fixture.key = nil
-        #expect(fixture.failure("a").contains("--key-file"))
+        expectContains(fixture.failure("a"), "--key-file")
         try await fixture.create("plain")
         fixture.key = SymmetricKey(size: .bits256)
-        #expect(fixture.failure("a").contains("another key"))
-        #expect(fixture.failure("plain").contains("is not encrypted"))
+        expectContains(fixture.failure("a"), "another key")
+        expectContains(fixture.failure("plain"), "is not encrypted")
     }
 
     @Test func damagedRowsAndFramesAreRejectedWithoutACrash() throws {
@@ -293,7 +294,7 @@ import Testing
             while let row = try? reader.next() { row.encode(into: &again) }
             #expect(rows.starts(with: again))
             damaged[Int.random(in: damaged.indices, using: &fixture.random)] ^= 1
-            #expect([nil, content].contains(LZ4Frame.decompress(damaged, limit: 1 << 16)))
+            expectContains([nil, content], LZ4Frame.decompress(damaged, limit: 1 << 16))
         }
     }
 
@@ -303,12 +304,12 @@ import Testing
         ]
         try expectEqual(S3Storage("s3://bucket//a/b/", environment: environment).location, "s3://bucket/a/b")
         for name in environment.keys.sorted() {
-            #expect(throws: Failure.self) {
+            expectThrows(Failure.self) {
                 try S3Storage("s3://b/a", environment: environment.filter { $0.key != name })
             }
         }
         for address in ["s3://", "s3://bucket/../a", "s3://bucket/a b", "s3://bucket/a?x"] {
-            #expect(throws: Failure.self) { try S3Storage(address, environment: environment) }
+            expectThrows(Failure.self) { try S3Storage(address, environment: environment) }
         }
     }
 }

@@ -30,7 +30,7 @@ import Testing
     private func rows(_ model: ModelBackend) throws -> [String: [ScannedEntry]] {
         let catalog = TableCatalog(Capabilities.all)
         return try Dictionary(grouping: model.contents.map { try ScannedEntry($0) }) {
-            catalog.declarations[try #require(catalog.position(of: $0.key))].name
+            catalog.declarations[try require(catalog.position(of: $0.key))].name
         }
     }
 
@@ -60,7 +60,7 @@ import Testing
     @Test func theSetUpIsKeptWithItsIDsAndVersions() throws {
         let (before, after) = (try rows(rehearsal), try rows(live))
         for name in ["credentials", "organizations", "members", "organization-profiles", "events", "ticket-types"] {
-            var original = try #require(before[name], "\(name)")
+            var original = try require(before[name], "\(name)")
             if name == "credentials" { try original.removeAll { UserID(try $0.number(at: 0)).isGuest } }
             expectEqual(after[name]?.map(\.keyBytes), original.map(\.keyBytes), "\(name)")
             expectEqual(after[name]?.map(\.version), original.map(\.version), "\(name)")
@@ -82,7 +82,7 @@ import Testing
         let keys = try [rehearsal, live].map { model in
             Set(try rows(model)["ticket-sales", default: []].map { try $0.record(TicketSales.self).publicKey })
         }
-        #expect(!keys[0].isEmpty)
+        expect(!keys[0].isEmpty)
         expectEqual(keys[0].count, keys[1].count)
         #expect(keys[0].isDisjoint(with: keys[1]))
     }
@@ -107,7 +107,7 @@ import Testing
 
     @Test func aRowOfAnUnlistedTableFails() {
         var carryOver = CarryOver(Capabilities.all + [Forgetful.self])
-        #expect(throws: RecordError.self) { try carryOver.read(row(DomainKey(.extended(999), in: Bucket(0)))) }
+        expectThrows(RecordError.self) { try carryOver.read(row(DomainKey(.extended(999), in: Bucket(0)))) }
     }
 
     @Test func theFirstDayAndTheLevelsAreKeptAndAWebhookIsNamed() throws {
@@ -117,7 +117,7 @@ import Testing
             row(DonorKeys.book(of: OrganizationID(7)), book.encoded),
             row(RaiseLevels.key(of: EventID(8)), RaiseLevels([500]).encoded),
         ]
-        let webhooks = try #require(TableCatalog(Capabilities.all).declarations.first { $0.name == "webhooks" })
+        let webhooks = try require(TableCatalog(Capabilities.all).declarations.first { $0.name == "webhooks" })
         var carryOver = CarryOver(Capabilities.all)
         for entry in kept + [row(DomainKey(webhooks.table, in: Bucket(0)))] { try carryOver.read(entry) }
         let live = try carryOver.finish { ([], []) }

@@ -76,7 +76,7 @@ import Testing
             let listing = try await client.list(.prefix("a+/"))
             expectEqual(listing.entries.map(\.key.bytes), [[0xFF]])
             expectEqual(listing.cursor.rawValue, "w")
-            #expect(nodes[0].received[0].contains("prefix=a%2B%2F&"))
+            expectContains(nodes[0].received[0], "prefix=a%2B%2F&")
         }
     }
 
@@ -112,11 +112,11 @@ import Testing
             let code = await code {
                 try await client.withLease(ttlSeconds: 300) { lease in
                     try? await Task.sleep(for: .seconds(3_600))
-                    #expect(!lease.isValid)
+                    expect(!lease.isValid)
                 }
             }
             expectEqual(code, .leaseLost)
-            #expect(nodes[0].received.contains("DELETE \(Self.root)/leases/5"))
+            expectContains(nodes[0].received, "DELETE \(Self.root)/leases/5")
         }
     }
 

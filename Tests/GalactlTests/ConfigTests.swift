@@ -54,7 +54,7 @@ import Testing
         expectEqual(lines.count, 2)
         expectEqual(lines.first?.contains(#"A\u{1B}copy"#), true)
         expectEqual(lines.last?.contains("1: galactl jobs list"), true)
-        #expect(PendingWork().lines.isEmpty)
+        expectEmpty(PendingWork().lines)
     }
 
     @Test func allDeadJobsAreReplayedTogether() async throws {
@@ -65,7 +65,7 @@ import Testing
         expectEqual(count, 1)
         expectEqual(received.last, "POST /v1/jobs/1-2-3-4/replay")
         for wrong in [[], ["1-2-3-4", "--all"], ["1-2-3-4", "--kind", "mail"]] {
-            #expect(throws: (any Error).self) { try JobCommands.Selection.parse(wrong) }
+            expectThrows((any Error).self) { try JobCommands.Selection.parse(wrong) }
         }
     }
 }

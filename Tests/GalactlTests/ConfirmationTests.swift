@@ -16,8 +16,8 @@ import Testing
         try confirmation.ask("Drop it?", nil)
         try confirmation.ask("Drop it?", typing("yes"))
         try Confirmation.parse(["--yes"]).ask("Drop it?", typing("no"))
-        #expect(throws: Failure.self) { try confirmation.ask("Drop it?", typing("")) }
-        #expect(throws: Dialogue.EndOfInput.self) { try confirmation.ask("Drop it?", typing()) }
+        expectThrows(Failure.self) { try confirmation.ask("Drop it?", typing("")) }
+        expectThrows(Dialogue.EndOfInput.self) { try confirmation.ask("Drop it?", typing()) }
     }
 
     @Test func aRestoreErasesOnlyTheConfirmedUsers() async throws {
@@ -30,6 +30,6 @@ import Testing
         let connection = try ConnectionOptions.parse(["--endpoint", node.endpoint, "--token", "t"])
         await RepeatedErasures(dialogue: dialogue, connection: connection).run()
         expectEqual(node.received.filter { $0.hasPrefix("DELETE") }, ["DELETE /v1/users/7"])
-        #expect(said.contains("galactl user erase 9"))
+        expectContains(said, "galactl user erase 9")
     }
 }

@@ -56,7 +56,7 @@ import Testing
         let made = try await make([
             Self.find: (status, Self.problem("forbidden")), "POST /v1/users": (201, Self.donor),
         ])
-        #expect(throws: Failure.self) { try made.result.get() }
+        expectThrows(Failure.self) { try made.result.get() }
         expectEqual(made.received, [Self.find])
     }
 
@@ -80,7 +80,7 @@ import Testing
             Self.find: Self.found(Self.donor), "POST /v1/sessions": (401, Self.problem("unauthenticated")),
             "GET /v1/users/7": (200, Self.donor), "PUT /v1/users/7/roles": (200, Self.admin),
         ])
-        #expect(throws: Failure.self) { try made.result.get() }
+        expectThrows(Failure.self) { try made.result.get() }
         expectEqual(made.received, [Self.find, "POST /v1/sessions"])
     }
 }

@@ -108,7 +108,7 @@ import Testing
         let silent = try SilentNode()
         defer { silent.end() }
         let cluster = ClusterConnection(endpoints: [], token: "old", credentials: known, timeoutSeconds: 1)
-        let error = await #expect(throws: RenewalUnavailable.self) {
+        let error = await expectThrows(RenewalUnavailable.self) {
             try await cluster.renew(at: "http://127.0.0.1:\(silent.port)")
         }
         await cluster.close()
@@ -129,7 +129,7 @@ import Testing
         for (place, text) in zip(places.dropFirst(), ["{", #"{"token": "1", "endpoint": "http://a:1"}"#, "{}"]) {
             try Data(text.utf8).write(to: URL(filePath: place))
         }
-        let found = try #require(Credentials.find(in: places))
+        let found = try require(Credentials.find(in: places))
         expectEqual(found.token, "1")
         expectEqual(found.endpoint, "http://a:1")
         expectNil(found.password)

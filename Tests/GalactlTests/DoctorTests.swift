@@ -57,7 +57,7 @@ import Testing
         let warnings = try await doctor.findings().filter(\.isWarning).map(\.text)
         expectEqual(warnings, ["a: set it"])
         if isAdvice { return try await doctor.run() }
-        await #expect(throws: Failure.self) { try await doctor.run() }
+        await expectThrows(Failure.self) { try await doctor.run() }
     }
 
     @Test func theTableHasOneLineForAllHealthyPartitions() {

@@ -46,7 +46,7 @@ import Testing
         let (folder, away) = (try fixture.history().storage.location, fixture.root + "/unmounted")
         try FileManager.default.moveItem(atPath: folder, toPath: away)
         for writes in [50, 1, 0] {
-            await #expect(throws: Failure.self) { try await fixture.step(follower, writes: writes) }
+            await expectThrows(Failure.self) { try await fixture.step(follower, writes: writes) }
             expect(try fixture.destination.names().isEmpty)
             try expectEqual(fixture.health().state, .unverified)
         }
@@ -63,7 +63,7 @@ import Testing
         let follower = fixture.follower()
         for _ in 0..<2 { try await fixture.step(follower) }
         let history = try fixture.history()
-        try history.log.remove(#require(history.log.names().last { $0.hasSuffix(".log") }))
+        try history.log.remove(require(history.log.names().last { $0.hasSuffix(".log") }))
         let repaired = try await fixture.step(follower)
         try expectEqual(fixture.health().state, .damaged)
         try expectEqual(history.index().fulls.last, repaired)

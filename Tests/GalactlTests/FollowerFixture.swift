@@ -5,6 +5,7 @@ import Domain
 import Foundation
 import KVStore
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import GalactlBackup
@@ -100,7 +101,7 @@ final class FollowerFixture {
     func record(of storage: (any BackupStorage)? = nil) throws -> FollowerRecord {
         let name = BackupStatus.Destination.name(location: (storage ?? destination).location, host: "test")
         let records = cluster.state.withLock { Array($0.records.values) }
-        return try #require(records.first { $0.destination ?? name == name })
+        return try require(records.first { $0.destination ?? name == name })
     }
 
     /// What `galactl doctor` says.
@@ -114,7 +115,7 @@ final class FollowerFixture {
 
     /// The history that the cluster names.
     func history(in storage: (any BackupStorage)? = nil) throws -> BackupHistory {
-        try #require(try BackupHistory.find(record(of: storage).history, in: storage ?? destination))
+        try require(try BackupHistory.find(record(of: storage).history, in: storage ?? destination))
     }
 
     /// Returns the paths of a folder's files and folders, ascending.
@@ -151,7 +152,7 @@ final class FollowerFixture {
     func restoreSettings(_ options: String...) throws -> String? {
         let dialogue = PlanDialogue(say: { _ in }, confirm: nil)
         let archive = try RestorePointOptions.parse(options)
-            .settings(in: destination, key: #require(key), dialogue: dialogue)
+            .settings(in: destination, key: require(key), dialogue: dialogue)
         return try JSONDecoder().decode([String: String].self, from: archive.files[0].content)["secret"]
     }
 

@@ -84,8 +84,8 @@ import Testing
 
     @Test func aPasswordIsTheFirstLine() throws {
         try expectEqual(UserCreateAdmin.firstLine(Array("secret word\r\nrest".utf8)), "secret word")
-        #expect(throws: Failure.self) { try UserCreateAdmin.firstLine([]) }
-        #expect(throws: Failure.self) { try UserCreateAdmin.firstLine([0xFF]) }
+        expectThrows(Failure.self) { try UserCreateAdmin.firstLine([]) }
+        expectThrows(Failure.self) { try UserCreateAdmin.firstLine([0xFF]) }
     }
 
     @Test func verificationReportsViolations() {
@@ -126,10 +126,10 @@ import Testing
             breaches: [.init(rule: "double-entry", detail: "USD: debits 5, credits 4")]
         )
         #expect(throws: Never.self) { try Verify.judge(sound) }
-        let breach = #expect(throws: Failure.self) { try Verify.judge(broken) }
+        let breach = expectThrows(Failure.self) { try Verify.judge(broken) }
         expectEqual(breach?.exitCode, 1)
-        #expect(Verify.text(broken).contains("double-entry  USD: debits 5, credits 4\n… and 2 more\n"))
-        #expect(Verify.text(broken).contains("USD       5       4        0               0\n"))
+        expectContains(Verify.text(broken), "double-entry  USD: debits 5, credits 4\n… and 2 more\n")
+        expectContains(Verify.text(broken), "USD       5       4        0               0\n")
     }
 
     @Test(arguments: [
@@ -149,13 +149,13 @@ import Testing
         ["user", "show"], ["user", "role"], ["user", "sign-out"], ["user", "create-admin", "a"],
     ])
     func usageErrorsAreReported(arguments: [String]) {
-        let error = #expect(throws: (any Error).self) { try Galactl.parseAsRoot(arguments) }
+        let error = expectThrows((any Error).self) { try Galactl.parseAsRoot(arguments) }
         if let error { expectEqual(Galactl.exitCode(for: error), .validationFailure) }
     }
 
     @Test func verifyHasALongerTimeout() throws {
         for timeout in ["0", "3601"] {
-            #expect(throws: (any Error).self) { try ConnectionOptions.parse(["--timeout", timeout]) }
+            expectThrows((any Error).self) { try ConnectionOptions.parse(["--timeout", timeout]) }
         }
         try expectEqual(ConnectionOptions.parse(["--timeout", "3600"]).timeout, 3_600)
         try expectNil(ConnectionOptions.parse([]).timeout)
@@ -183,7 +183,7 @@ import Testing
         let body =
             #"{"type": "urn:gala:problem:unauthenticated", "code": "unauthenticated", "title": "A token is needed."}"#
         let response = ClusterConnection.Response(endpoint: "a", status: 401, headers: [:], body: Array(body.utf8))
-        let failure = #expect(throws: Failure.self) { try ClusterView(response) }
+        let failure = expectThrows(Failure.self) { try ClusterView(response) }
         expectEqual(failure?.description, "a: unauthenticated: A token is needed.")
     }
 
@@ -199,14 +199,14 @@ import Testing
         defer { silent.end() }
         for endpoint in ["http://127.0.0.1:1", "http://127.0.0.1:\(silent.port)"] {
             let verify = try Verify.parse(["--endpoint", endpoint, "--timeout", "1", "--token", "t"])
-            let failure = await #expect(throws: Failure.self) { try await verify.run() }
+            let failure = await expectThrows(Failure.self) { try await verify.run() }
             expectEqual(failure?.exitCode, 3, "\(endpoint)")
         }
         // A write without a response may have taken effect, so the command fails.
         let put = try KeyValuePut.parse([
             "a", "b", "--endpoint", "http://127.0.0.1:\(silent.port)", "--timeout", "1", "--token", "t",
         ])
-        let failure = await #expect(throws: Failure.self) { try await put.run() }
+        let failure = await expectThrows(Failure.self) { try await put.run() }
         expectEqual(failure?.exitCode, 1)
     }
 
@@ -217,7 +217,7 @@ import Testing
             token: nil,
             timeoutSeconds: 2
         )
-        let failure = await #expect(throws: Failure.self) { try await connection.request(.PUT, "/v1/kv/a", body: [1]) }
+        let failure = await expectThrows(Failure.self) { try await connection.request(.PUT, "/v1/kv/a", body: [1]) }
         expectEqual(failure?.exitCode, 3)
         await connection.close()
     }

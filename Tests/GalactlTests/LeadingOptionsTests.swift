@@ -27,7 +27,7 @@ import Testing
         let moved = LeadingOptions.moved(line)
         expectEqual(moved, ["kv", "get", "a", "--timeout", "5", "--output", "json", "--timeout", "7"])
         let command = try Galactl.parseAsRoot(moved)
-        let get = try #require(command as? KeyValueGet)
+        let get = try require(command as? KeyValueGet)
         expectEqual(get.connection.timeout, 7)
         expectEqual(get.connection.output, .json)
     }
@@ -35,7 +35,7 @@ import Testing
     @Test func everySharedOptionMayPrecedeTheSubcommand() throws {
         let line = ["--endpoint", "http://a:1", "--token=t", "--output", "json", "--timeout", "5", "status"]
         let command = try Galactl.parseAsRoot(LeadingOptions.moved(line))
-        let status = try #require(command as? Status)
+        let status = try require(command as? Status)
         expectEqual(status.connection.endpoint, "http://a:1")
         expectEqual(status.connection.token, "t")
         expectEqual(status.connection.output, .json)
@@ -59,7 +59,7 @@ import Testing
         ["--authority", "/nowhere/ca.pem", "status"], ["--authority", "/dev/null", "status"],
     ])
     func usageErrorsAreReported(arguments: [String]) {
-        let error = #expect(throws: (any Error).self) {
+        let error = expectThrows((any Error).self) {
             try Galactl.parseAsRoot(LeadingOptions.moved(arguments))
         }
         if let error { expectEqual(Galactl.exitCode(for: error), .validationFailure) }

@@ -19,7 +19,7 @@ import Testing
         let refusing = Dialogue(terminal: { _, _ in "" }, say: { _ in })
         expectNil(MailStep.defaultSender(saved: nil, own, isMailbox: true, refusing))
         expectEqual(MailStep.defaultSender(saved: nil, own, isMailbox: false, refusing), own)
-        #expect(throws: Failure.self) { try MailStep.checkMailbox("Ada@example.org", isNot: own, refusing) }
+        expectThrows(Failure.self) { try MailStep.checkMailbox("Ada@example.org", isNot: own, refusing) }
         try MailStep.checkMailbox("gala@example.org", isNot: own, refusing)
         try MailStep.checkMailbox(own, isNot: own, Dialogue(terminal: { _, _ in "yes" }, say: { _ in }))
     }
@@ -29,7 +29,7 @@ import Testing
         let script = Dialogue(terminal: nil) { shown += $0 }
         expectEqual(MailStep.defaultSender(saved: nil, own, isMailbox: true, script), own)
         try MailStep.checkMailbox(own, isNot: own, script)
-        #expect(shown.contains("sign-in links"))
+        expectContains(shown, "sign-in links")
     }
 
     @Test func microsoftsLimitsAreDividedAmongTheNodes() {
@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test func googlesSevenDaysAreNamedForARefreshToken() {
-        #expect(MailboxProvider.google.notes(nodes: 1, usesRefreshToken: true).contains("seven days"))
-        #expect(!MailboxProvider.google.notes(nodes: 1, usesRefreshToken: false).contains("seven days"))
+        expectContains(MailboxProvider.google.notes(nodes: 1, usesRefreshToken: true), "seven days")
+        expectNotContains(MailboxProvider.google.notes(nodes: 1, usesRefreshToken: false), "seven days")
     }
 }

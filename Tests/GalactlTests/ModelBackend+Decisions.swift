@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -10,7 +11,7 @@ import Testing
 extension ModelBackend {
     /// Adds the decision of a bank line that became a gift, an open line, and an entry of the security log.
     func addDecisionAndSecurityEntry() async throws {
-        let row = try #require(try contents.map { try ScannedEntry($0) }.first { $0.table == .offlineGifts })
+        let row = try require(try contents.map { try ScannedEntry($0) }.first { $0.table == .offlineGifts })
         let gift: OfflineGift = try row.record()
         var decision = try LineDecision(encoded: MinimalDecision(gift).encoded)
         (decision.gift, decision.payer) = (gift.id, 1)

@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCharities
@@ -14,8 +15,8 @@ extension ModelBackend {
         let entries = try contents.map { try ScannedEntry($0) }
         let tickets: [Ticket] = try entries.filter { $0.table == .tickets }.map { try $0.record() }
         let sales: [Reservation] = try entries.filter { $0.table == .reservations }.map { try $0.record() }
-        let (ticket, sale) = (try #require(tickets.first), try #require(sales.first))
-        let day = try #require(CalendarDate("2020-01-01"))
+        let (ticket, sale) = (try require(tickets.first), try require(sales.first))
+        let day = try require(CalendarDate("2020-01-01"))
         _ = try await Database(self).transact { txn in
             let now = try await txn.now()
             var seated = ticket
@@ -29,7 +30,7 @@ extension ModelBackend {
             try await txn.store(party, replacing: nil)
             let cheque = OfflineSale.Entry(amount: 100, method: .cheque, date: day, reference: nil)
             try await txn.insert(OfflineSale(cheque, id: sale.id, for: sale, of: OrganizationID(1), at: now))
-            var unpaid = try #require(sales.first { $0.status == .paid })
+            var unpaid = try require(sales.first { $0.status == .paid })
             let old = unpaid
             var terms = StaffOrder(name: nil)
             terms.price = 100

@@ -1,6 +1,7 @@
 import Domain
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import DomainCharities
@@ -14,7 +15,7 @@ extension ModelBackend {
         let gifts: [OfflineGift] = try contents.map { try ScannedEntry($0) }.filter { $0.table == .offlineGifts }.map {
             try $0.record()
         }
-        let gift = try #require(gifts.first { !$0.isVoid })
+        let gift = try require(gifts.first { !$0.isVoid })
         let deposit = Deposit(
             DepositID(1),
             .init(date: gift.date, reference: nil, gifts: [gift.id]),
@@ -26,7 +27,7 @@ extension ModelBackend {
         var fee = BalanceEntry(
             BalanceTransaction(id: "txn_sample", created: gift.recordedAt, source: .fee, settled: nil)
         )
-        let transfer = try #require(try contents.map { try ScannedEntry($0) }.first { $0.table == .transfers })
+        let transfer = try require(try contents.map { try ScannedEntry($0) }.first { $0.table == .transfers })
         (fee.outcome, fee.transfers) = (.booked, [try transfer.record(Transfer.self).id])
         _ = try await Database(self).transact { txn in
             var progress = try await txn.record(at: ReconciliationKeys.progress)?.record ?? ReconciliationProgress()

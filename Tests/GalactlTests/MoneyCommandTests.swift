@@ -9,7 +9,7 @@ import Testing
     private func run(_ arguments: [String], _ nodes: ScriptedNode...) async throws {
         defer { for node in nodes { node.end() } }
         let options = ["--endpoint", nodes.map(\.endpoint).joined(separator: ","), "--token", "t"]
-        var command = try #require(try Galactl.parseAsRoot(arguments + options) as? any AsyncParsableCommand)
+        var command = try require(try Galactl.parseAsRoot(arguments + options) as? any AsyncParsableCommand)
         try await command.run()
     }
 
@@ -18,7 +18,7 @@ import Testing
             as [(String, String, Int64)]
     )
     func amountsAreReadInMajorUnits(text: String, currency: String, expected: Int64) throws {
-        let amount = try #require(Amount(decimal: text, currency: currency))
+        let amount = try require(Amount(decimal: text, currency: currency))
         expectEqual(amount.amount, expected)
         expectEqual(Amount(decimal: amount.decimal, currency: currency), amount)
     }
@@ -59,7 +59,7 @@ import Testing
             let ledger = #"{"mode": "\#(mode)", "fixed": false, "gatewayMode": "\#(mode)", "hasMoney": true}"#
             return try ScriptedNode { (200, $0 == "GET /v1/cluster" ? cluster : ledger) }
         }
-        let failure = await #expect(throws: Failure.self) {
+        let failure = await expectThrows(Failure.self) {
             try await run(["upgrade", "finalize", "--yes"], nodes[0], nodes[1])
         }
         expectEqual(failure?.description.contains("different modes"), true)

@@ -16,7 +16,7 @@ import Testing
         let file = Data(Self.export(keys: 2).utf8)
         try expectEqual(ExportFile(file).count, 2)
         for length in 0..<file.count {
-            #expect(throws: Failure.self) { try ExportFile(file.prefix(length)) }
+            expectThrows(Failure.self) { try ExportFile(file.prefix(length)) }
         }
     }
 
@@ -57,7 +57,7 @@ import Testing
         for name in pieces.flatMap({ first in pieces.map { first + $0 } }) {
             let line = Array("42 (\(name)) S 17 23 23 0 -1".utf8)
             expectEqual(ProcessTree.Member(stat: line[...]), .init(id: 42, name: name, parent: 17, group: 23))
-            for end in line.indices { #expect([nil, 42].contains(ProcessTree.Member(stat: line[..<end])?.id)) }
+            for end in line.indices { expectContains([nil, 42], ProcessTree.Member(stat: line[..<end])?.id) }
         }
     }
 
@@ -68,7 +68,7 @@ import Testing
         "status --token a --token-file b",
     ])
     func usageErrorsAreReported(line: String) {
-        let error = #expect(throws: (any Error).self) {
+        let error = expectThrows((any Error).self) {
             try Galactl.parseAsRoot(line.split(separator: " ").map(String.init))
         }
         if let error { expectEqual(Galactl.exitCode(for: error), .validationFailure) }

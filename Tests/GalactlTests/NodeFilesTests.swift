@@ -16,7 +16,7 @@ import Testing
         try expectEqual(join("--listen 10.0.0.4:7101 --http 10.0.0.4:7001").address(), "10.0.0.4:7101")
         try expectEqual(join("--listen [::]:7101 --http [::]:7001 --host fd00::4").address(), "[fd00::4]:7101")
         for bad in ["--listen 0.0.0.0:7101 --http a:1", "--listen 7101 --http a:1", "--listen a:1 --http a:1"] {
-            #expect(throws: (any Error).self) { try join(bad) }
+            expectThrows((any Error).self) { try join(bad) }
         }
     }
 

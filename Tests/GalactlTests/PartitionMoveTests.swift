@@ -16,7 +16,7 @@ import Testing
         let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, view) : (204, "") }
         defer { node.end() }
         let arguments = "partition move 2 --from 1 --to 4 --endpoint \(node.endpoint) --token t".split(separator: " ")
-        let command = try #require(try Galactl.parseAsRoot(arguments.map(String.init)) as? PartitionCommands.Move)
+        let command = try require(try Galactl.parseAsRoot(arguments.map(String.init)) as? PartitionCommands.Move)
         try await command.run()
     }
 
@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func aMoveFailsIfItsTargetGetsNoVote() async {
-        let failure = await #expect(throws: Failure.self) { try await move(reportedVoters: #"["1", "2", "3"]"#) }
+        let failure = await expectThrows(Failure.self) { try await move(reportedVoters: #"["1", "2", "3"]"#) }
         expectEqual(failure?.description.contains("is not moving to node 4"), true)
     }
 }

@@ -18,9 +18,9 @@ import Testing
         var options = KeyValueClient.Options()
         (options.requestTimeout, options.retryTimeout) = (.seconds(60), .zero)
         let client = try KeyValueClient(endpoints: [proxy.endpoint], namespace: "shop", apiKey: "k", options: options)
-        let error = await #expect(throws: ClientError.self) { try await client.put("a", "b") }
+        let error = await expectThrows(ClientError.self) { try await client.put("a", "b") }
         expectEqual(error?.code, .outcomeUnknown)
-        await #expect(throws: ClientError.self) { try await client.get("a") }
+        await expectThrows(ClientError.self) { try await client.get("a") }
     }
 
     @Test func aProxysSizeLimitIsFinal() {
@@ -32,7 +32,7 @@ import Testing
         let nodes = [try ScriptedNode { _ in (status, body) }, try ScriptedNode { _ in (200, "{}") }]
         defer { for node in nodes { node.end() } }
         let cluster = ClusterConnection(endpoints: nodes.map(\.endpoint), token: nil, timeoutSeconds: 60)
-        let failure = await #expect(throws: Failure.self) { try await cluster.request(.POST, "/v1/users") }
+        let failure = await expectThrows(Failure.self) { try await cluster.request(.POST, "/v1/users") }
         expectEqual(failure?.description.hasSuffix("the outcome is unknown"), true)
         _ = try? await cluster.request(.GET, "/v1/users")
         expectEqual(nodes[1].received, ["GET /v1/users"])

@@ -30,7 +30,7 @@ import Testing
     @Test func everyRowIsDeclaredAndBackfillsOnlyAddConsentAndMarks() async throws {
         let database = Database(model)
         let before = model.contents
-        #expect(before.count > 3_000)
+        expectComparison(before.count, >, 3_000)
         for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
         try await Backfills(database, capabilities: Capabilities.all).complete()
         for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
@@ -45,10 +45,10 @@ import Testing
             if after[row.keyBytes] == .bytes(gift.encoded) { changed.removeAll { $0.key == row.keyBytes } }
         }
         // The reconciliation has learned when the ledger began.
-        let index = try #require(changed.firstIndex { $0.key == ReconciliationKeys.progress.bytes })
+        let index = try require(changed.firstIndex { $0.key == ReconciliationKeys.progress.bytes })
         let old: ReconciliationProgress = try ScannedEntry(changed.remove(at: index)).record()
         let new = try await database.snapshot().record(ReconciliationProgress.self, at: ReconciliationKeys.progress)
-        #expect(new?.record.begin != nil)
+        expect(new?.record.begin != nil)
         expectEqual(new?.record.cursor, old.cursor)
         expectEqual(new?.record.totals, old.totals)
         // The one helper who has taken an order has thereby accepted their engagement.
@@ -63,7 +63,7 @@ import Testing
         try await addRecordsThatTheBackupLacks()
         // That release could not move a gift.
         let gifts = try model.contents.filter { try KeyReader($0.key).table == .donations }
-        let share = try #require(DonorShare.all(of: gifts.map { try Stored($0.entry, at: $0.key) }).first)
+        let share = try require(DonorShare.all(of: gifts.map { try Stored($0.entry, at: $0.key) }).first)
         _ = try await Database(model).transact { try await $0.insert(MovedGift(share, to: DonorID(1), of: .init(1))) }
         _ = try await registerOfflineReceipts()
         try await addALateAndAVoidGift()
@@ -163,6 +163,6 @@ import Testing
     }
 
     private func firstRow(of table: DomainCore.Table) throws -> ScannedEntry {
-        try #require(try model.contents.map { try ScannedEntry($0) }.first { $0.table == table })
+        try require(try model.contents.map { try ScannedEntry($0) }.first { $0.table == table })
     }
 }

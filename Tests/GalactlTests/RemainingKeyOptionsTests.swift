@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestAssertions
 import Testing
 
 @testable import GalactlKit
@@ -18,7 +19,9 @@ import Testing
         let options = try RemainingKeyOptions.parse(revokes ? ["--revoke-keys"] : [])
         try await options.review(of: "7", repeating: "block 7", cluster) { said += $0 }
         await cluster.close()
-        #expect(said.contains("deploy") && !said.contains("backup") && !said.contains("crm"))
+        expectContains(said, "deploy")
+        expectNotContains(said, "backup")
+        expectNotContains(said, "crm")
         #expect(said.contains("galactl user block 7 --revoke-keys") != revokes)
         #expect(Array(node.received.dropFirst()) == (revokes ? ["DELETE /v1/api-keys/11"] : []))
     }

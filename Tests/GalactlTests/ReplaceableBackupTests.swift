@@ -88,7 +88,7 @@ import Testing
         try verify.point.checkSettings(verify.backup)
         let path = try fixture.paths(in: fixture.history().settingsFolder)[0]
         try fixture.cut(path)
-        let failure = #expect(throws: Failure.self) { try verify.run() }
+        let failure = expectThrows(Failure.self) { try verify.run() }
         expectEqual(failure?.description.contains(path), true)
     }
 
@@ -112,7 +112,7 @@ import Testing
         let drill = try BackupDrill.parse([
             root.path(of: "lost-backup"), "--report", "--token-file", root.path(of: "no-token"),
         ])
-        let failure = await #expect(throws: Failure.self) { try await drill.run() }
+        let failure = await expectThrows(Failure.self) { try await drill.run() }
         expectEqual(failure?.description.contains("lost-backup"), true)
     }
 

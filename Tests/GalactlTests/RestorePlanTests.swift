@@ -10,7 +10,7 @@ import Testing
 @Suite struct RestorePlanTests {
     /// Returns the text of the failure that some work must end with.
     private func refusal(_ work: () throws -> Any?) -> String {
-        #expect(throws: Failure.self) { try work() }?.description ?? ""
+        expectThrows(Failure.self) { try work() }?.description ?? ""
     }
 
     private func clock(_ fixture: FollowerFixture) -> String {
@@ -101,7 +101,7 @@ import Testing
         try await fixture.step(follower)
         let intact = try await fixture.step(follower)
         try await fixture.step(follower)
-        try fixture.cut(#require(fixture.paths(in: fixture.history().log).last { $0.hasSuffix(".log") }))
+        try fixture.cut(require(fixture.paths(in: fixture.history().log).last { $0.hasSuffix(".log") }))
 
         #expect(refusal { try fixture.restore() }.hasSuffix("add --allow-earlier, or --at \(intact)"))
         expectEqual(refusal { try fixture.restore(answer: false) }, "nothing was changed")
@@ -130,7 +130,7 @@ import Testing
         let file = try fixture.paths(in: history.full(at: second))[0]
         try fixture.cut(file)
         let prune = try BackupPrune.parse(fixture.arguments + ["--keep", "1"])
-        #expect(refusal { try prune.run() }.contains(file))
+        expectContains(refusal { try prune.run() }, file)
         try expectEqual(history.index().fulls, [first, second])
 
         let (third, last) = (try await fixture.makeFull(follower), try await fixture.step(follower))
@@ -160,7 +160,7 @@ import Testing
         expectEqual(secrets, ["second", "third", "third", "deleted"])
         try expectEqual(history.settingsVersions().count, 3)
 
-        try fixture.cut(#require(fixture.paths(in: history.settingsFolder).last))
+        try fixture.cut(require(fixture.paths(in: history.settingsFolder).last))
         #expect(refusal { try fixture.restoreSettings() }.hasSuffix("add --allow-earlier"))
         try expectEqual(fixture.restoreSettings("--allow-earlier"), "third")
     }

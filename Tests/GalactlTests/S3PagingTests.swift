@@ -49,7 +49,7 @@ import Testing
 
     @Test func aServiceThatIgnoresTokensIsNotAskedForEver() {
         let bucket = Bucket(entries: ["1", "2", "3", "4"])
-        #expect(throws: Failure.self) {
+        expectThrows(Failure.self) {
             try S3Listing.names(under: "a/", after: "") { _ throws(Failure) in try bucket.page("prefix=a") }
         }
     }

@@ -56,8 +56,8 @@ import Testing
 
     @Test func onlyTransientRefusalsAreRepeated() {
         let timeout = "<Error><Code>RequestTimeout</Code></Error>"
-        for transient in [response(400, timeout), response(429), response(503)] { #expect(transient.isTransient) }
-        for lasting in [response(200, timeout), response(403), response(501)] { #expect(!lasting.isTransient) }
+        for transient in [response(400, timeout), response(429), response(503)] { expect(transient.isTransient) }
+        for lasting in [response(200, timeout), response(403), response(501)] { expect(!lasting.isTransient) }
     }
 
     @Test func aVersionedBucketNeedsARuleThatDeletesAllOldVersions() {

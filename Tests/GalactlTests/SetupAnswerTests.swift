@@ -15,17 +15,17 @@ import Testing
     @Test func allOptionsAreOptionalAndDistinct() throws {
         try expectNil(Setup.parse([]).address.site)
         try expectEqual(Setup.parse(["--admin", "ada", "--s3-key-id", "k", "--go-live"]).backups.s3KeyID, "k")
-        #expect(throws: (any Error).self) { try Setup.parse(["--stripe-url", "http://stripe.example"]) }
+        expectThrows((any Error).self) { try Setup.parse(["--stripe-url", "http://stripe.example"]) }
     }
 
     @Test func anAccountOfAnotherSiteNeedsAConfirmation() throws {
         let (own, other) = ("https://a.example/v1/gateway/callbacks", "https://b.example/v1/gateway/callbacks")
         try StripeStep.checkSharing(with: [own, "https://shop.example/hook"], as: own, dialogue(typing: []))
         try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: ["yes"]))
-        #expect(throws: Failure.self) { try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: [""])) }
+        expectThrows(Failure.self) { try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: [""])) }
         var shown = ""
         try StripeStep.checkSharing(with: [other], as: own, Dialogue(terminal: nil, say: { shown += $0 }))
-        #expect(shown.contains("also reports to https://b.example."))
+        expectContains(shown, "also reports to https://b.example.")
     }
 
     @Test func aWrongFlagIsCorrectedAtTheTerminal() throws {
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func withoutATerminalTheErrorNamesFlagAndRule() {
-        let error = #expect(throws: Failure.self) {
+        let error = expectThrows(Failure.self) {
             try Dialogue(terminal: nil).ask("Size", "--size", "seven", default: "7", rule: "a number") { Int($0) }
         }
         expectEqual(error?.description, "--size must be a number")
@@ -53,10 +53,10 @@ import Testing
     }
 
     @Test func aStepEndsIfNoAnswerCanHelp() async {
-        await #expect(throws: Failure.self) {
+        await expectThrows(Failure.self) {
             try await dialogue(typing: []).step("") { () -> Int in throw Failure.failed("a damaged file") }
         }
-        await #expect(throws: Dialogue.EndOfInput.self) {
+        await expectThrows(Dialogue.EndOfInput.self) {
             let dialogue = dialogue(typing: [])
             _ = try await dialogue.step("") { try dialogue.ask("Name", "--name", nil) }
         }
@@ -82,13 +82,13 @@ import Testing
         ("[::1]:25", "smtp://[::1]:25", .plainToLoopback),
     ])
     func onlyALocalRelayGoesWithoutTLS(answer: String, url: String, security: MailServer.Security) throws {
-        let server = try #require(MailStep.Server(answer))
+        let server = try require(MailStep.Server(answer))
         expectEqual(server.url, url)
         try expectEqual(MailStep.client(server, nil, authority: nil).security, security)
     }
 
     @Test func aRefusedTestMessageNamesTheLikelyMistake() throws {
-        let server = try #require(MailStep.Server("mail.example"))
+        let server = try require(MailStep.Server("mail.example"))
         func advice(_ dialogue: [String], login: [String: String]? = nil) throws -> String {
             MailStep.advice(for: try MailStep.client(server, login, authority: nil), after: dialogue) ?? ""
         }
@@ -105,11 +105,11 @@ import Testing
     }
 
     @Test func anOAuthClientIsValidatedAsByTheNode() throws {
-        let server = try #require(MailStep.Server("mail.example"))
+        let server = try require(MailStep.Server("mail.example"))
         let client = ["username": "u", "tokenURL": "https://login.example/t", "clientID": "i", "clientSecret": "s"]
         expect(try MailStep.client(server, client, authority: nil).oauth != nil)
         for change in [["tokenURL": "http://login.example/t"], ["password": "p"], ["clientID": ""]] {
-            #expect(throws: Failure.self) { try MailStep.client(server, client.merging(change) { $1 }, authority: nil) }
+            expectThrows(Failure.self) { try MailStep.client(server, client.merging(change) { $1 }, authority: nil) }
         }
     }
 
@@ -127,10 +127,11 @@ import Testing
     }
 
     @Test func theSetUpAsksForARestrictedKeyAndNamesWhatGalaCannotPrevent() {
-        #expect(StripeStep.keyInstructions.contains("\n  Refunds (write)\n"))
+        expectContains(StripeStep.keyInstructions, "\n  Refunds (write)\n")
         for key in ["rk_live_1", "sk_live_1"] {
             let text = StripeStep.cautions(for: key).joined()
-            #expect(text.contains("hides their name") && text.contains("standalone fees"))
+            expectContains(text, "hides their name")
+            expectContains(text, "standalone fees")
             expectEqual(text.contains("requires a restricted key"), key.hasPrefix("sk_"))
         }
     }
@@ -139,7 +140,7 @@ import Testing
         let step = try StripeStep.parse([])
         expect(try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: ["Yes"])))
         expect(try !step.choosesNewLedger(hasTestMoney: false, dialogue(typing: [""])))
-        #expect(throws: Failure.self) { try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: [""])) }
+        expectThrows(Failure.self) { try step.choosesNewLedger(hasTestMoney: true, dialogue(typing: [""])) }
     }
 
     @Test func backupsGoWhereTheServiceCanKeepThem() {

@@ -55,7 +55,7 @@ import Testing
         let installation = machine.installation
         machine.commands = []
         machine.fails = { [unowned machine] _ in machine.commands.count == failingCommand }
-        #expect(throws: Failure.self) { try move.switchNode(installation) }
+        expectThrows(Failure.self) { try move.switchNode(installation) }
         #expect(!installation.exists(StripeAccess.secretsFile) && !installation.exists("/etc/gala/first-start"))
         try move.switchNode(installation)
         for name in ["engine", "log"] {
@@ -70,7 +70,7 @@ import Testing
         machine.commands = []
         let isAccepted = (try? move.switchNode(machine.installation)) != nil
         #expect(isAccepted == (cluster == "live-1"))
-        #expect(machine.commands.isEmpty)
+        expectEmpty(machine.commands)
     }
 
     @Test func anotherNodeFollowsAndKeepsItsIdentity() throws {
@@ -138,7 +138,7 @@ import Testing
         try installation.changeState { $0.published = .init(url: "https://a.example", hasLocalCertificate: false) }
         machine.fails = { !starts && $0.contains("restart") }
         let update = Result { try Caddy(installation: installation).update() }
-        if starts { try update.get() } else { #expect(throws: Failure.self) { try update.get() } }
+        if starts { try update.get() } else { expectThrows(Failure.self) { try update.get() } }
         for path in files { expectEqual(try installation.text(path) != "# old", starts, "\(path)") }
         expectEqual(Installation.execute(["stat", "--format=%a", machine.root + files[0]]).output, "640")
     }
@@ -186,7 +186,7 @@ import Testing
         let machine = try Machine()
         machine.fails = { $0.contains("is-active") }
         try Caddy(installation: machine.installation).serve(nil)
-        #expect(!machine.commands.contains(["systemctl", "restart", "caddy"]))
+        expectNotContains(machine.commands, ["systemctl", "restart", "caddy"])
     }
 
     @Test func aDestinationThatFailsIsNotKept() throws {
@@ -202,13 +202,13 @@ import Testing
             "--s3-secret-file",
             machine.root + "/secret"
         )
-        #expect(machine.commands.contains(["systemctl", "enable", "gala-backup-follow"]))
+        expectContains(machine.commands, ["systemctl", "enable", "gala-backup-follow"])
         machine.fails = { $0.contains("restart") }
-        #expect(throws: Failure.self) { try machine.setUpBackups("--backup", "/srv/full") }
+        expectThrows(Failure.self) { try machine.setUpBackups("--backup", "/srv/full") }
         let settings = EnvironmentFile(try machine.installation.text("/etc/gala/backup/settings") ?? "")
         expectEqual(settings["BACKUP_DESTINATION"], "s3://b/p")
         expectEqual(settings["AWS_SECRET_ACCESS_KEY"], "secret")
-        _ = try BackupCipher.key(inFile: machine.root + #require(settings["BACKUP_KEY_FILE"]))
+        _ = try BackupCipher.key(inFile: machine.root + require(settings["BACKUP_KEY_FILE"]))
         #expect(!machine.commands.contains { $0.suffix(2) == ["unfollow", "s3://b/p"] })
     }
 
@@ -217,10 +217,10 @@ import Testing
         var unfollowed: [String?] { machine.commands.filter { $0.contains("unfollow") }.map(\.last) }
         machine.fails = { $0.contains("is-active") }
         try machine.setUpBackups("--backup", "/srv/a", "--second-backup", "/srv/b")
-        #expect(machine.commands.contains(["systemctl", "enable", "--now", "gala-backup-drill@second.timer"]))
+        expectContains(machine.commands, ["systemctl", "enable", "--now", "gala-backup-drill@second.timer"])
         try machine.setUpBackups()
         #expect(unfollowed.isEmpty && machine.commands.contains(["systemctl", "restart", "gala-backup-follow@second"]))
-        #expect(throws: Failure.self) { try machine.setUpBackups("--second-backup", "/srv/a/") }
+        expectThrows(Failure.self) { try machine.setUpBackups("--second-backup", "/srv/a/") }
         try machine.setUpBackups("--backup", "/srv/b")
         expectEqual(unfollowed, ["/srv/a"])
         #expect(!machine.installation.exists("/etc/gala/backup/settings@second"))

@@ -40,7 +40,7 @@ import Testing
     @Test func anUnknownNameSignsOutNoUser() async throws {
         for user in ["berta", "8"] {
             let done = try await signOut(user)
-            #expect(throws: Failure.self) { try done.result.get() }
+            expectThrows(Failure.self) { try done.result.get() }
             expectEqual(done.received.count, 1)
         }
     }

@@ -55,7 +55,7 @@ struct UpgradeTests {
     private func finalize(_ nodes: ScriptedNode...) async throws {
         let endpoints = nodes.map(\.endpoint).joined(separator: ",")
         let arguments = ["upgrade", "finalize", "--yes", "--endpoint", endpoints, "--token", "t"]
-        let command = try #require(try Galactl.parseAsRoot(arguments) as? UpgradeCommands.Finalize)
+        let command = try require(try Galactl.parseAsRoot(arguments) as? UpgradeCommands.Finalize)
         defer { for node in nodes { node.end() } }
         try await command.run()
     }
@@ -71,7 +71,7 @@ struct UpgradeTests {
         let refusal =
             #"{"type":"urn:gala:problem:refused","code":"refused","title":"No.","detail":"node 3 is down: start it"}"#
         let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (409, refusal) }
-        let failure = await #expect(throws: Failure.self) { try await finalize(node) }
+        let failure = await expectThrows(Failure.self) { try await finalize(node) }
         expectEqual(failure?.exitCode, 1)
         expectEqual(failure?.description.contains("node 3 is down"), true)
     }

@@ -36,7 +36,7 @@ import Testing
 
     @Test func aResponseThatIsCutAnywhereHasNoResult() async {
         for length in 0..<Self.finished.count {
-            await #expect(throws: HTTPClientError.remoteConnectionClosed) {
+            await expectThrows(HTTPClientError.remoteConnectionClosed) {
                 let cut = body(String(Self.finished.prefix(length)), chunkBytes: 16)
                 _ = try await ProgressStream(timeLimit: nil) { _ in }.read(cut, since: .now)
             }
@@ -44,7 +44,7 @@ import Testing
     }
 
     @Test func progressDoesNotExtendAGivenTimeLimit() async {
-        await #expect(throws: HTTPClientError.deadlineExceeded) {
+        await expectThrows(HTTPClientError.deadlineExceeded) {
             let stream = ProgressStream(timeLimit: .seconds(1)) { _ in }
             _ = try await stream.read(body(Self.begun, chunkBytes: 1_000), since: .now - .seconds(2))
         }

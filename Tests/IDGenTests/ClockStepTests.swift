@@ -2,6 +2,7 @@ import DomainCore
 import IDGen
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @Suite struct ClockStepTests {
@@ -10,9 +11,9 @@ import Testing
         var dependencies = SnowflakeSource.Dependencies(now: { .zero }, sleep: { _ in })
         dependencies.clusterTime = { model.estimatedNow.milliseconds }
         let source = SnowflakeSource(Database(model), dependencies)
-        let before = try #require(SnowflakeID(rawValue: try await source.mint(1)[0]))
+        let before = try require(SnowflakeID(rawValue: try await source.mint(1)[0]))
         model.advance(by: .seconds(7 * 86_400))
-        let after = try #require(SnowflakeID(rawValue: try await source.mint(1)[0]))
-        #expect(after.milliseconds - before.milliseconds >= 7 * 86_400_000)
+        let after = try require(SnowflakeID(rawValue: try await source.mint(1)[0]))
+        expectComparison(after.milliseconds - before.milliseconds, >=, 7 * 86_400_000)
     }
 }

@@ -12,10 +12,10 @@ import Testing
         dependencies.random = { random }
         let source: any IdentifierSource = SnowflakeSource(Database(ModelBackend()), dependencies)
         let ids = [3, 511].map { SnowflakeID(milliseconds: 1_000, worker: $0, sequence: 64 + 17) }
-        let obscured = try #require(SnowflakeID(rawValue: source.obscure(ids[0].rawValue)))
+        let obscured = try require(SnowflakeID(rawValue: source.obscure(ids[0].rawValue)))
         expectEqual(obscured.milliseconds, 1_000)
         expectEqual(obscured.sequence % 64, 17)
-        #expect(obscured.worker >= 512)
+        expectComparison(obscured.worker, >=, 512)
         expectEqual(obscured.rawValue >> 6 & 0x7FFF, UInt64(random & 0x7FFF))
         expectEqual(source.obscure(ids[1].rawValue), obscured.rawValue)
     }

@@ -28,7 +28,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         var ids: [SnowflakeID] = []
         expectNil(minter.mint(upTo: 1, into: &ids, at: start + 5))
         expectNil(minter.mint(upTo: 2, into: &ids, at: start - 500))
-        #expect(ids[1] > ids[0])
+        expectComparison(ids[1], >, ids[0])
         expectEqual(ids[1].millisecondsSince1970, start + 5)
     }
 
@@ -105,7 +105,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
             }
             for id in ids {
                 let home = Home(namedBy: TransferID(id.rawValue))
-                if let earlier = last[home] { #expect(earlier < id) }
+                if let earlier = last[home] { expectComparison(earlier, <, id) }
                 last[home] = id
             }
             all += ids

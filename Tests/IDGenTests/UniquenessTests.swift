@@ -99,11 +99,11 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             minted += ids.count
             seen.formUnion(ids)
             let isInOrder = processes[number].isInOrder(ids, wanted)
-            #expect(isInOrder)
+            expect(isInOrder)
         }
     }
     expectEqual(seen.count, minted)
-    #expect(minted > 5_000)
+    expectComparison(minted, >, 5_000)
 }
 
 @Suite struct SnowflakeSourceTests {
@@ -135,7 +135,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
             for _ in 0..<20 { group.addTask { try await source.mint(300) } }
             return try await group.reduce(into: []) { $0.append($1) }
         }
-        #expect(all.filter { $0.map { Home(namedBy: TransferID($0)) } == homes }.count >= 20)
+        expectComparison(all.filter { $0.map { Home(namedBy: TransferID($0)) } == homes }.count, >=, 20)
         expectEqual(Set(all.joined()).count, 40 * 300)
     }
 
@@ -146,7 +146,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         for caller in (0..<UInt64(24)).reversed() {
             let id = try await source.mint(at: [Home(7)])[0]
             let found = source.exchange(id) { $0 / 64 % 8 == caller % 8 }
-            chosen.append(try #require(found))
+            chosen.append(try require(found))
         }
         expectEqual(Set(chosen).count, 24)
         expectEqual(Set(chosen.map { $0 >> 22 }).count, 1)
@@ -170,7 +170,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         let after = try await first.mint(1)[0]
         expectEqual(SnowflakeID(rawValue: other)?.worker, SnowflakeID(rawValue: before)?.worker)
         #expect(SnowflakeID(rawValue: after)?.worker != SnowflakeID(rawValue: other)?.worker)
-        #expect(after > before)
+        expectComparison(after, >, before)
     }
 
     @Test func theLeaseIsRenewedAtHalfItsDuration() async throws {
@@ -203,7 +203,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
     @Test func mintingFailsWhenTheStoreIsUnavailable() async throws {
         backend.failures = FailureOdds(noLeader: 1_000)
         let source = source()
-        await #expect(throws: TransactionError.noLeader) { try await source.mint(1) }
+        await expectThrows(TransactionError.noLeader) { try await source.mint(1) }
         backend.failures = .none
         try await expectEqual(source.mint(1).count, 1)
     }

@@ -13,7 +13,7 @@ import Testing
     }
 
     private func record(_ key: String, _ view: NamespaceView) async throws -> KeyRecord {
-        try #require(try await view.transact(bytes: 0) { try await $0.get(b(key)) }.value)
+        try require(try await view.transact(bytes: 0) { try await $0.get(b(key)) }.value)
     }
 
     @Test(arguments: [5, .newest] as [FeatureLevel])
@@ -103,6 +103,6 @@ import Testing
         _ = try await world.service.change("shop", quotaBytes: 1 << 20, maxLeaseSeconds: nil)
         let later = try await world.after(kind).shop
         try await expectEqual(record("a", later).created, written)
-        await #expect(throws: TransactionError.snapshotTooOld) { try await later.keys.get(b("a"), at: written) }
+        await expectThrows(TransactionError.snapshotTooOld) { try await later.keys.get(b("a"), at: written) }
     }
 }

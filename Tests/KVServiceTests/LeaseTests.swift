@@ -62,7 +62,7 @@ import Testing
         try await shop.put("b", "1", .seconds(1))
         var worker = try await world.worker()
         world.model.fillDisk { DraftParts($0).fitsReserve }
-        await #expect(throws: TransactionError.diskFull) { try await shop.put("c") }
+        await expectThrows(TransactionError.diskFull) { try await shop.put("c") }
         _ = try await shop.renewLease(lease)
         try await world.pass(seconds: 3, &worker)
         try await expectEqual(shop.contents, "")

@@ -16,7 +16,7 @@ import Testing
         for waiter in waiters {
             expect(try await shop.unlock(b("job"), token: token))
             let next = try await waiter.value
-            #expect(next > token)
+            expectComparison(next, >, token)
             expect(try await !shop.unlock(b("job"), token: token), "a repeated release leaves the next holder")
             token = next
         }
@@ -56,13 +56,13 @@ import Testing
         let (first, second) = (try await shop.grant(), try await shop.grant())
         let token = try await shop.take("job", first)
         let waiter = try await shop.queue(for: "job", second)
-        let queued = try #require(
+        let queued = try require(
             world.model.contents.filter { shop.layout.table(of: $0.key) == .locks }.map(\.entry.version).max()
         )
         try await expectEqual(code { try await shop.write(fencedBy: queued) }, .staleToken)
         try await shop.write(fencedBy: token)
         // The lock is lost between the transaction's snapshot and its commit.
-        await #expect(throws: TransactionError.self) {
+        await expectThrows(TransactionError.self) {
             try await world.service.database.transact { transaction in
                 try await shop.require(token, holds: b("job"), transaction)
                 try await shop.revokeLease(first)

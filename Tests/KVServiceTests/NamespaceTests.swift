@@ -18,7 +18,7 @@ import Testing
         try await expectEqual(code { try await world.shop.watch(KeySelection(), after: watch.cursor) }, .cursorExpired)
         try await expectEqual(world.breaches, [])
         world.model.advance(by: .seconds(200))
-        try await world.service.purge(try #require(world.service.lastCatalog.deleted.first))
+        try await world.service.purge(try require(world.service.lastCatalog.deleted.first))
         expectEqual(world.model.contents.count, 2, "only the epoch and the new namespace remain")
     }
 
@@ -129,7 +129,7 @@ import Testing
         for _ in 0..<6 { try await shop.put("a", String(repeating: "x", count: 1_000)) }
         let full = try await world.measured()
         expectEqual(full.namespace.usage.keys, 1)
-        #expect(full.namespace.usage.liveBytes < 1_100)
+        expectComparison(full.namespace.usage.liveBytes, <, 1_100)
         try await expectEqual(code { try await full.put("b") }, .quotaExceeded)
         world.model.advance(by: .seconds(3_601))
         let later = try await world.measured()
@@ -160,7 +160,7 @@ import Testing
         let lease = try await shop.grant()
         try await shop.put("a")
         world.model.pressure = NodePressure(tightRanges: [KeyRange([0x00], [0xFF])])
-        await #expect(throws: TransactionError.diskFull) { try await shop.put("b") }
+        await expectThrows(TransactionError.diskFull) { try await shop.put("b") }
         _ = try await shop.renewLease(lease)
         try await shop.keys.delete(b("a"))
         try await KeyStore(operatorsOf: world.service.database).put([1], at: [1])

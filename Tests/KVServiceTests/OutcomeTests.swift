@@ -32,7 +32,7 @@ import Testing
         try await fill("a", shop)
         try await world.service.flushUsage()
         let full = try await world.shop
-        let error = await #expect(throws: ServiceError.self) { try await write(id: "long", in: full) }
+        let error = await expectThrows(ServiceError.self) { try await write(id: "long", in: full) }
         expectEqual(error?.code, .quotaExceeded)
         expectEqual(error?.detail.contains("outcomes"), true)
         try await write(id: "first", in: full)
@@ -85,7 +85,7 @@ import Testing
         try await shop.take("job", shop.grant())
         let after = try await world.measured().namespace.usage
         expectEqual(after.keyBytes, 34)
-        #expect(after.leaseBytes > 0)
-        #expect(after.lockBytes > 0)
+        expectComparison(after.leaseBytes, >, 0)
+        expectComparison(after.lockBytes, >, 0)
     }
 }

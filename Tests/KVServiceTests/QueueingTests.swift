@@ -10,14 +10,14 @@ import Testing
 
     @Test func aQueueIsOrderedAndBoundedAndACancelledRequestLeavesIt() async throws {
         let pool = SharedPool(maxShare: 9)
-        let held = try #require(pool.take(8, for: owner))
+        let held = try require(pool.take(8, for: owner))
         let large = Task { try await pool.wait(for: 5, as: owner, maxQueued: 2) }
         await until { pool.queued(by: owner) == 1 }
         let small = Task { try await pool.wait(for: 1, as: owner, maxQueued: 2) }
         await until { pool.queued(by: owner) == 2 }
         try await expectNil(pool.wait(for: 1, as: owner, maxQueued: 2))
         large.cancel()
-        await #expect(throws: CancellationError.self) { try await large.value }
+        await expectThrows(CancellationError.self) { try await large.value }
         let admitted = try await small.value
         held.shrink(to: 3)
         withExtendedLifetime((held, admitted)) {
@@ -62,7 +62,7 @@ import Testing
         _ = try await shop.runtime.admit(bytes: 4 << 20)
         _ = try await shop.queueing().watch(KeySelection(), after: nil)
         expectEqual(shop.load.shedRequests, 0)
-        #expect(shop.load.delayedRequests >= 2)
+        expectComparison(shop.load.delayedRequests, >=, 2)
     }
 
     @Test func scansWaitOnTheirNodeWhileKeysAreRead() async throws {
@@ -82,7 +82,7 @@ import Testing
         meanwhile: (World, NamespaceView) async throws -> Void
     ) async throws -> ServiceError.Code? {
         let (world, shop) = try await World.make()
-        let held = try #require(shop.shares.takeInFlight(bytes: ServiceLimits.bytesInFlight))
+        let held = try require(shop.shares.takeInFlight(bytes: ServiceLimits.bytesInFlight))
         let put = Task { try await shop.queueing().limited(to: b("a")).put("a") }
         await until { shop.load.queuedRequests == 1 }
         try await meanwhile(world, shop)

@@ -93,7 +93,7 @@ struct QuietWatchTests {
         try await pass(minutes: 20, watching: open())
         if kind == nil { _ = try await shop.compact(to: shop.present().revision) }
         let next = if let kind { try await world.after(kind).shop } else { shop }
-        await #expect(throws: CompactedError.self) { try await next.watch(quiet, from: start, next.present(), in: nil) }
+        await expectThrows(CompactedError.self) { try await next.watch(quiet, from: start, next.present(), in: nil) }
     }
 
     @Test func recordsUseNoQuotaAndExpire() async throws {

@@ -30,7 +30,7 @@ import Testing
                 }
             }
             guard steps.load(ordering: .relaxed) >= step else {
-                #expect(step > 2, "a put has come between the read and the write")
+                expectComparison(step, >, 2, "a put has come between the read and the write")
                 return
             }
             expectEqual(transfers.map(\.action), [.skip])

@@ -34,8 +34,8 @@ struct RevisionTests {
         let before = try await shop.present().revision
         try await shop.prepareHistory()
         let after = try await shop.present().revision
-        #expect(put < before)
-        #expect(before < after)
+        expectComparison(put, <, before)
+        expectComparison(before, <, after)
         // This node has not learned of the level yet.
         world.model.level = 5
         try await expectEqual(World(world.model).shop.present().revision, after)
@@ -47,8 +47,8 @@ struct RevisionTests {
         let put = try await old.put("a")
         let shop = try await world.after(kind).shop
         let revision = try await shop.present().revision
-        #expect(revision > put)
-        await #expect(throws: CompactedError(floor: revision)) { try await shop.value(at: put) }
+        expectComparison(revision, >, put)
+        await expectThrows(CompactedError(floor: revision)) { try await shop.value(at: put) }
         try await shop.put("a", "2")
         try await expectEqual(shop.value(at: revision), "1")
         try await expectEqual(shop.events(from: revision), ["a=2"])
@@ -58,8 +58,8 @@ struct RevisionTests {
         let (_, shop) = try await make()
         let put = try await shop.put("a")
         for foreign in [Timestamp(2), Timestamp(shop.namespace.id.rawValue - 1)] {
-            await #expect(throws: CompactedError(floor: put)) { try await shop.value(at: foreign) }
-            await #expect(throws: CompactedError(floor: put)) { try await shop.events(from: foreign) }
+            await expectThrows(CompactedError(floor: put)) { try await shop.value(at: foreign) }
+            await expectThrows(CompactedError(floor: put)) { try await shop.events(from: foreign) }
         }
         try await expectNil(shop.value(at: Timestamp(1)))
         try await expectEqual(shop.events(from: Timestamp(1)), ["a=1"])
@@ -77,7 +77,7 @@ struct RevisionTests {
         try await expectEqual(shop.events(from: old), ["a=1 -gone", "a=2"])
         try await expectEqual(shop.events(from: Timestamp(old.rawValue + 1)), ["a=2"])
         world.model.forget(before: next)
-        await #expect(throws: TransactionError.snapshotTooOld) { try await shop.value(at: old) }
+        await expectThrows(TransactionError.snapshotTooOld) { try await shop.value(at: old) }
         try await expectEqual(code { try await shop.events(from: old) }, .cursorExpired)
         try await expectEqual(shop.compactRevision(after: old), next)
     }
@@ -88,13 +88,13 @@ struct RevisionTests {
         let (old, floor) = (try await shop.put("a"), try await shop.put("a", "2"))
         let last = try await shop.put("a", "3")
         try await expectEqual(code { try await first.limited(to: b("a")).compact(to: floor) }, .outsidePrefix)
-        await #expect(throws: FutureRevisionError()) { try await first.compact(to: Timestamp(last.rawValue + 1)) }
+        await expectThrows(FutureRevisionError()) { try await first.compact(to: Timestamp(last.rawValue + 1)) }
         try await expectEqual(first.compact(to: floor), last)
-        await #expect(throws: CompactedError(floor: floor)) { try await shop.compact(to: floor) }
-        await #expect(throws: CompactedError(floor: floor)) { try await shop.value(at: old) }
-        await #expect(throws: CompactedError(floor: floor)) { try await shop.events(from: old) }
-        await #expect(throws: TransactionError.snapshotTooOld) { try await shop.keys.get(b("a"), at: old) }
-        await #expect(throws: TransactionError.snapshotTooOld) {
+        await expectThrows(CompactedError(floor: floor)) { try await shop.compact(to: floor) }
+        await expectThrows(CompactedError(floor: floor)) { try await shop.value(at: old) }
+        await expectThrows(CompactedError(floor: floor)) { try await shop.events(from: old) }
+        await expectThrows(TransactionError.snapshotTooOld) { try await shop.keys.get(b("a"), at: old) }
+        await expectThrows(TransactionError.snapshotTooOld) {
             try await shop.revert(KeySelection(), to: old, cursor: nil, isPreview: false)
         }
         try await expectEqual(
@@ -137,7 +137,7 @@ struct RevisionTests {
         var reserved = 0
         let large = try await shop.previousRecords(of: commits[4...]) { reserved += $0 }
         expectEqual(large.map { $0[0]?.value.count }, Array(repeating: 1_000_000, count: 4))
-        #expect(reserved > 4_000_000)
+        expectComparison(reserved, >, 4_000_000)
     }
 
     /// The model's clock stands still, so no wait ends by itself.

@@ -36,7 +36,7 @@ import Testing
         _ = try await world.service.create("other")
         try await shop.put("a")
         let (pool, id) = (world.service.shared.pools.reads, shop.namespace.id)
-        var held = [try #require(pool.take(pool.maxShare, for: id))]
+        var held = [try require(pool.take(pool.maxShare, for: id))]
         let rows = world.model.rowsRead
         async let contents = shop.contents
         await until { pool.take(0, for: id) == nil }
@@ -65,7 +65,7 @@ import Testing
         _ = try await world.service.create("other")
         var watches: [Watch] = []
         for _ in 0..<9 { watches.append(try await shop.watch(KeySelection(), after: nil)) }
-        let error = await #expect(throws: ServiceError.self) { try await shop.watch(KeySelection(), after: nil) }
+        let error = await expectThrows(ServiceError.self) { try await shop.watch(KeySelection(), after: nil) }
         expectEqual(error?.detail.contains("watches and waits for locks: at most 9"), true)
         let other = try await world.service.open("other")
         watches.append(try await other.watch(KeySelection(), after: nil))

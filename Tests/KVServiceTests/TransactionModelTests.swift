@@ -53,9 +53,9 @@ import Testing
         let refusals = model.failedConditions(of: request).union(
             after.write(request, at: results.first?.timestamp ?? .max)
         )
-        try #require(codes.allSatisfy { $0.map(refusals.contains) ?? refusals.isEmpty }, "\(refusals): \(request)")
+        try require(codes.allSatisfy { $0.map(refusals.contains) ?? refusals.isEmpty }, "\(refusals): \(request)")
         for result in results {
-            let reads = try #require(result.reads)
+            let reads = try require(result.reads)
             expectEqual(result.timestamp, results[0].timestamp)
             expectEqual(reads.entries, request.reads.map { model.keys[$0] })
             expectEqual(reads.deleted, request.rangeDeletions.map { model.visible($0).count })

@@ -18,7 +18,7 @@ import Testing
             }
         }
         world.model.failures.unknownWithEffect = 1_000
-        await #expect(throws: TransactionError.unknown) { try await send() }
+        await expectThrows(TransactionError.unknown) { try await send() }
         world.model.failures = .none
         try await shop.put("a", "new")
         let again = try await send()
@@ -107,7 +107,7 @@ import Testing
             }.count
         }
         let (few, many) = (try await trips(5), try await trips(50))
-        #expect(many <= few)
+        expectComparison(many, <=, few)
     }
 
     @Test func largeValuesAmongManyReadsAreWholeUpToTheLimit() async throws {
@@ -169,9 +169,9 @@ import Testing
             #expect((world.model.commits == commits) == isPreview)
         }
         try await expectEqual(shop.contents, "changed=1 deleted=1 leased=1 n=#5 same=1")
-        try expectComparison(#require(await shop.keys.get(b("changed"))).version, >, last)
+        try expectComparison(require(await shop.keys.get(b("changed"))).version, >, last)
         world.model.forget(before: last)
-        await #expect(throws: TransactionError.snapshotTooOld) {
+        await expectThrows(TransactionError.snapshotTooOld) {
             try await shop.revert(KeySelection(), to: past, cursor: nil, isPreview: false)
         }
     }

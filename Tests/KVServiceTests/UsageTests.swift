@@ -44,7 +44,7 @@ import Testing
         world.model.advance(by: .seconds(49 * 3_600))
         let usage = try await world.exactUsage()
         expectEqual(usage.keys, 0)
-        #expect(usage.bytes < 100)
+        expectComparison(usage.bytes, <, 100)
         expectEqual(usage.outcomeBytes, 0)
         try await expectEqual(world.breaches, [])
     }

@@ -48,7 +48,7 @@ import Testing
             try await shop.run { $0.writes = (0..<100).map { .init(key: b("busy\($0)"), .put([1])) } }
         }
         let beside = try await costOfAPoll()
-        #expect(alone > .zero)
+        expectComparison(alone, >, .zero)
         expectEqual(beside, alone)
     }
 
@@ -56,9 +56,9 @@ import Testing
         let (world, shop) = try await World.make { $0.maxHeldBytes = 1_000 }
         let (shares, commit) = (shop.shares, try await world.now)
         let oversized = OversizedCommitError(timestamp: commit)
-        #expect(throws: oversized) { try shares.reserve(bytes: 2_000, forCommitAt: commit) }
+        expectThrows(oversized) { try shares.reserve(bytes: 2_000, forCommitAt: commit) }
         let held = try shares.reserve(bytes: 900, forCommitAt: commit)
-        #expect(throws: oversized) { try shares.reserve(bytes: 900, forCommitAt: commit) }
+        expectThrows(oversized) { try shares.reserve(bytes: 900, forCommitAt: commit) }
         try await expectEqual(code { try shares.reserve(bytes: 400, forCommitAt: commit) }, .overloaded)
         withExtendedLifetime(held) {}
     }
@@ -130,7 +130,7 @@ import Testing
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await shop.put("a")
         world.model.failures.noLeader = 1_000
-        await #expect(throws: TransactionError.noLeader) { try await watch.next(wait: .seconds(5)) }
+        await expectThrows(TransactionError.noLeader) { try await watch.next(wait: .seconds(5)) }
         world.model.failures = .none
         try await expectEqual(watch.next(wait: .seconds(5)).texts, ["a=1"])
     }
@@ -142,7 +142,7 @@ import Testing
         let version = try await old.put("a")
         let shop = try await world.after(kind).service.open("shop")
         try await expectEqual(code { try await shop.watch(KeySelection(), after: open.cursor) }, .cursorExpired)
-        await #expect(throws: TransactionError.snapshotTooOld) { try await shop.keys.get(b("a"), at: version) }
+        await expectThrows(TransactionError.snapshotTooOld) { try await shop.keys.get(b("a"), at: version) }
         if kind == .recovery { try await expectEqual(code { try await open.next(wait: .zero) }, .cursorExpired) }
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await shop.put("b")

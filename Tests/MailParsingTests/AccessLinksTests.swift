@@ -42,7 +42,7 @@ import Testing
 
     @Test func aLinkWithEntitiesIsMaskedInTheText() async throws {
         let html = "Content-Type: text/html\n\n&#x2F;rsvps&#x2F;" + String(repeating: "a", count: 42)
-        let mail = try #require(try await MailParser.shared.parse(Array(html.utf8))).mail
+        let mail = try require(try await MailParser.shared.parse(Array(html.utf8))).mail
         expectEqual(mail.text, "/rsvps/" + String(repeating: "x", count: 42))
         expectEqual(mail.reply.text, mail.text)
     }
@@ -56,7 +56,7 @@ import Testing
         let text = "https://example.net/rsvps/summer-gala-dinner-2027-london"
         expectEqual(AccessLinks.masked(text: text), text)
         let wrapped = "/rsvps/" + String(repeating: "a", count: 30) + "\n-- "
-        #expect(!AccessLinks.masked(text: wrapped).contains("a"))
+        expectNotContains(AccessLinks.masked(text: wrapped), "a")
     }
 
     @Test func aTruncatedMailKeepsItsLength() {

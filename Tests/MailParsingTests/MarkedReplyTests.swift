@@ -14,7 +14,7 @@ import Testing
     func keepsAllThatTheSenderWrote(history: String) {
         let reply = MarkedReply(history.isEmpty ? Self.transfer : Self.transfer + "\n\n" + history, marker: "MARK")
         expectEqual(reply.text, Self.transfer)
-        #expect(!reply.isDoubtful)
+        expect(!reply.isDoubtful)
     }
 
     @Test func keepsTextBelowTheQuotation() {
@@ -23,7 +23,7 @@ import Testing
             marker: "MARK"
         )
         expectEqual(reply.text, "Today.\n\nHere.")
-        #expect(!reply.isDoubtful)
+        expect(!reply.isDoubtful)
     }
 
     @Test(arguments: [
@@ -32,5 +32,5 @@ import Testing
         "Yes\n\nFrom: Hana\nSent: Monday\n\nA secret\n\nFrom: Gala\nSent: Monday\n\nMARK\nOld",
         "From: Gala\nSent: Monday\n\nMARK\nWhen? Today.",
     ])
-    func doubtsAnyOtherQuotation(text: String) { #expect(MarkedReply(text, marker: "MARK").isDoubtful) }
+    func doubtsAnyOtherQuotation(text: String) { expect(MarkedReply(text, marker: "MARK").isDoubtful) }
 }

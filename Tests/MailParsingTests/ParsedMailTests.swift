@@ -92,7 +92,7 @@ import Testing
         let body = "--x\n\nSee this.\n--x\nContent-Type: message/rfc822\n\n\(inner)\n--x--\n"
         let mail = Self.mail("Content-Type: multipart/mixed; boundary=x", body)
         expectEqual(mail.text, "See this.")
-        #expect(!mail.isReport)
+        expect(!mail.isReport)
         expectEqual(mail.files, [.init(name: "part-1.eml", mediaType: "message/rfc822", content: Array(inner.utf8))])
     }
 
@@ -100,7 +100,7 @@ import Testing
         let mail = ParsedMail(try Self.fixture("outlook-calendar-reply"))
         expectEqual(mail.recipients, ["gala+mfrggzdf@example.org"])
         try #require(mail.calendars.count == 1)
-        #expect(mail.calendars[0].contains("PARTSTAT=ACCEPTED;CN=Jürgen:"))
+        expectContains(mail.calendars[0], "PARTSTAT=ACCEPTED;CN=Jürgen:")
     }
 
     @Test func decodesCharacterSetsAsProgramsMeanThem() {
@@ -163,13 +163,13 @@ import Testing
             let mail = ParsedMail(try Self.fixture(name))
             #expect(mail.isAutomatic && !mail.isReport, "\(name)")
         }
-        #expect(ParsedMail(try Self.fixture("postfix-bounce")).isReport)
-        #expect(Self.mail("X-Failed-Recipients: a@example.org").isReport)
-        #expect(!Self.mail("Auto-Submitted: No (by hand)").isAutomatic)
+        expect(ParsedMail(try Self.fixture("postfix-bounce")).isReport)
+        expect(Self.mail("X-Failed-Recipients: a@example.org").isReport)
+        expect(!Self.mail("Auto-Submitted: No (by hand)").isAutomatic)
         let listed = Self.mail("List-Id: <help.example.org>\nPrecedence: list")
         #expect(!listed.isAutomatic && listed.refusesReplies && !Self.mail().refusesReplies)
-        #expect(Self.mail("Authentication-Results: mx.example.org; dmarc=fail").isSuspect)
-        #expect(!Self.mail("Authentication-Results: mx.example.org; spf=fail; dmarc=pass").isSuspect)
+        expect(Self.mail("Authentication-Results: mx.example.org; dmarc=fail").isSuspect)
+        expect(!Self.mail("Authentication-Results: mx.example.org; spf=fail; dmarc=pass").isSuspect)
     }
 
     @Test func aMailboxRuleHidesNoOtherSignOfAProgram() {
@@ -181,7 +181,7 @@ import Testing
             "Auto-Submitted: auto-replied", "X-MS-Exchange-Inbox-Rules-Loop: Ada@example.org",
             "Subject: Réponse automatique : Reçu", "X-Apple-Action: VACATION", "Return-Path: <>",
         ] {
-            #expect(Self.mail(rule + "\n" + sign).isAutomatic, "\(sign)")
+            expect(Self.mail(rule + "\n" + sign).isAutomatic, "\(sign)")
         }
     }
 
@@ -200,7 +200,7 @@ import Testing
 
     @Test func survivesDeepNesting() {
         let levels = (0..<1_500).map { "Content-Type: multipart/mixed; boundary=b\($0)\n\n--b\($0)\n" }
-        #expect(ParsedMail(Array(("From: a@example.org\n" + levels.joined()).utf8)).from != nil)
+        expect(ParsedMail(Array(("From: a@example.org\n" + levels.joined()).utf8)).from != nil)
         expectEqual(Self.mail("To: " + String(repeating: "a:", count: 10_000)).text, "Hello")
         expectEqual(Self.mail("Content-Type: text/html", "a" + String(repeating: "<div>", count: 5_000)).text, "a")
     }
@@ -225,9 +225,9 @@ import Testing
             }
             let mail = ParsedMail(bytes)
             expectEqual(mail.reply.text.isEmpty, mail.text.isEmpty, "round \(round)")
-            #expect(mail.files.reduce(0) { $0 + $1.content.count } <= bytes.count, "round \(round)")
+            expectComparison(mail.files.reduce(0) { $0 + $1.content.count }, <=, bytes.count, "round \(round)")
             if mail.from != nil { withSender += 1 }
         }
-        #expect(withSender > 400)
+        expectComparison(withSender, >, 400)
     }
 }

@@ -74,7 +74,7 @@ struct AbuseTests {
     @Test("a frame with a huge declared length is rejected immediately")
     func hugeFrame() async throws {
         let cluster = try await openNode()
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         let connection = try RawConnection(to: node.address)
         var header: [UInt8] = [0xFF, 0xFF, 0xFF, 0x7F, 1, 1, 0, 0]
         let checksum = header.withUnsafeBytes { Checksum.of($0) }
@@ -114,7 +114,7 @@ struct AbuseTests {
     @Test("an invalid hello is rejected with the reason")
     func wrongHello() async throws {
         let cluster = try await openNode()
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         let cases: [(Hello, String)] = [
             (hello(cluster: 0xBAD), "cluster"), (hello(versions: 9...9), "no version in common"),
             (hello(node: 1), "says it is this node"), (hello(node: 77), "peers"),
@@ -122,12 +122,12 @@ struct AbuseTests {
         for (hello, reason) in cases {
             let connection = try RawConnection(to: node.address)
             connection.send(hello)
-            let frames = try #require(try connection.framesUntilEnd())
+            let frames = try require(try connection.framesUntilEnd())
             guard case .error(let error)? = frames.last else {
                 Issue.record("no reason was given, but \(frames)")
                 continue
             }
-            #expect(error.text.contains(reason), "\(error.text)")
+            expectContains(error.text, reason)
         }
         #expect(try await isAlive(node))
         await cluster.stopAll()
@@ -136,7 +136,7 @@ struct AbuseTests {
     @Test("an admitted peer may send only messages, and only under its own id")
     func wrongMessages() async throws {
         let cluster = try await openNode()
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         let foreign = HeartbeatBundle(from: NodeID(5), to: NodeID(1))
         let cases: [(inout FrameEncoder) throws -> Void] = [
             { try $0.append(StoreMessage.heartbeats(foreign)) },
@@ -163,7 +163,7 @@ struct AbuseTests {
     @Test("connections stay within the limit and do not lock out a peer")
     func manyConnections() async throws {
         let cluster = try await openNode { $0.maxConnections = 8 }
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         let crowd = try (0..<100).map { _ in try RawConnection(to: node.address) }
         try await eventually("most are turned away") { node.metrics.connectionsRefused >= 92 }
         #expect(try await isAlive(node))
@@ -179,7 +179,7 @@ struct AbuseTests {
             $0.silenceTimeout = .milliseconds(200)
             $0.greetingTimeout = .milliseconds(500)
         }
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         let connection = try RawConnection(to: node.address)
         connection.send(hello())
         #expect(connection.isEnded())
@@ -232,11 +232,11 @@ struct AbuseTests {
         try await eventually("it is given up") {
             thread.enqueue { transport.send(Array(repeating: chunk, count: (192 << 10) / chunkBytes)) }
             let waiting = transport.waitingBytes(NodeID(2), .bulk)
-            #expect(waiting <= options.queueBytes)
+            expectComparison(waiting, <=, options.queueBytes)
             return failures.withLock { $0.contains(.stalled) }
         }
-        #expect(counters.messagesDropped.value > 0)
-        #expect(deaf.calls >= 1)
+        expectComparison(counters.messagesDropped.value, >, 0)
+        expectComparison(deaf.calls, >=, 1)
         await transport.stop()
         await thread.ended()
         expectEqual(transport.waitingBytes(NodeID(2), .bulk), 0)

@@ -54,24 +54,24 @@ struct CertificateMaintenanceTests {
     }
 
     @Test func nothingIsRenewedByAnExpiringAuthorityOrForAnother() throws {
-        #expect(throws: MaintenanceError.authorityExpires(nodes[0].authority)) {
+        expectThrows(MaintenanceError.authorityExpires(nodes[0].authority)) {
             try maintenance(afterDays: 3_600).renew()
         }
         let foreign = try CertificateAuthority.create(in: directory.path + "/other").issue(node: 3, in: directory.path)
-        #expect(throws: MaintenanceError.foreign(foreign.certificate, authority: nodes[0].authority)) {
+        expectThrows(MaintenanceError.foreign(foreign.certificate, authority: nodes[0].authority)) {
             try maintenance()
         }
     }
 
     @Test func theStepsOfAReplacementAreOrderedAndRepeatableAndNeedNoOldKey() throws {
         let keys = try nodes.map { try $0.contents().key }
-        #expect(throws: MaintenanceError.self) { try maintenance().issueFromNewAuthority() }
+        expectThrows(MaintenanceError.self) { try maintenance().issueFromNewAuthority() }
         try FileManager.default.removeItem(atPath: directory.path + "/ca.key")
         for _ in 1...2 { _ = try maintenance().trustNewAuthority() }
         for node in nodes { try node.verify() }
         let listed = try CertificateSummary.list(in: directory.path).map { "\($0.file) \($0.state)" }
         expectEqual(listed, ["ca.pem good", "ca.pem good", "node-1.pem good", "2/node.pem good"])
-        #expect(throws: MaintenanceError.self) { try maintenance().retireOldAuthority() }
+        expectThrows(MaintenanceError.self) { try maintenance().retireOldAuthority() }
         for count in [2, 0] { try expectEqual(maintenance().issueFromNewAuthority().count, count) }
         for _ in 1...2 { _ = try maintenance().retireOldAuthority() }
         for node in nodes {

@@ -34,10 +34,10 @@ struct CertificateTests {
         let directory = TemporaryDirectory()
         let authority = try CertificateAuthority.create(in: directory.path)
         let files = try authority.issue(node: 5, hosts: ["gala.example"], in: directory.path)
-        let certificate = try #require(try NIOSSLCertificate.fromPEMFile(files.certificate).first)
+        let certificate = try require(try NIOSSLCertificate.fromPEMFile(files.certificate).first)
         let names = NodeCertificate.hostNames(in: try certificate.toDERBytes())
         expectEqual(names, ["node-5", "localhost", "gala.example"])
-        #expect(NodeCertificate.hostNames(in: [1, 2, 3]).isEmpty)
+        expectEmpty(NodeCertificate.hostNames(in: [1, 2, 3]))
     }
 
     @Test("files that cannot be used are named")
@@ -83,7 +83,7 @@ struct CertificateTests {
             let directory = TemporaryDirectory()
             _ = try CertificateAuthority.create(in: directory.path)
             try FileManager.default.removeItem(atPath: "\(directory.path)/\(lost)")
-            #expect(throws: CertificateError.incomplete("\(directory.path)/\(lost)")) {
+            expectThrows(CertificateError.incomplete("\(directory.path)/\(lost)")) {
                 try CertificateAuthority.create(in: directory.path)
             }
         }
@@ -115,7 +115,7 @@ struct CertificateTests {
         )
         expectEqual(found.map { $0.daysLeft(now: now) }, [2_750, 825, 25, -5, 826, 825, 825, nil])
         expectEqual(found[1].names, ["node-1", "localhost", "127.0.0.1", "10.0.0.7", "fd00::7"])
-        #expect(found[7].names.isEmpty)
+        expectEmpty(found[7].names)
     }
 
     @Test("of several certificates in a file, the one that expires first counts")
@@ -127,9 +127,9 @@ struct CertificateTests {
         let node = try authority.issue(node: 1, in: path, now: now)
         let chain = try [node.certificate, path + "/ca.pem"].map { try String(contentsOfFile: $0, encoding: .utf8) }
         try Data((chain[1] + chain[0]).utf8).write(to: URL(filePath: path + "/chain.pem"))
-        let end = try #require(CertificateSummary.end(ofFile: node.certificate))
+        let end = try require(CertificateSummary.end(ofFile: node.certificate))
         expectEqual(CertificateSummary.end(ofFile: path + "/chain.pem"), end)
-        try expectComparison(#require(CertificateSummary.end(ofFile: path + "/ca.pem")), >, end)
+        try expectComparison(require(CertificateSummary.end(ofFile: path + "/ca.pem")), >, end)
         try Data("nothing".utf8).write(to: URL(filePath: path + "/none.pem"))
         expectNil(CertificateSummary.end(ofFile: path + "/none.pem"))
         expectNil(CertificateSummary.end(ofFile: path + "/missing.pem"))
@@ -138,6 +138,6 @@ struct CertificateTests {
     @Test("there is no list without an authority")
     func noAuthority() {
         let directory = TemporaryDirectory()
-        #expect(throws: CertificateError.self) { try CertificateSummary.list(in: directory.path) }
+        expectThrows(CertificateError.self) { try CertificateSummary.list(in: directory.path) }
     }
 }

@@ -57,7 +57,7 @@ struct ClusterTests {
         try await cluster.startAll()
         try await cluster.put("a", "1")
         let leader = try await cluster.waitForLeader()
-        let follower = try #require(cluster.ids.first { $0 != leader })
+        let follower = try require(cluster.ids.first { $0 != leader })
         await cluster.stop(follower)
         try await cluster.put("b", "2")
         #expect(cluster.nodes.values.allSatisfy { $0.metrics.connectionsLost == 0 })
@@ -75,7 +75,7 @@ struct ClusterTests {
         try await cluster.startAll()
         try await cluster.put("a", "1")
         let leader = try await cluster.waitForLeader()
-        let follower = try #require(cluster.ids.first { $0 != leader })
+        let follower = try require(cluster.ids.first { $0 != leader })
         await cluster.stop(follower)
         for number in 0..<200 { try await cluster.put("key \(number)", String(repeating: "x", count: 100)) }
         try await eventually("the log is cut") {
@@ -93,7 +93,7 @@ struct ClusterTests {
         try await cluster.startAll()
         try await cluster.put("a", "1")
         let leader = try await cluster.waitForLeader()
-        let requested = try #require(cluster.ids.first { $0 != leader }.flatMap { cluster.nodes[$0] })
+        let requested = try require(cluster.ids.first { $0 != leader }.flatMap { cluster.nodes[$0] })
         let traces = Monitor<[String]>([])
         try await cluster.nodes[leader]?.withLoop { loop in
             loop.onTraced = { trace, _ in traces.withLock { $0.append(trace) } }
@@ -120,17 +120,17 @@ struct ClusterTests {
         let cluster = try TestCluster(2)
         try await cluster.startAll()
         try await cluster.put("a", "1")
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         // The remaining node cannot commit alone, so its requests stay pending until it stops.
         let leader = try await cluster.waitForLeader()
-        let other = try #require(cluster.nodes[leader])
-        await cluster.stop(try #require(cluster.ids.first { $0 != leader }))
+        let other = try require(cluster.nodes[leader])
+        await cluster.stop(try require(cluster.ids.first { $0 != leader }))
         async let pending = other.put(CommandID(900), [1], [2])
         await other.abandon()
         let response = try? await pending
         #expect(response == nil || response == .unknown)
         await node.stop()
-        await #expect(throws: NodeStopped.self) { try await node.withLoop { _ in } }
+        await expectThrows(NodeStopped.self) { try await node.withLoop { _ in } }
         await cluster.stopAll()
     }
 
@@ -156,7 +156,7 @@ struct ClusterTests {
         fails.turnOn()
         try await expectEqual(node.put(CommandID(2), [1], [2]), .unknown)
         expectEqual(codes.withLock { $0 }, [Node.failureCode])
-        await #expect(throws: NodeStopped.self) { try await node.withLoop { _ in } }
+        await expectThrows(NodeStopped.self) { try await node.withLoop { _ in } }
         await node.stop()
     }
 }

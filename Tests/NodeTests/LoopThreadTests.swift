@@ -27,7 +27,7 @@ struct LoopThreadTests {
         }
         await loop.ended()
         expectEqual(notes.lines, Array(0..<10_000))
-        #expect(notes.isOnLoop)
+        expect(notes.isOnLoop)
     }
 
     @Test("deferred actions run after all actions from other threads")
@@ -75,7 +75,7 @@ struct LoopThreadTests {
         gate.signal()
         await loop.ended()
         expectEqual(notes.lines.filter { $0 >= 0 }, Array(0..<4))
-        #expect(notes.lines.prefix(2).contains(-1))
+        expectContains(notes.lines.prefix(2), -1)
     }
 
     @Test("an action deferred to the end of a round runs last, or promptly outside a round")
@@ -140,7 +140,7 @@ struct LoopThreadTests {
             loop.enqueue(after: .milliseconds(500)) { notes.lines.append(1) }
             loop.enqueue(after: .milliseconds(1_000)) { notes.lines.append(2) }
         }
-        #expect(monotonicNanoseconds() - start >= 1_500_000_000)
+        expectComparison(monotonicNanoseconds() - start, >=, 1_500_000_000)
         await loop.ended()
         expectEqual(notes.lines, [1, 2, 3])
     }
@@ -178,7 +178,7 @@ struct LoopThreadTests {
             isAccepted.withLock { $0 = true }
             return channel.eventLoop.makeSucceededVoidFuture()
         }.bind(host: "127.0.0.1", port: 0).get()
-        let address = try #require(server.localAddress)
+        let address = try require(server.localAddress)
         let maxRounds = 100
         @Sendable func spin(microseconds: UInt64) {
             let end = monotonicNanoseconds() + microseconds * 1_000
@@ -196,7 +196,7 @@ struct LoopThreadTests {
             work()
         }
         await loop.ended()
-        #expect(notes.lines.count < maxRounds)
+        expectComparison(notes.lines.count, <, maxRounds)
     }
 
     @Test("work runs off the loop, serially per worker, and completes on the loop")
@@ -215,7 +215,7 @@ struct LoopThreadTests {
         // Shutdown waits for submitted work and its completions.
         await loop.ended()
         expectEqual(notes.lines, Array(0..<100))
-        #expect(notes.isOnLoop)
+        expect(notes.isOnLoop)
     }
 
     @Test("after the end nothing is run, and timers that are not due are dropped")
@@ -229,7 +229,7 @@ struct LoopThreadTests {
             notes.lines.append(3)
         } completion: {
         }
-        #expect(notes.lines.isEmpty)
+        expectEmpty(notes.lines)
     }
 
     @Test("actions from many threads are all run, each thread's in its order")

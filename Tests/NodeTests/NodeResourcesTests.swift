@@ -10,7 +10,7 @@ import Testing
         let resources = NodeResources(memoryBytes: memoryBytes, cores: 64, tableDescriptors: 1_000_000)
         expectEqual(resources.blockCacheBytes, 128 << 20)
         expectEqual(resources.compactionThreads, 1)
-        #expect(resources.openTables <= 8_192)
+        expectComparison(resources.openTables, <=, 8_192)
     }
 
     @Test func aLargeNodeUsesItsMachineWithinTheOpenFileLimit() throws {

@@ -22,7 +22,7 @@ struct ScrubberTests {
     @Test("A later pass finds damage that the cache hides from readers", arguments: [false, true])
     func laterPass(removesFile: Bool) async throws {
         try expectEqual(engine.value(of: [1]), [2])
-        let file = URL(filePath: try #require(engine.tables().last).path)
+        let file = URL(filePath: try require(engine.tables().last).path)
         let (stream, continuation) = AsyncStream.makeStream(of: Scrubber.Event.self)
         let scrubber = Scrubber(engine, pace: Scrubber.Pace(interval: .zero), counters: counters) { event in
             continuation.yield(event)
@@ -40,7 +40,7 @@ struct ScrubberTests {
         }
         await expectEqual(events.next(), .completed(damagedTables: 1))
         expectEqual(counters.snapshot.damagedTables, 1)
-        #expect(counters.snapshot.scrubs >= 2)
+        expectComparison(counters.snapshot.scrubs, >=, 2)
         try expectEqual(engine.value(of: [1]), [2])
     }
 
@@ -52,7 +52,7 @@ struct ScrubberTests {
         }
         scrubber.stop()
         expectEqual(events.withLock { $0 }, [])
-        #expect(counters.snapshot.scrubbedBytes > 0)
+        expectComparison(counters.snapshot.scrubbedBytes, >, 0)
         try engine.close()
     }
 }

@@ -14,7 +14,7 @@ import Testing
         var history = StallHistory()
         for count in UInt64(1)...6 {
             let now = count * 10 * second
-            #expect(history.report(at: now).lastingCauses.isEmpty)
+            expectEmpty(history.report(at: now).lastingCauses)
             switch cause {
             case .loopPauses: history.notePause(from: now, to: now + second)
             case .writeStalls: history.noteWriteStalls(total: .seconds(count), at: now)
@@ -22,7 +22,7 @@ import Testing
             }
         }
         expectEqual(history.report(at: 70 * second).lastingCauses, [cause])
-        #expect(history.report(at: 130 * second).lastingCauses.isEmpty)
+        expectEmpty(history.report(at: 130 * second).lastingCauses)
     }
 
     @Test func aPauseCountsOnceAndNotBeforeTheStart() {
@@ -39,7 +39,7 @@ import Testing
     @Test func aNodeCountsItsPausesAndElections() async throws {
         let cluster = try TestCluster(1)
         try await cluster.startAll()
-        let node = try #require(cluster.nodes[NodeID(1)])
+        let node = try require(cluster.nodes[NodeID(1)])
         try await eventually("the election is counted") { node.metrics.elections > 0 }
         _ = try await node.withLoop { _ in usleep(20_000) }
         try await eventually("the pause is reported") { node.metrics.stalls.longestPause >= .milliseconds(20) }

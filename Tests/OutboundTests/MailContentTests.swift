@@ -46,8 +46,8 @@ import Testing
     @Test func htmlAloneIsReadAsText() {
         let content = MailContent(Array("Content-Type: text/html\r\n\r\n<p>1 &lt; 2</p><script>".utf8))
         expectEqual(content.text, "1 < 2")
-        #expect(MailContent(Array("no header".utf8)).text.isEmpty)
-        #expect(MailContent([]).headers.isEmpty)
+        expectEmpty(MailContent(Array("no header".utf8)).text)
+        expectEmpty(MailContent([]).headers)
     }
 
     /// Any input is accepted as a mail.
@@ -77,9 +77,9 @@ import Testing
             OutboxPage.entry(entry, source: source),
             OutboxPage.list(OutboxList(items: [entry], nextCursor: "1"), filter),
         ] {
-            #expect(!page.contains("<script"))
-            #expect(!page.contains("\"onclick"))
-            #expect(page.contains("&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt;&#39;&amp;"))
+            expectNotContains(page, "<script")
+            expectNotContains(page, "\"onclick")
+            expectContains(page, "&lt;script&gt;alert(&quot;1&quot;)&lt;/script&gt;&#39;&amp;")
         }
     }
 }

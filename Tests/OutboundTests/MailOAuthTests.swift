@@ -68,7 +68,7 @@ import Testing
             oauth.received.hasSuffix("grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
         )
         let credentials = Base64.encode(Array("user=a@example.org\u{1}auth=Bearer t0ken\u{1}\u{1}".utf8))
-        #expect(mail.received.contains(String(decoding: credentials, as: UTF8.self)))
+        expectContains(mail.received, String(decoding: credentials, as: UTF8.self))
     }
 
     @Test func anExpiringTokenIsRenewedWithTheLatestRefreshToken() async throws {
@@ -76,7 +76,8 @@ import Testing
         let (last, _, oauth) = try await send(Self.accepting, response: response, refreshToken: "first")
         expectEqual(last.result, .done)
         expectEqual(oauth.connections, 2)
-        #expect(oauth.received.contains("refresh_token=first") && oauth.received.contains("refresh_token=second"))
+        expectContains(oauth.received, "refresh_token=first")
+        expectContains(oauth.received, "refresh_token=second")
     }
 
     /// Starts a node with the configured token, and returns the one that it presents. The provider returns `next`.
@@ -121,7 +122,8 @@ import Testing
         expectEqual(mail.connections, 3)
         expectEqual(oauth.connections, 2)
         expectEqual(last.result.reason, MailDeferral.loginPrefix + "535 5.7.3 [hidden] is wrong")
-        #expect(last.dialogue.contains("C: [hidden]") && !last.dialogue.joined().contains("t0ken"))
+        expectContains(last.dialogue, "C: [hidden]")
+        expectNotContains(last.dialogue.joined(), "t0ken")
     }
 
     @Test func aRefusedClientIsExplainedAndNotTriedForEachMail() async throws {

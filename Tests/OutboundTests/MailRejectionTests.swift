@@ -148,7 +148,7 @@ import Testing
         let stale: [ScriptedServer.Step] = [.expect("RSET\r\n"), .close]
         let seen = try await send(Array(refusal) + stale, count: 2).seen
         expectEqual(seen.connections, 2)
-        #expect(!seen.received.contains("RSET"))
+        expectNotContains(seen.received, "RSET")
     }
 
     @Test func aRefusedGreetingLetsTheMailWaitAndGivesTheReason() async throws {
@@ -168,8 +168,8 @@ import Testing
         let (result, seen) = try await send(Self.conversation)
         let name = MailClientName.first(of: [MailClientName.machine, "gala.example.org"])
         expectEqual(result, .done)
-        #expect(name.contains("."))
-        #expect(seen.received.contains("EHLO \(name)\r\n"))
+        expectContains(name, ".")
+        expectContains(seen.received, "EHLO \(name)\r\n")
     }
 
     @Test func onlyFullyQualifiedNamesAreSent() {

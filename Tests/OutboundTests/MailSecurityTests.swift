@@ -72,7 +72,7 @@ import Testing
         let server = try await ScriptedServer.start(script, tls: context)
         await expectEqual(send(server, .startTLS, authority), .done)
         // "\0gala\0secret" in base64.
-        #expect(server.seen.received.contains("\r\nAGdhbGEAc2VjcmV0\r\n"))
+        expectContains(server.seen.received, "\r\nAGdhbGEAc2VjcmV0\r\n")
     }
 
     @Test(arguments: ["235 hello gala", "535 5.7.8 secret is wrong"])
@@ -98,10 +98,11 @@ import Testing
         await server.stop()
         #expect((trace.result == .done) == isAccepted)
         expectEqual(trace.dialogue.first, "S: 220 here")
-        #expect(trace.dialogue.contains(["C: AUTH PLAIN", "S: 334 ", "C: [hidden]"]), "\(trace.dialogue)")
+        #expect(trace.dialogue.contains(["C: AUTH PLAIN", "S: 334 ", "C: [hidden]"]))
         expectEqual(trace.dialogue.contains(["C: RCPT TO:<b@example.org>", "S: 250 ok"]), isAccepted)
         let text = trace.dialogue.joined() + (trace.result.reason ?? "")
-        #expect(!text.contains("secret") && !text.contains("AGdhbGEAc2VjcmV0"))
+        expectNotContains(text, "secret")
+        expectNotContains(text, "AGdhbGEAc2VjcmV0")
     }
 
     @Test func theSessionStartsWithTLS() async throws {
@@ -125,13 +126,13 @@ import Testing
         let (other, _) = try certificate("b")
         let server = try await ScriptedServer.start(Self.upgrade + Self.login, tls: context)
         #expect(isRefusedForNow(await send(server, .startTLS, other)))
-        #expect(!server.seen.received.contains("AUTH"))
+        expectNotContains(server.seen.received, "AUTH")
     }
 
     @Test func withoutTLSNothingIsSent() async throws {
         let server = try await ScriptedServer.start([.say("220 here\r\n")] + Self.login)
         let expected = CallResult.refusedForNow(reason: "the mail server does not offer STARTTLS")
         await expectEqual(send(server, .startTLS, nil), expected)
-        #expect(!server.seen.received.contains("AUTH"))
+        expectNotContains(server.seen.received, "AUTH")
     }
 }

@@ -56,7 +56,7 @@ import Testing
         received += Array("wo\r\n354\r\n".utf8)
         try expectEqual(MailReply.take(from: &received), MailReply(code: 250, lines: ["one", "two"]))
         try expectEqual(MailReply.take(from: &received), MailReply(code: 354, lines: [""]))
-        #expect(received.isEmpty)
+        expectEmpty(received)
     }
 
     @Test func malformedRepliesAreRejected() {
@@ -64,7 +64,7 @@ import Testing
             "hello\r\n", "25 x\r\n", "\r\n", "150 x\r\n", "999 x\r\n", "250x\r\n",
             String(repeating: "x", count: 20_000),
         ] {
-            #expect(throws: MailReply.Malformed.self, "\(text.prefix(10))") {
+            expectThrows(MailReply.Malformed.self, "\(text.prefix(10))") {
                 var received = Array(text.utf8)
                 _ = try MailReply.take(from: &received)
             }
@@ -75,7 +75,7 @@ import Testing
             let before = received
             if let reply = try? MailReply.take(from: &received) {
                 #expect((200..<600).contains(reply.code))
-                #expect(received.count < before.count)
+                expectComparison(received.count, <, before.count)
             } else {
                 expectEqual(received, before)
             }

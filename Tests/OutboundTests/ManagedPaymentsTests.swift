@@ -50,7 +50,7 @@ import Testing
     ])
     func onlyAnUnknownParameterIsOmittedAndUnderANewKey(status: Int, code: String, sent: [String]) async throws {
         let requests = NIOLockedValueBox<[(key: String?, optOut: String)]>([])
-        let header = try #require(HTTPField.Name("Idempotency-Key"))
+        let header = try require(HTTPField.Name("Idempotency-Key"))
         let router = Router()
         router.post("/v1/checkout/sessions") { request, _ -> Response in
             let optOut = try await StripeForm(body: request)["managed_payments[enabled]"] ?? "absent"

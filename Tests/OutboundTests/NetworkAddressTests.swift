@@ -18,7 +18,7 @@ import Testing
         "fe80::1", "fe80::1%eth0", "fec0::1", "ff02::1", "4000::1",
     ])
     func privateAddressesAreRecognized(text: String) throws {
-        try expectEqual(#require(NetworkAddress(host: text)).isPublic, false)
+        try expectEqual(require(NetworkAddress(host: text)).isPublic, false)
     }
 
     @Test(arguments: [
@@ -29,15 +29,15 @@ import Testing
         "3ffe::1",
     ])
     func publicAddressesAreRecognized(text: String) throws {
-        expect(try #require(NetworkAddress(host: text)).isPublic)
+        expect(try require(NetworkAddress(host: text)).isPublic)
     }
 
     @Test func onlyThisMachineIsLoopback() throws {
         for text in ["127.0.0.1", "127.1", "::1", "[::1]", "::ffff:127.0.0.1", "localhost", "a.LocalHost."] {
-            expect(try #require(NetworkAddress(host: text)).isLoopback, "\(text)")
+            expect(try require(NetworkAddress(host: text)).isLoopback, "\(text)")
         }
         for text in ["10.0.0.1", "::2", "::", "0.0.0.0", "128.0.0.1"] {
-            try expectEqual(#require(NetworkAddress(host: text)).isLoopback, false, "\(text)")
+            try expectEqual(require(NetworkAddress(host: text)).isLoopback, false, "\(text)")
         }
         for text in [
             "127.example.org", "localhost.example.org", "example.org", "", "1.2.3.4.5", "256.1.1.1", ":::", "1::2::3",
@@ -73,7 +73,7 @@ import Testing
             if expected != nil { addresses += 1 }
             expectEqual(NetworkAddress(host: text)?.bytes, expected, "\(text)")
         }
-        #expect(addresses > 500)
+        expectComparison(addresses, >, 500)
     }
 
     /// Calls libcurl's pre-connect callback directly. No connection is made.
@@ -83,7 +83,7 @@ import Testing
         ("10.0.0.1", .all, true),
     ])
     func aSocketIsMadeForAllowedAddressesOnly(text: String, allowed: SocketRule.Allowed, isMade: Bool) throws {
-        let address = try #require(NetworkAddress(host: text))
+        let address = try require(NetworkAddress(host: text))
         let isIPv4 = address.bytes.count == 4
         let memory = UnsafeMutableRawPointer.allocate(byteCount: 256, alignment: 16)
         defer { memory.deallocate() }
@@ -91,7 +91,7 @@ import Testing
         let requested = memory.assumingMemoryBound(to: curl_sockaddr.self)
         requested.pointee.family = isIPv4 ? AF_INET : AF_INET6
         requested.pointee.socktype = Int32(SOCK_STREAM.rawValue)
-        let place = try #require(MemoryLayout<curl_sockaddr>.offset(of: \.addr)) + (isIPv4 ? 4 : 8)
+        let place = try require(MemoryLayout<curl_sockaddr>.offset(of: \.addr)) + (isIPv4 ? 4 : 8)
         (memory + place).copyMemory(from: address.bytes, byteCount: address.bytes.count)
         let rule = SocketRule(allowed)
         let socket = rule.open(requested)

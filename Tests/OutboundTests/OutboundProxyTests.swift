@@ -18,7 +18,7 @@ import Testing
     ) async throws -> (result: CallResult, proxy: ScriptedServer.Log) {
         let proxy = try await ScriptedServer.start(script)
         var options = OutboundOptions(mail: nil, allowsPrivateAddresses: false)
-        options.proxy = try #require(OutboundProxy("http://127.0.0.1:\(proxy.port)")) as OutboundProxy
+        options.proxy = try require(OutboundProxy("http://127.0.0.1:\(proxy.port)")) as OutboundProxy
         let transport = CurlTransport(options)
         let result = await transport.post(OutgoingPost(url: url, headers: [], body: [], author: author))
         await transport.shutDown()
@@ -34,13 +34,13 @@ import Testing
 
     @Test func theGatewayIsReachedThroughATunnel() async throws {
         let server = try await ScriptedServer.start(Self.tunnel + Self.response + [.close])
-        let proxy = try #require(OutboundProxy("http://127.0.0.1:\(server.port)"))
+        let proxy = try require(OutboundProxy("http://127.0.0.1:\(server.port)"))
         let gateway = StripeGateway(url: "http://gateway.invalid", apiKey: "sk_test_1", methods: [.card], proxy: proxy)
         _ = await gateway.webhookEndpoints(timeout: .seconds(30))
         await gateway.shutDown()
         await server.stop()
         #expect(server.seen.received.hasPrefix("CONNECT gateway.invalid:80 "))
-        #expect(server.seen.received.contains("GET /v1/webhook_endpoints"))
+        expectContains(server.seen.received, "GET /v1/webhook_endpoints")
     }
 
     @Test func theProxysResponseIsNotTakenForTheProviders() async throws {

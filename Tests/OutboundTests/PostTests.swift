@@ -36,8 +36,8 @@ import Testing
         #expect(
             Set(lines.dropFirst(2)).isSuperset(of: ["webhook-id: msg_1", "Content-Type: application/json", "empty:"])
         )
-        #expect(lines.contains("Content-Length: \(Self.body.utf8.count)"))
-        #expect(!seen.received.lowercased().contains("expect:"))
+        expectContains(lines, "Content-Length: \(Self.body.utf8.count)")
+        expectNotContains(seen.received.lowercased(), "expect:")
     }
 
     @Test(arguments: [
@@ -118,7 +118,7 @@ import Testing
         ("a", "\0"),
     ])
     func invalidHeaderFieldsAreNotSent(name: String, value: String) async throws {
-        #expect(throws: InvalidRequest.self) { try HeaderList([.init(name, value)]) }
+        expectThrows(InvalidRequest.self) { try HeaderList([.init(name, value)]) }
     }
 
     @Test(arguments: [
@@ -128,7 +128,7 @@ import Testing
         "https://user:secret@192.168.0.1/", "https://169.254.1.1/",
     ])
     func urlsOfUsersMustBePublicAndSafe(url: String) {
-        #expect(throws: InvalidRequest.self) { try PostURL(url, allowsPrivateAddresses: false) }
+        expectThrows(InvalidRequest.self) { try PostURL(url, allowsPrivateAddresses: false) }
     }
 
     @Test(arguments: [

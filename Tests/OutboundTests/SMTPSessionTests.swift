@@ -57,7 +57,7 @@ import Testing
     @Test func anOversizedMailIsDrainedAndRejected() {
         var session = SMTPSession(maxMailBytes: 1_000)
         _ = session.receive("MAIL FROM:<a@b>\r\nRCPT TO:<c@d>\r\nDATA\r\n".utf8)
-        for _ in 0..<1_000 { #expect(session.receive("......\r\n".utf8).isEmpty) }
+        for _ in 0..<1_000 { expectEmpty(session.receive("......\r\n".utf8)) }
         expectEqual(
             session.receive(".\r\nNOOP\r\n".utf8),
             [

@@ -43,7 +43,7 @@ import Testing
         await outbound.shutDown()
         await server.close()
         for mail in mails {
-            let item = try #require(outbox.items.first { $0.details.to == [mail.recipient] })
+            let item = try require(outbox.items.first { $0.details.to == [mail.recipient] })
             expectEqual(outbox.content(of: item), mail.message)
             expectEqual(item.details.from, mail.sender)
             try expectEqual(Data(contentsOf: URL(filePath: "\(directory)/\(item.id).eml")), Data(mail.message))
@@ -64,7 +64,7 @@ import Testing
             let outbox = try Outbox(directory: directory, limits: limits)
             for text in ["1", "2", "3", "4"] { try keep(outbox, text) }
             expectEqual(texts(outbox), ["4", "3", "2"])
-            #expect(throws: StartFailure.self) { try Outbox(directory: directory) }
+            expectThrows(StartFailure.self) { try Outbox(directory: directory) }
         }
         // A crash may leave a partial file.
         try Data("half".utf8).write(to: URL(filePath: directory + "/9.eml.draft"))
@@ -101,13 +101,16 @@ import Testing
                 try await client.execute(uri: path, method: .get) { ($0.status.code, String(buffer: $0.body)) }
             }
             let all = try await get("/outbox?format=json&limit=2")
-            #expect(all.1.contains(#""path" : "/hooks/shop""#) && all.1.contains(#""text" : "{\"to\":\"+1\"}""#))
-            #expect(all.1.contains(#""nextCursor" : "\#(outbox.items[1].id)""#))
+            expectContains(all.1, #""path" : "/hooks/shop""#)
+            expectContains(all.1, #""text" : "{\"to\":\"+1\"}""#)
+            expectContains(all.1, #""nextCursor" : "\#(outbox.items[1].id)""#)
             let older = try await get("/outbox?format=json&cursor=\(outbox.items[1].id)")
-            #expect(older.1.contains(#""kind" : "sms""#) && !older.1.contains("nextCursor"))
+            expectContains(older.1, #""kind" : "sms""#)
+            expectNotContains(older.1, "nextCursor")
             let mails = try await get("/outbox?format=json&to=ada@EXAMPLE.org")
-            #expect(mails.1.contains(#""https://example.org/x""#) && !mails.1.contains("sms"))
-            let id = try #require(outbox.items.last?.id)
+            expectContains(mails.1, #""https://example.org/x""#)
+            expectNotContains(mails.1, "sms")
+            let id = try require(outbox.items.last?.id)
             let download = try await get("/outbox/\(id)/source")
             #expect(download == (200, String(decoding: source, as: UTF8.self)))
             expect(try await get("/outbox/\(id)").1.contains("<a href=\"https://example.org/x\""))

@@ -59,7 +59,7 @@ import Testing
                 server.gateway.probe(timeout: Self.timeout).get().checkoutRefusal?.contains("charges"),
                 true
             )
-            let error = await #expect(throws: GatewayError.self) { try await server.charge(Money(900, "USD")) }
+            let error = await expectThrows(GatewayError.self) { try await server.charge(Money(900, "USD")) }
             expectEqual(error?.kind, .accountRefused)
             try await server.post("/dashboard/key", "state=expired")
             await expectEqual(server.gateway.probe(timeout: Self.timeout).error?.kind, .keyRefused)
@@ -154,7 +154,7 @@ import Testing
             _ = try await server.journal.perform(.updateEndpoint(made.id, url: nil, events: ["*"], isEnabled: false))
             let moved = try await gateway.updateWebhookEndpoint(made.id, url: "https://b.example/", timeout: timeout)
                 .get()
-            #expect(moved.isEnabled)
+            expect(moved.isEnabled)
             expectEqual(moved.events, made.events)
             expectNil(moved.secret)
             try await expectEqual(gateway.webhookEndpoints(timeout: timeout).get().map(\.url), ["https://b.example/"])
@@ -172,8 +172,8 @@ import Testing
     func requestsAreRepeatedAsByStripesLibraries(statuses: [Int], advice: String?, kind: GatewayError.Kind) async throws
     {
         let keys = NIOLockedValueBox<[String?]>([])
-        let key = try #require(HTTPField.Name("Idempotency-Key"))
-        let shouldRetry = try #require(HTTPField.Name("Stripe-Should-Retry"))
+        let key = try require(HTTPField.Name("Idempotency-Key"))
+        let shouldRetry = try require(HTTPField.Name("Stripe-Should-Retry"))
         let router = Router()
         router.post("/v1/payment_intents/pi_1/cancel") { request, _ in
             let count = keys.withLockedValue { keys in

@@ -19,11 +19,11 @@ import Testing
             try await server.post("/dashboard/automatic-payout", "currency=usd&state=in_progress")
             let all = try await server.transactions().all
             let ids = all.compactMap { if case .payout(let id) = $0.source { id } else { nil } }
-            let (manual, automatic) = (try #require(ids.first), try #require(ids.last))
+            let (manual, automatic) = (try require(ids.first), try require(ids.last))
             _ = try await server.charge(Money(5_000, "USD"))
 
             try await expectEqual(gateway.fetchPayout(manual, timeout: Self.timeout).get().listing, .unavailable)
-            await #expect(throws: GatewayError.self) {
+            await expectThrows(GatewayError.self) {
                 try await gateway.transactions(inPayout: manual, after: nil, timeout: Self.timeout).get()
             }
             try await expectEqual(gateway.fetchPayout(automatic, timeout: Self.timeout).get().listing, .inProgress)
@@ -33,8 +33,8 @@ import Testing
             let newer = try await gateway.transactions(inPayout: automatic, after: nil, timeout: Self.timeout).get()
             let older = try await gateway.transactions(inPayout: automatic, after: newer.cursor, timeout: Self.timeout)
                 .get()
-            #expect(newer.hasMore)
-            #expect(!older.hasMore)
+            expect(newer.hasMore)
+            expect(!older.hasMore)
             expectEqual(older.transactions + newer.transactions, all)
         }
     }
@@ -60,7 +60,7 @@ import Testing
             try #require(refunds.map(\.money?.amount) == [1_000, 3_000])
             expectEqual(refunds[0].failureCode, "expired_or_canceled_card")
             let dispute = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get()
-            #expect(dispute.isLost)
+            expect(dispute.isLost)
             expectEqual(dispute.movements.map(\.amount), [-10_000, 3_000])
             expectEqual(dispute.ledger, "L1")
 

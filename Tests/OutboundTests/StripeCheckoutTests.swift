@@ -36,7 +36,7 @@ import Testing
             let made = try await server.gateway.createSession(request, attempt: 1, timeout: Self.timeout).get()
             try await server.post("/checkout/\(made.id)", Self.good)
             let paid = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
-            let (first, card) = (try #require(paid.intent), try #require(paid.keptCard))
+            let (first, card) = (try require(paid.intent), try require(paid.keptCard))
             var charge = CardCharge(payment: PaymentID(8), money: money, source: card.method)
             (charge.keptCard, charge.memo) = (card, request.memo)
             let second = try await server.gateway.createIntent(charge, attempt: 2, timeout: Self.timeout).get()
@@ -65,20 +65,19 @@ import Testing
             expectEqual(made.money, Money(2_500, "USD"))
             expectEqual(made.mode, .test)
             let page = try await server.text("/checkout/\(made.id)")
-            #expect(page.contains("25.00 USD") && page.contains(">Donate<") && !page.contains("<b>"))
+            expectContains(page, "25.00 USD")
+            expectContains(page, ">Donate<")
+            expectNotContains(page, "<b>")
 
-            #expect(
-                String(buffer: try await server.post("/checkout/\(made.id)", "number=1234").body).contains(
-                    "must be one of"
-                )
+            expectContains(
+                String(buffer: try await server.post("/checkout/\(made.id)", "number=1234").body),
+                "must be one of"
             )
-            #expect(
-                String(buffer: try await server.post("/checkout/\(made.id)", Self.bad).body).contains("was declined")
-            )
+            expectContains(String(buffer: try await server.post("/checkout/\(made.id)", Self.bad).body), "was declined")
             let declined = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
             expectEqual(declined.status, .open)
             expectEqual(declined.intent?.decline?.declineCode, "generic_decline")
-            let intent = try #require(declined.intent?.id)
+            let intent = try require(declined.intent?.id)
             await expectEqual(
                 server.gateway.cancelIntent(intent, attempt: 2, timeout: Self.timeout).error?.kind,
                 .rejected
@@ -143,7 +142,7 @@ import Testing
             let done = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
             expectEqual(done.status, .complete)
             #expect(done.reference == (isSetup ? "gift-9" : nil))
-            let card = try #require(done.keptCard)
+            let card = try require(done.keptCard)
             var charge = CardCharge(payment: PaymentID(8), money: Money(500, "USD"), source: card.method)
             charge.keptCard = card
             let next = try await server.gateway.createIntent(charge, attempt: 2, timeout: Self.timeout).get()

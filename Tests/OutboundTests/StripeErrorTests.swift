@@ -55,7 +55,7 @@ import Testing
                 timeout: Self.timeout
             )
             try expectEqual(response.get().decline?.forbidsRetry, true)
-            let error = await #expect(throws: GatewayError.self) {
+            let error = await expectThrows(GatewayError.self) {
                 try await server.charge(Money(900, "USD"), "tok_wrong_mode")
             }
             expectEqual(error?.kind, .wrongMode)
@@ -98,6 +98,6 @@ import Testing
         }
         let arrivals = times.withLockedValue { $0 }
         try #require(arrivals.count == 2)
-        #expect(arrivals[1] - arrivals[0] >= RequestPacer<Void>.pause)
+        expectComparison(arrivals[1] - arrivals[0], >=, RequestPacer<Void>.pause)
     }
 }

@@ -91,7 +91,7 @@ import Testing
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         try Data("{\n".utf8).write(to: URL(filePath: directory + "/journal"))
         for _ in 0..<2 {
-            let failure = #expect(throws: StartFailure.self) { try GatewayJournal(directory: directory) }
+            let failure = expectThrows(StartFailure.self) { try GatewayJournal(directory: directory) }
             expectEqual(failure?.description.contains("is damaged"), true)
         }
     }
@@ -196,7 +196,7 @@ import Testing
         ("KWD", 1_250, 1_250),
     ])
     func amountsAreWrittenAsStripeDoes(code: String, ours: Int64, theirs: Int64) throws {
-        let money = Money(ours, try #require(Currency(code)))
+        let money = Money(ours, try require(Currency(code)))
         expectNil(StripeAmount.fault(in: money))
         expectEqual(StripeAmount.number(of: money), theirs)
         expectEqual(StripeAmount.money(theirs, code.lowercased()), money)
@@ -206,12 +206,12 @@ import Testing
 
     @Test(arguments: [("KWD", 1_251), ("MGA", 1_250)])
     func amountsThatCardsCannotPayAreValidationErrors(code: String, amount: Int64) throws {
-        expectEqual(StripeAmount.fault(in: Money(amount, try #require(Currency(code))))?.code, "unsupported-amount")
+        expectEqual(StripeAmount.fault(in: Money(amount, try require(Currency(code))))?.code, "unsupported-amount")
     }
 
     /// A partial refund can be an amount that Stripe cannot represent. Rounding it would disagree with the ledger.
     @Test func aRefundIsNeverRounded() async throws {
-        let ariary = try #require(Currency("MGA"))
+        let ariary = try require(Currency("MGA"))
         try await test { gateway, _ in
             let timeout = Self.timeout
             let charge = CardCharge(payment: PaymentID(7), money: Money(10_000, ariary), source: "tok_ok")
@@ -232,7 +232,7 @@ import Testing
     @Test func currenciesCanBeLimited() async throws {
         let gateway = StripeGateway(url: "http://127.0.0.1:9", apiKey: "a", currencies: [Self.usd])
         expectNil(gateway.fault(in: Money(5, Self.usd)))
-        expectEqual(gateway.fault(in: Money(5, try #require(Currency("EUR"))))?.code, "unsupported-currency")
+        expectEqual(gateway.fault(in: Money(5, try require(Currency("EUR"))))?.code, "unsupported-currency")
         await gateway.shutDown()
     }
 }

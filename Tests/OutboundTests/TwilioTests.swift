@@ -18,7 +18,7 @@ import Testing
         let message = OutgoingText(to: "+4930901820", title: "Grüße & 1+1=2 ~*", link: "https://a/b", validity: .zero)
         let request = Self.account().request(for: message)
         expectEqual(request.url, "https://twilio.example/2010-04-01/Accounts/AC\(Self.digits)/Messages.json")
-        #expect(request.headers.contains(.init("Authorization", "Basic dXNlcjpzZWNyZXQ=")))
+        expectContains(request.headers, .init("Authorization", "Basic dXNlcjpzZWNyZXQ="))
         let expected = """
             To=%2B4930901820&ValidityPeriod=1&From=%2B15005550006&\
             Body=Gr%C3%BC%C3%9Fe+%26+1%2B1%3D2+~%2A%0Ahttps%3A%2F%2Fa%2Fb

@@ -106,7 +106,7 @@ import Testing
 
     @Test func onlyPointsOnTheCurveAreKeys() async throws {
         let transport = CurlTransport(OutboundOptions(mail: nil, allowsPrivateAddresses: false))
-        let point = try #require(transport.publicKey(of: Array(repeating: 1, count: 32)))
+        let point = try require(transport.publicKey(of: Array(repeating: 1, count: 32)))
         #expect(transport.isPublicKey(point) && !transport.isPublicKey(point.dropLast() + [point[64] ^ 1]))
         expectNil(transport.publicKey(of: Array(repeating: 255, count: 32)))
         await transport.shutDown()
@@ -131,7 +131,7 @@ import Testing
         await server.stop()
         expectEqual(server.seen.connections, requests)
         for line in ["TTL: 44", "Urgency: high", "Content-Encoding: aes128gcm"] {
-            #expect(server.seen.received.contains("\r\n\(line)\r\n"))
+            expectContains(server.seen.received, "\r\n\(line)\r\n")
         }
     }
 

@@ -34,7 +34,8 @@ import Testing
         expectEqual(Self.images(in: file), 0)
         try Reader.read(file) { reader in
             let text = try reader.text()
-            #expect(text.contains("River Homes") && text.contains("1 Quay"))
+            expectContains(text, "River Homes")
+            expectContains(text, "1 Quay")
         }
     }
 }

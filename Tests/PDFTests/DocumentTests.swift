@@ -28,7 +28,7 @@ import Testing
         let document = Self.document([.title("Gifts"), .paragraph("أمل 学校 🎉"), .table(Self.table(rows: 40))])
         let first = try document.print()
         try expectEqual(document.print().bytes, first.bytes)
-        #expect(first.missing.isEmpty, "`make packages` installs fonts")
+        expectEmpty(first.missing, "`make packages` installs fonts")
     }
 
     @Test func aDocumentHasMetadata() throws {
@@ -39,7 +39,7 @@ import Testing
             #expect(properties.contains(/CreationDate: +Sat Jun 12 17:00:00 2027/))
             #expect(properties.contains(/Tagged: +yes/))
         }
-        #expect(String(decoding: printed.bytes, as: UTF8.self).contains("/Lang (de)"))
+        expectContains(String(decoding: printed.bytes, as: UTF8.self), "/Lang (de)")
     }
 
     /// One more row each time, so that the page break falls at every position.
@@ -49,12 +49,13 @@ import Testing
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
             expectEqual(pages.count, printed.pages)
-            #expect(printed.pages > 0)
-            for page in pages { #expect(page.contains("Number"), "each page has the table's head") }
+            expectComparison(printed.pages, >, 0)
+            for page in pages { expectContains(page, "Number", "each page has the table's head") }
             let text = pages.joined()
-            for number in 1...rows { #expect(text.contains("Row \(number) of many")) }
-            let last = try #require(pages.last)
-            #expect(last.contains("Sum") && last.contains("Row \(rows) of many"), "a sum is never alone on a page")
+            for number in 1...rows { expectContains(text, "Row \(number) of many") }
+            let last = try require(pages.last)
+            expectContains(last, "Sum", "a sum is never alone on a page")
+            expectContains(last, "Row \(rows) of many", "a sum is never alone on a page")
         }
     }
 
@@ -65,7 +66,7 @@ import Testing
         let table = DocumentTable([.init("A"), .init("B")], [row, row], language: .english)
         for blocks in [[Block.paragraph("\(long)")], [.table(table)]] {
             let printed = try Self.document([.title("Long")] + blocks).print()
-            #expect(printed.pages > 3)
+            expectComparison(printed.pages, >, 3)
             try Reader.read(printed.bytes) { reader in
                 let found = Set(try reader.text().split(whereSeparator: \.isWhitespace).map(String.init))
                 expectEqual(Set(words).subtracting(found), [])
@@ -113,7 +114,7 @@ import Testing
 
     @Test func aFullQueueRejectsImmediately() async throws {
         let renderer = DocumentRenderer(waitingLimit: 0)
-        await #expect(throws: RenderError.busy) { try await renderer.print(Self.document) }
+        await expectThrows(RenderError.busy) { try await renderer.print(Self.document) }
         try await renderer.shutDown()
     }
 

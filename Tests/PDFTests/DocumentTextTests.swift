@@ -8,14 +8,14 @@ import Testing
         let name = "أمل"
         let words: DocumentText = "Given by \(name), thank you"
         expectEqual(words.text, "Given by \u{2068}أمل\u{2069}, thank you")
-        #expect(!words.isWritten)
+        expect(!words.isWritten)
     }
 
     @Test func standaloneUserTextKeepsItsOwnDirection() {
         let name = "أمل"
         let words: DocumentText = "\(name)"
         expectEqual(words.text, "أمل")
-        #expect(words.isWritten)
+        expect(words.isWritten)
         expectEqual(DocumentText(written: name), words)
     }
 

@@ -21,7 +21,7 @@ import Testing
             for words in [
                 "Invoice 2027-000012", "<b>Rita</b> & Co", "−1.500", "13.500", "Tax, 8.05", "16.595", "Paid by card.",
             ] {
-                #expect(text.contains(words), "\(words) in \(text)")
+                expectContains(text, words, "\(words) in \(text)")
             }
         }
     }

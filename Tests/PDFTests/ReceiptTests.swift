@@ -32,7 +32,8 @@ import Testing
 
     @Test func aReceiptEmbedsEachFontOnce() throws {
         let file = String(decoding: try Self.receipt().document(in: .english).print().bytes, as: UTF8.self)
-        #expect(file.contains("/WinAnsiEncoding") && !file.contains("/Identity-H"))
+        expectContains(file, "/WinAnsiEncoding")
+        expectNotContains(file, "/Identity-H")
     }
 
     @Test func aReceiptDoesNotDependOnEarlierDocuments() throws {
@@ -50,9 +51,9 @@ import Testing
                 "Wallet",
                 "Roofs before the rain", "River Homes", "7288104420917310", "25.00 USD", "50.00 USD",
             ] {
-                #expect(text.replacing("\u{A0}", with: " ").contains(words), "\(words)")
+                expectContains(text.replacing("\u{A0}", with: " "), words, "\(words)")
             }
-            #expect(!text.contains("Returned"))
+            expectNotContains(text, "Returned")
         }
     }
 
@@ -61,7 +62,7 @@ import Testing
         try Reader.read(Self.receipt().document(in: language, .letter).print().bytes) { reader in
             let text = try reader.text().lowercased()
             for word in ["tax", "steuer", "fiscal", "impuesto", "impôt", "deducib", "déductib"] {
-                #expect(!text.contains(word))
+                expectNotContains(text, word)
             }
         }
     }
@@ -99,7 +100,7 @@ import Testing
     @Test(arguments: names)
     func namesCannotAlterTheFixedText(name: String) throws {
         let printed = try Self.receipt([name, "Plain"], donor: name).document(in: .english).print()
-        #expect(printed.missing.isEmpty)
+        expectEmpty(printed.missing)
         expectEqual(printed.pages, 1)
         try Reader.read(printed.bytes) { reader in
             let text = try reader.text()

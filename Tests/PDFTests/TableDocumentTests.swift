@@ -18,13 +18,16 @@ import Testing
         try Reader.read(printed.bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
             for (index, page) in pages.enumerated() {
-                #expect(page.contains("donor") && page.contains("Page \(index + 1) of 3"))
+                expectContains(page, "donor")
+                expectContains(page, "Page \(index + 1) of 3")
             }
-            #expect(pages[0].contains("Period: All time") && pages[2].contains("Jörg 86"))
+            expectContains(pages[0], "Period: All time")
+            expectContains(pages[2], "Jörg 86")
         }
         try Reader.read(try Self.document(rows: 0).print().bytes) { reader in
             let text = try reader.text()
-            #expect(text.contains("There are no rows.") && text.contains("Page 1 of 1"))
+            expectContains(text, "There are no rows.")
+            expectContains(text, "Page 1 of 1")
         }
     }
 

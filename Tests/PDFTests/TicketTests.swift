@@ -7,7 +7,7 @@ import Testing
 @Suite struct TicketTests {
     private static func pattern(_ text: String) throws -> SquarePattern {
         let bytes = Array(text.utf8)
-        let code = try #require(QRcode_encodeData(Int32(bytes.count), bytes, 0, QR_ECLEVEL_M))
+        let code = try require(QRcode_encodeData(Int32(bytes.count), bytes, 0, QR_ECLEVEL_M))
         defer { QRcode_free(code) }
         let width = Int(code.pointee.width)
         let squares = UnsafeBufferPointer(start: code.pointee.data, count: width * width)
@@ -60,7 +60,7 @@ import Testing
                 "A long table", "River Homes", "Saturday 12 June 2027", "7 pm – 11 pm (time in Berlin)", "4 Mill Lane",
                 "Place at the table", "12.00 USD", "Ada", "7288 1044 2091 7251", "It admits one person",
             ] {
-                #expect(text.contains(words), "\(words)")
+                expectContains(text, words, "\(words)")
             }
         }
     }
@@ -85,7 +85,7 @@ import Testing
             in: .english
         ).print()
         expectEqual(printed.pages, 1)
-        #expect(printed.missing.isEmpty)
+        expectEmpty(printed.missing)
         try Reader.read(printed.bytes) { reader in
             let found = try reader.code(onPage: 1)
             expectEqual(found, "code\n")

@@ -84,7 +84,7 @@ struct BadInputTests {
         replica.core.step(envelope(message))
         expectEqual(replica.core.status, before)
         expectEqual(replica.core.rejections[.impossibleFields], 1)
-        #expect(replica.takeSent().isEmpty)
+        expectEmpty(replica.takeSent())
     }
 
     @Test("Terms beyond every election", arguments: [UInt64.max, 1 << 63, (1 << 62) + 1] as [UInt64])
@@ -185,19 +185,19 @@ struct BadInputTests {
     func options() {
         var options = RaftOptions()
         options.electionTicks = options.heartbeatTicks
-        let problem = #expect(throws: RaftOptions.Invalid.self) { try options.validate() }
+        let problem = expectThrows(RaftOptions.Invalid.self) { try options.validate() }
         expectEqual(problem?.description, "electionTicks must be greater than heartbeatTicks")
         options = RaftOptions()
         options.maxApplyBytes = 0
-        #expect(throws: RaftOptions.Invalid(field: "maxApplyBytes", rule: "must be at least 1")) {
+        expectThrows(RaftOptions.Invalid(field: "maxApplyBytes", rule: "must be at least 1")) {
             try options.validate()
         }
     }
 
     @Test("A replica does not start from inconsistent state")
     func inconsistentState() {
-        #expect(throws: RestoredState.Inconsistency.termBehindLog) { try restored([1, 5], term: 4).validate() }
-        #expect(throws: RestoredState.Inconsistency.commitBehindLog) { try restored([1], commit: 2).validate() }
-        #expect(throws: RestoredState.Inconsistency.appliedBehindLog) { try restored([1], applied: 2).validate() }
+        expectThrows(RestoredState.Inconsistency.termBehindLog) { try restored([1, 5], term: 4).validate() }
+        expectThrows(RestoredState.Inconsistency.commitBehindLog) { try restored([1], commit: 2).validate() }
+        expectThrows(RestoredState.Inconsistency.appliedBehindLog) { try restored([1], applied: 2).validate() }
     }
 }

@@ -43,9 +43,9 @@ import Testing
 
     @Test func missingAndExtraOutputIsDetected() throws {
         let silent = "# Nothing said.\n> nodes 1\n> campaign 1\n"
-        #expect(!LineDifference(expected: silent, actual: try Script(parsing: silent).run().text).isEmpty)
+        expect(!LineDifference(expected: silent, actual: try Script(parsing: silent).run().text).isEmpty)
         let talkative = "# Too much said.\n> nodes 1\n  something\n"
-        #expect(!LineDifference(expected: talkative, actual: try Script(parsing: talkative).run().text).isEmpty)
+        expect(!LineDifference(expected: talkative, actual: try Script(parsing: talkative).run().text).isEmpty)
     }
 
     @Test(arguments: [

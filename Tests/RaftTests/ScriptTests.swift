@@ -1,5 +1,6 @@
 import FoundationEssentials
 import RaftScripts
+import TestAssertions
 import Testing
 
 /// Runs every interaction script and compares the output with the script's expected output.
@@ -30,7 +31,7 @@ import Testing
         #expect(difference.isEmpty, "\(name) (- expected, + actual)\n\(difference)")
     }
 
-    @Test func scriptsAreFound() { #expect(Self.names.count >= 32) }
+    @Test func scriptsAreFound() { expectComparison(Self.names.count, >=, 32) }
 
     @Test func everyScriptStartsWithADescription() throws {
         for name in Self.names {
@@ -43,7 +44,7 @@ import Testing
         for name in Self.names {
             let text = try String(contentsOfFile: "\(Self.folder)/\(name)", encoding: .utf8)
             for mark in [" BREAKS ", "TWO LEADERS", " APPLIED "] {
-                #expect(!text.contains(mark), "\(name) blesses a violation")
+                expectNotContains(text, mark, "\(name) blesses a violation")
             }
         }
     }

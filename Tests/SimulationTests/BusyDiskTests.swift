@@ -47,7 +47,7 @@ import Testing
         for machine in cluster.world.machines { machine.usualDiskMicroseconds = 1_000_000...2_000_000 }
         let write = try write(key(0), seconds: 25)
         cluster.run { write.result != nil }
-        #expect(write.isCommitted)
+        expect(write.isCommitted)
         expectEqual(terms, before)
     }
 
@@ -60,11 +60,11 @@ import Testing
         cluster.run(seconds: 8)
         expectNil(patient.result)
         expectEqual(hasty.result, .failure(.unknown))
-        #expect(store.writeStallTicks > 0)
+        expectComparison(store.writeStallTicks, >, 0)
         #expect(store.appliedPosition(of: StoreLoop.metaPartition) != metaIndex)
         setBacklogs(WriteBacklog())
         cluster.run { patient.result != nil }
-        #expect(patient.isCommitted)
+        expect(patient.isCommitted)
         expectEqual(terms, before)
     }
 
@@ -81,28 +81,28 @@ import Testing
         cluster.run(seconds: 1)
         let gift = try write([KeySpace.domain, 0xFF, 0, 0])
         cluster.run { gift.result != nil }
-        #expect(gift.isCommitted)
+        expect(gift.isCommitted)
         expectNil(deletion.result)
         setBacklogs(WriteBacklog())
         cluster.run { deletion.result != nil }
-        #expect(deletion.isCommitted)
+        expect(deletion.isCommitted)
     }
 
     @Test(arguments: [WriteBacklog.Buffers.reserved, .full])
     func aLeaderThatCannotApplyMakesWay(buffers: WriteBacklog.Buffers) throws {
-        let old = try #require(leader)
+        let old = try require(leader)
         cluster[old].engine?.writeBacklog = WriteBacklog(buffers: buffers)
         let write = try write(key(0), at: old % 3 + 1, seconds: 15)
         cluster.run(seconds: 2.5)
         expectEqual(leader, old)
         cluster.run { write.result != nil }
         cluster.run(seconds: 3)
-        #expect(write.isCommitted)
+        expect(write.isCommitted)
         #expect(leader != old)
     }
 
     @Test func onlyTheHeavyWriterWaits() throws {
-        let follower = try #require(leader) % 3 + 1
+        let follower = try require(leader) % 3 + 1
         setBacklogs(WriteBacklog(maxBytesPerSecond: 10_000))
         cluster.run(seconds: 0.1)
         let heavy = try (0..<4).map { try write(key($0), bytes: 10_000, at: follower) }

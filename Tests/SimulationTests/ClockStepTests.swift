@@ -33,7 +33,7 @@ import Testing
         }
         world.finish()
         expectNil(world.violation)
-        #expect(confirmed > 0)
-        #expect(world.counts.committed > 0)
+        expectComparison(confirmed, >, 0)
+        expectComparison(world.counts.committed, >, 0)
     }
 }

@@ -62,7 +62,7 @@ import Testing
             }
             try expectEqual(entries.get().map { $0?.content }, keys.map { _ in .bytes([1]) } + [nil])
         }
-        #expect(duration < .milliseconds(50))
+        expectComparison(duration, <, .milliseconds(50))
         evict()
         try expectComparison(offTheLoop { try cluster.put(2, at: keys) }, <, .milliseconds(50))
     }

@@ -21,7 +21,7 @@ import Testing
         }
         cluster.run(seconds: 4 + Double(seed) * 0.03)
         if quiesceTicks != nil { cluster.run { isAsleep(cluster) } }
-        return (cluster, try #require(cluster.world.leader(of: cluster.partition)).0.node.rawValue)
+        return (cluster, try require(cluster.world.leader(of: cluster.partition)).0.node.rawValue)
     }
 
     private func isAsleep(_ cluster: ScriptedCluster) -> Bool {
@@ -55,13 +55,13 @@ import Testing
         // The means of random timeouts differ a little.
         let allowance = Duration.milliseconds(fault == .stalledDisk ? 250 : 50)
         let (usual, quiesced) = (awake.reduce(.zero, +) / seeds.count, asleep.reduce(.zero, +) / seeds.count)
-        #expect(quiesced <= usual + allowance, "\(asleep) against \(awake)")
+        expectComparison(quiesced, <=, usual + allowance, "\(asleep) against \(awake)")
     }
 
     @Test("A leader can be drained, however soon after a quorum check its group has quiesced", arguments: 200...204)
     func draining(quiesceTicks: Int) throws {
         let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: quiesceTicks)
-        let status = try #require(try cluster.loop(leader).store.status(of: cluster.partition))
+        let status = try require(try cluster.loop(leader).store.status(of: cluster.partition))
         expectEqual(status.followers.map(\.isActive), [true, true])
         try cluster.loop(leader).isDraining = true
         cluster.run { cluster.world.leader(of: cluster.partition).map { $0.0.node != NodeID(leader) } ?? false }
@@ -87,9 +87,9 @@ import Testing
         }
         let (usual, idle) = (try count(quiesceTicks: nil), try count(quiesceTicks: 200))
         expectEqual(usual.timers, usual.ticks)
-        #expect(idle.timers < idle.ticks / 2)
+        expectComparison(idle.timers, <, idle.ticks / 2)
         // Each simulated timer is a little late or early.
-        #expect(abs(idle.ticks - usual.ticks) <= usual.ticks / 10)
+        expectComparison(abs(idle.ticks - usual.ticks), <=, usual.ticks / 10)
     }
 
     @Test("A write ends the batching of ticks")
@@ -97,11 +97,11 @@ import Testing
         let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: 200)
         let loop = try cluster.loop(leader)
         cluster.run { loop.tickTimer.owedTicks == 5 }
-        try #require(try cluster.write(1, at: leader))
+        try require(try cluster.write(1, at: leader))
         cluster.run(seconds: 0.02)
         let timers = loop.tickTimer.number
         cluster.run(seconds: 0.05)
-        #expect(loop.tickTimer.number - timers >= 4)
+        expectComparison(loop.tickTimer.number - timers, >=, 4)
     }
 
     @Test(
@@ -110,7 +110,7 @@ import Testing
     )
     func silence(seed: UInt64) throws {
         let (cluster, _) = try idleCluster(seed: seed, quiesceTicks: 200)
-        let meta = try #require(cluster.world.leader(of: StoreLoop.metaPartition)).0.node.rawValue
+        let meta = try require(cluster.world.leader(of: StoreLoop.metaPartition)).0.node.rawValue
         let (loop, peer) = (try cluster.loop(meta), meta % 3 + 1)
         cluster.isolate(peer)
         var ticksBefore = 0

@@ -10,16 +10,16 @@ struct ExplorationTests {
 
     @Test("The first states of every world have no violation", arguments: TransactionExplorer.entries.map(\.name))
     func worlds(name: String) throws {
-        let report = try #require(TransactionExplorer.explore(name, limit: Self.budget))
+        let report = try require(TransactionExplorer.explore(name, limit: Self.budget))
         expectNil(report.violation, "\(report.path.joined(separator: "\n"))")
-        #expect(report.states > 10)
-        #expect(report.ends > 0)
+        expectComparison(report.states, >, 10)
+        expectComparison(report.ends, >, 0)
     }
 
     @Test("An exploration always visits the same number of states")
     func isDeterministic() throws {
-        let first = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
-        let second = try #require(TransactionExplorer.explore("write-skew", limit: Self.budget))
+        let first = try require(TransactionExplorer.explore("write-skew", limit: Self.budget))
+        let second = try require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         expectEqual(first.states, second.states)
         expectEqual(first.transitions, second.transitions)
         expectEqual(first.depth, second.depth)
@@ -27,9 +27,9 @@ struct ExplorationTests {
 
     @Test("The state limit is enforced and reported")
     func limit() throws {
-        let report = try #require(TransactionExplorer.explore("two-writers", limit: 100))
+        let report = try require(TransactionExplorer.explore("two-writers", limit: 100))
         expectEqual(report.states, 100)
-        #expect(!report.isComplete)
+        expect(!report.isComplete)
     }
 
     @Test("An unlisted name has no world")
@@ -63,13 +63,13 @@ struct ExplorationTests {
         expectEqual(exploration.states, 16)
         expectEqual(exploration.transitions, 24)
         expectEqual(exploration.ends, 1)
-        #expect(exploration.isComplete)
+        expect(exploration.isComplete)
         expectNil(exploration.violation)
     }
 
     @Test("A violation is reported with a path to it")
     func violation() throws {
-        let violation = try #require(Exploration(of: Counters(forbidden: 2), limit: .max).violation)
+        let violation = try require(Exploration(of: Counters(forbidden: 2), limit: .max).violation)
         var world = Counters(forbidden: 2)
         for choice in violation.path { world.take(choice) }
         expectEqual(world.violation, violation.rule)

@@ -61,7 +61,7 @@ struct HistoryTests {
         )
         #expect(!script.isPossible("P1 applies W prepare at P1") && !script.isPossible("P2 applies V prepare at P2"))
         script.finish()
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
         expectEqual(script.outcome(of: "W"), .failed(.conflict(key: key("c"))), "the younger one gives way")
     }
 
@@ -71,7 +71,7 @@ struct HistoryTests {
         func play(_ lines: String) throws {
             for line in lines.split(separator: "\n") {
                 let choice = world.choices.first { $0.description == line }
-                world.take(try #require(choice, "not possible: \(line)"))
+                world.take(try require(choice, "not possible: \(line)"))
             }
         }
         try play(
@@ -87,7 +87,7 @@ struct HistoryTests {
             """
         )
         let isStale = world.choices.contains { $0.description == "the deposed oracle's round ends" }
-        #expect(!isStale, "a round that began before it was deposed may serve earlier requests")
+        expect(!isStale, "a round that began before it was deposed may serve earlier requests")
         try play(
             """
             the meta partition applies an entry
@@ -119,8 +119,8 @@ struct HistoryTests {
         expectNil(script.seen("a", by: "R"))
         expectNil(script.stored("a"))
         script.finish()
-        let commit = try #require(script.commit(of: "V"))
-        #expect(commit > script.start(of: "R") ?? .max)
+        let commit = try require(script.commit(of: "V"))
+        expectComparison(commit, >, script.start(of: "R") ?? .max)
     }
 
     @Test("Latches cover reads")
@@ -136,8 +136,8 @@ struct HistoryTests {
         )
         #expect(!script.isPossible("time for W one round at P1"), "it would get a timestamp before it is its turn")
         script.finish()
-        let (reader, writer) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(reader < writer)
+        let (reader, writer) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        expectComparison(reader, <, writer)
     }
 
     @Test("A record stays until every participant has resolved it")
@@ -151,7 +151,7 @@ struct HistoryTests {
             V commit at P1
             """
         )
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
         try script.play(
             """
             P1 collects
@@ -160,8 +160,8 @@ struct HistoryTests {
             """
         )
         script.finish()
-        let (first, second) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(first < second)
+        let (first, second) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        expectComparison(first, <, second)
         expectEqual(script.stored("a"), "V")
         expectEqual(script.stored("x", at: first), "V")
     }
@@ -181,7 +181,7 @@ struct HistoryTests {
             """
         )
         script.finish()
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
         expectEqual(script.trial(of: "V"), 1)
         expectEqual(script.stored("c"), "2")
     }
@@ -206,7 +206,7 @@ struct HistoryTests {
         )
         expectNil(script.stored("c"))
         script.finish()
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
         expectEqual(script.stored("c"), "1")
     }
 
@@ -230,10 +230,10 @@ struct HistoryTests {
             P1 applies V commit at P1
             """
         )
-        let commit = try #require(script.commit(of: "V"))
+        let commit = try require(script.commit(of: "V"))
         script.finish()
-        #expect(commit < script.commit(of: "W") ?? .zero)
-        #expect(commit < script.commit(of: "X") ?? .zero)
+        expectComparison(commit, <, script.commit(of: "W") ?? .zero)
+        expectComparison(commit, <, script.commit(of: "X") ?? .zero)
         expectEqual(script.stored("a", at: commit), "V")
     }
 
@@ -275,8 +275,8 @@ struct HistoryTests {
         expectNil(script.outcome(of: "W"))
         expectEqual(script.stored("c"), "5")
         script.finish()
-        let (bounded, unbounded) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(bounded < unbounded)
+        let (bounded, unbounded) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        expectComparison(bounded, <, unbounded)
         expectEqual(script.stored("c", at: bounded), "0")
         expectEqual(script.stored("c"), "-1")
     }
@@ -294,7 +294,7 @@ struct HistoryTests {
         )
         expectNil(script.outcome(of: "W"))
         script.finish()
-        #expect(script.commit(of: "W") != nil)
+        expect(script.commit(of: "W") != nil)
         expectEqual(script.stored("c"), "0")
     }
 
@@ -313,9 +313,9 @@ struct HistoryTests {
             W one round at P2
             """
         )
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
         script.finish()
-        #expect(script.commit(of: "W") != nil)
+        expect(script.commit(of: "W") != nil)
         expectEqual(script.stored("x"), "0")
     }
 
@@ -349,8 +349,8 @@ struct HistoryTests {
         )
         #expect(!script.isPossible("time for W one round at P1"))
         script.finish()
-        let (scanner, inserter) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(scanner < inserter)
+        let (scanner, inserter) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        expectComparison(scanner, <, inserter)
     }
 
     @Test("A late addition keeps its bound at its own timestamp and in every later version")
@@ -373,8 +373,8 @@ struct HistoryTests {
         )
         #expect(script.isPossible("time for W one round at P1"), "it takes a newer timestamp")
         script.finish()
-        let (putIn, takenOut) = (try #require(script.commit(of: "V")), try #require(script.commit(of: "W")))
-        #expect(putIn < takenOut)
+        let (putIn, takenOut) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        expectComparison(putIn, <, takenOut)
         expectEqual(script.stored("c", at: putIn), "5")
         expectEqual(script.stored("c"), "0")
     }

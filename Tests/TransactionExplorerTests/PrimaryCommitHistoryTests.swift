@@ -45,7 +45,7 @@ import Testing
         )
         expectNil(script.stored("c"))
         script.finish()
-        try expectComparison(#require(script.commit(of: "V")), >, script.start(of: "R") ?? .max)
+        try expectComparison(require(script.commit(of: "V")), >, script.start(of: "R") ?? .max)
     }
 
     @Test func aReaderDoesNotTakeAMissingRecordForARollbackBeforeTheExpiry() throws {
@@ -63,7 +63,7 @@ import Testing
         #expect(!script.isPossible("P2 asks about V"))
         expectNil(script.outcome(of: "R"))
         script.finish()
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
     }
 
     @Test func aReadersTombstoneStopsALateCommit() throws {
@@ -115,7 +115,7 @@ import Testing
         )
         expectEqual(script.outcome(of: "W"), .failed(.conflict(key: key("a"))))
         script.finish()
-        #expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "V") != nil)
     }
 
     @Test func noParticipantIsRolledBackWhileACopyMayCommit() throws {
@@ -180,6 +180,6 @@ import Testing
         )
         #expect(!script.isPossible("time for W one round at P1"))
         script.finish()
-        try expectComparison(#require(script.commit(of: "V")), <, script.commit(of: "W") ?? .zero)
+        try expectComparison(require(script.commit(of: "V")), <, script.commit(of: "W") ?? .zero)
     }
 }

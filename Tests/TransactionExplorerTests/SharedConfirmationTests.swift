@@ -41,7 +41,7 @@ import Testing
         try script.play("time for R to begin")
         var leader = script.world.sites[0].leader.participant
         let (now, contents) = (script.world.moment, script.world.contents(0, isDeposed: false))
-        let through = try #require(script.start(of: "R"))
+        let through = try require(script.start(of: "R"))
         let polls = ["a", "b"].map { name in
             let range = KeyRange(key(name), key(name) + [0])
             let limit = ScanLimit(entries: 1, bytes: 1)

@@ -50,11 +50,11 @@ import Testing
                  "recurrence": "FREQ=DAILY", "period": "day"}
                 """
             let made = try await api.post("/v1/report-schedules", as: api.mia, body)
-            let id = try #require(made.json["id"].string, "\(made.text)")
+            let id = try require(made.json["id"].string, "\(made.text)")
             try await api.pass(seconds: 12 * 86_400)
             let mia = try await browser("mia", api)
             let first = try await mia.open("/report-schedules/\(id)")
-            let link = try #require(first.html.firstMatch(of: /href="([^"]*)">More<\/a><\/p>/)?.1)
+            let link = try require(first.html.firstMatch(of: /href="([^"]*)">More<\/a><\/p>/)?.1)
             let second = try await mia.open(Browser.unescaped(String(link)))
             expectEqual([first, second].map { $0.text.ranges(of: "CSV, scheduled").count }, [10, 2])
         }

@@ -55,7 +55,7 @@ import Testing
                 )
                 expectEqual(page.html.ranges(of: "<h1").count, 1, "\(page.address)")
             }
-            let overview = try #require(pages.first { $0.address.hasPrefix("/dashboards/") })
+            let overview = try require(pages.first { $0.address.hasPrefix("/dashboards/") })
             #expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
             let positions = pages.map(Self.position)
             for start in [
@@ -87,7 +87,7 @@ import Testing
             try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
             try await world.setRole("agent", of: berta)
             let page = try await world.browser(berta).open("/organizations/\(world.organization)")
-            #expect(Self.sections(of: page).contains("Support"))
+            expectContains(Self.sections(of: page), "Support")
         }
     }
 
@@ -105,7 +105,8 @@ import Testing
             try await world.setRole("admin", of: berta)
             let page = try await world.browser(berta).open("/organizations/\(world.organization)")
             expectEqual(page.menu("Main").first?.address, "/console")
-            #expect(page.html.contains("/events/\(world.event)") && !page.html.contains("/organize/"))
+            expectContains(page.html, "/events/\(world.event)")
+            expectNotContains(page.html, "/organize/")
         }
     }
 
@@ -121,8 +122,8 @@ import Testing
         try await CharityWorld.run { world in
             let page = try await world.browser(world.client.user("berta")).open("/organize/\(world.event)/gifts")
             expectEqual(page.status, 403)
-            #expect(!page.text.contains("Roofs"))
-            #expect(!page.text.contains("River Homes"))
+            expectNotContains(page.text, "Roofs")
+            expectNotContains(page.text, "River Homes")
         }
     }
 
@@ -160,7 +161,8 @@ import Testing
     @Test func theListOfEventsHasNoMenuForAnUnusedPersonalOrganization() async throws {
         try await CharityWorld.run { world in
             let page = try await world.browser(world.owner).open("/organize")
-            #expect(page.text.contains("Roofs") && !page.html.contains("/\(world.owner.id)/"))
+            expectContains(page.text, "Roofs")
+            expectNotContains(page.html, "/\(world.owner.id)/")
         }
     }
 
@@ -169,7 +171,7 @@ import Testing
             let berta = try await world.client.user("berta")
             let browser = try await world.browser(berta)
             let before = try await browser.open("/me").entries(of: "Sections")
-            #expect(before.contains("Gifts"))
+            expectContains(before, "Gifts")
             #expect(
                 Set(before).isDisjoint(with: [
                     "Tickets", "Recurring gifts", "Invitations", "Meetings", "Orders", "Shift",
@@ -194,7 +196,7 @@ import Testing
             expectEqual(start.menu("Plus").map(\.address), ["/", "/support", "/organize"])
             let support = try await browser.open("/support")
             expectEqual(support.address, "/support/ask")
-            #expect(support.text.contains("Contacter l’assistance"))
+            expectContains(support.text, "Contacter l’assistance")
             expect(try await browser.open("/helpers").text.contains("Utiliser ma position"))
         }
     }

@@ -31,7 +31,8 @@ import Testing
             for (path, heading) in [("/sign-in", "Anmelden"), ("/nothing-here", "Seite nicht gefunden")] {
                 let page = try await client.client.executeRequest(uri: path, method: .get, headers: headers, body: nil)
                 let html = String(buffer: page.body)
-                #expect(html.contains(#"<html lang="de">"#) && html.contains("<h1>\(heading)</h1>"))
+                expectContains(html, #"<html lang="de">"#)
+                expectContains(html, "<h1>\(heading)</h1>")
                 expectEqual(page.headers[.contentLanguage], "de")
                 expectEqual(page.headers[.vary]?.contains("Accept-Language"), true)
             }
@@ -41,20 +42,21 @@ import Testing
     @Test func theSwitchIsRememberedExceptOnOrganizersPages() async throws {
         try await TestServer().browse { browser async throws in
             let english = try await browser.open("/sign-in?next=%2Fme&lang=en")
-            #expect(english.html.contains(#"href="?next=%2Fme&amp;lang=fr""#))
+            expectContains(english.html, #"href="?next=%2Fme&amp;lang=fr""#)
             _ = try await browser.open("/sign-in?lang=fr")
             let refused = try await browser.send(browser.open("/sign-up").form(), ["email": "ada"])
-            #expect(refused.text.contains("Veuillez remplir ce champ."))
-            #expect(refused.text.contains("Doit être une adresse e-mail."))
+            expectContains(refused.text, "Veuillez remplir ce champ.")
+            expectContains(refused.text, "Doit être une adresse e-mail.")
             try await browser.signUp("ada")
             expect(try await browser.open("/me/settings").html.contains(#"<option value="fr" selected>"#))
             let scene = try await browser.open("/organize")
-            #expect(scene.html.contains(#"<html lang="en">"#) && !scene.html.contains("lang=fr"))
+            expectContains(scene.html, #"<html lang="en">"#)
+            expectNotContains(scene.html, "lang=fr")
         }
     }
 
     @Test func amountsAndDatesAreLocal() throws {
-        let money = Money(1_234_550, try #require(Currency("EUR")))
+        let money = Money(1_234_550, try require(Currency("EUR")))
         expectEqual(
             Language.allCases.map { text(in: $0) { MoneyText.short(money) } },
             [
@@ -140,10 +142,10 @@ import Testing
         let entries = TextCatalogue.of(language).entries
         let templates = BuiltInFiles.all.filter { $0.key.hasPrefix("Templates/") }.values.map(PageTemplates.normalized)
         let keys = templates.flatMap { $0.matches(of: #/\[\[(.*?)\]\]/#).map { String($0.1) } }
-        #expect(!keys.isEmpty)
+        expect(!keys.isEmpty)
         expectEqual((keys + ServiceMessages.patterns + ServiceMessages.texts).filter { entries[$0] == nil }, [])
         // Parses all templates of the language.
-        #expect(!text(in: language) { PageTemplates.render("confirming", NoView()) }.contains("Check again"))
+        expectNotContains(text(in: language) { PageTemplates.render("confirming", NoView()) }, "Check again")
     }
 
     @Test func parsersSurviveRandomText() {

@@ -27,7 +27,7 @@ import Testing
     ])
     func unsupportedMethodsListTheAllowedOnes(method: String, uri: String, allowed: String) async throws {
         try await TestServer().test { client async throws in
-            let answer = try await client.send(try #require(HTTPRequest.Method(method)), uri)
+            let answer = try await client.send(try require(HTTPRequest.Method(method)), uri)
             expectEqual(answer.status, 405)
             expectEqual(answer.code, "method-not-allowed")
             expectEqual(answer.headers[.allow], allowed)
@@ -36,7 +36,7 @@ import Testing
 
     @Test func unknownMethodsAreNotImplemented() async throws {
         try await TestServer().test { client async throws in
-            let answer = try await client.send(try #require(HTTPRequest.Method("BREW")), "/v1/kv/a")
+            let answer = try await client.send(try require(HTTPRequest.Method("BREW")), "/v1/kv/a")
             expectEqual(answer.status, 501)
             expectEqual(answer.code, "method-unknown")
         }

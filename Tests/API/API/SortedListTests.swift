@@ -6,7 +6,7 @@ import Testing
 /// In each list, the item that belongs first is the oldest, and more than a page of newer ones follows.
 @Suite struct SortedListTests {
     private static func nextPage(of page: Browser.Window, _ browser: Browser) async throws -> Browser.Window {
-        let link = try #require(page.html.firstMatch(of: #/href="([^"?]*\?cursor=[^"]*)"/#)?.1)
+        let link = try require(page.html.firstMatch(of: #/href="([^"?]*\?cursor=[^"]*)"/#)?.1)
         return try await browser.open(Browser.unescaped(String(link)))
     }
 
@@ -23,9 +23,10 @@ import Testing
             let browser = try await world.browser(world.owner)
             let first = try await browser.open("/me/tickets")
             let second = try await Self.nextPage(of: first, browser)
-            #expect(first.html.contains("Show the code at the door"))
+            expectContains(first.html, "Show the code at the door")
             expectEqual([first, second].map { $0.html.ranges(of: ">Cancelled<").count }, [39, 3])
-            #expect(!second.html.contains("no upcoming tickets") && !second.html.contains("More tickets"))
+            expectNotContains(second.html, "no upcoming tickets")
+            expectNotContains(second.html, "More tickets")
         }
     }
 
@@ -40,7 +41,8 @@ import Testing
             let login = ["username": scene.gil.username, "password": scene.gil.password]
             _ = try await browser.send(browser.open("/sign-in").form(), login)
             let first = try await browser.open("/support")
-            #expect(first.html.contains("Longest wait") && !first.html.contains("Later 100"))
+            expectContains(first.html, "Longest wait")
+            expectNotContains(first.html, "Later 100")
             expect(try await Self.nextPage(of: first, browser).html.contains("Later 100"))
             expect(try await browser.open(String(newest.dropFirst("/v1".count))).html.contains("Longest wait"))
         }

@@ -19,16 +19,17 @@ import Testing
         try await CharityWorld.run { world in
             // This request has an idempotency key.
             let made = try await world.post("/v1/api-keys", world.keyBody(#"["gifts:read"]"#))
-            let random = try #require(made.json["secret"].string).suffix(43)
+            let random = try require(made.json["secret"].string).suffix(43)
             for row in world.server.backend.contents {
                 guard case .bytes(let value) = row.entry.content else { continue }
                 expectNil((row.key + value).firstRange(of: random.utf8))
             }
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             let list = "/v1/api-keys?organizationId=\(world.organization)"
             for uri in ["/v1/api-keys/\(id)", list, "/v1/users/me/export"] {
                 let text = try await world.get(uri).text
-                #expect(text.contains("CRM") && !text.contains(random), "\(uri)")
+                expectContains(text, "CRM", "\(uri)")
+                expectNotContains(text, random, "\(uri)")
             }
         }
     }
@@ -64,10 +65,10 @@ import Testing
 
     @Test(arguments: [true, false]) func aRevocationOnAnotherNodeEndsRequestsAndWatches(readsLog: Bool) async throws {
         try await withShop { server, client, key async throws in
-            let caller = try #require(server.knownCaller(key))
+            let caller = try require(server.knownCaller(key))
             #expect(await !server.authentication.isRevoked(caller))
             _ = try await server.platform.apiKeys.revoke(
-                #require(APIKeyID(key.id)),
+                require(APIKeyID(key.id)),
                 Actor(user: UserID(1), roles: .admin)
             )
             if readsLog { try await server.readRevocations() } else { server.advance(seconds: 2) }
@@ -97,12 +98,12 @@ import Testing
                 server.advance(seconds: seconds)
                 try await requireComparison(client.send(.get, Self.shop, key.headers).status, ==, 200)
                 try await server.users.keyUsage.flush()
-                return try await server.platform.apiKeys.key(certified: #require(APIKeyID(key.id)))?.lastUsedAt
+                return try await server.platform.apiKeys.key(certified: require(APIKeyID(key.id)))?.lastUsedAt
             }
             server.backend.level = 5
             try await expectNil(lastUse(after: 0))
             server.backend.level = .newest
-            let first = try #require(try await lastUse(after: 300))
+            let first = try require(try await lastUse(after: 300))
             try await expectEqual(client.send(.get, "/v1/api-keys/\(key.id)").json["lastUsedAt"].string, "\(first)")
             try await expectEqual(lastUse(after: 3_000), first)
             try await expectComparison(lastUse(after: 601) ?? first, >, first)
@@ -114,7 +115,7 @@ import Testing
             let expiry = Instant(milliseconds: UInt64(server.now + 10) * 1_000)
             let key = try await client.apiKey(in: "shop", [.read], #", "expiresAt": "\#(expiry)""#)
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 200)
-            let caller = try #require(server.knownCaller(key))
+            let caller = try require(server.knownCaller(key))
             server.advance(seconds: 10)
             try await server.readRevocations()
             expectNil(server.knownCaller(key))
@@ -130,7 +131,7 @@ import Testing
             try await client.createNamespace("shop")
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 403)
             _ = try await client.apiKey(in: "shop", [.read])
-            try await expectEqual(server.platform.apiKeys.standing(of: #require(APIKeyID(key.id))), .revoked)
+            try await expectEqual(server.platform.apiKeys.standing(of: require(APIKeyID(key.id))), .revoked)
         }
     }
 
@@ -255,8 +256,9 @@ import Testing
             let key = try await world.client.apiKey(of: world.organization, [.readGifts], as: world.owner)
             for list in ["/gifts", "/gifts.csv", "/donors", "/donors.csv"] {
                 let text = try await world.client.send(.get, world.uri + list, key.headers).text
-                #expect(!text.contains("amelie") && !text.contains("\"\(world.owner.id)\""), "\(list)")
-                if list == "/gifts" { #expect(text.contains("777")) }
+                expectNotContains(text, "amelie", "\(list)")
+                expectNotContains(text, "\"\(world.owner.id)\"", "\(list)")
+                if list == "/gifts" { expectContains(text, "777") }
             }
         }
     }
@@ -277,7 +279,7 @@ import Testing
             )
             expectEqual(entries.map { $0["apiKeyId"].string }, [nil, key.id, nil])
             let page = try await world.browser(world.owner).open("/organizations/\(world.organization)/activity")
-            #expect(page.text.contains("with the API key Sync"))
+            expectContains(page.text, "with the API key Sync")
         }
     }
 
@@ -290,15 +292,15 @@ import Testing
                 try await browser.open(path).form(path + "?send"), ["name": "CRM", "gifts:read": "on"]
             )
             let shown = try await browser.send(form, typed)
-            let key = TestAPIKey(id: "", secret: String(try #require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
+            let key = TestAPIKey(id: "", secret: String(try require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
             expectEqual(shown.headers[.cacheControl]?.contains("no-store"), true)
-            #expect(try await browser.send(form, typed).text.contains("Another key has this name"))
+            expectContains(try await browser.send(form, typed).text, "Another key has this name")
             try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 200)
             try await expectNil(world.server.authentication.caller(key.secret))
 
             let list = try await browser.open(path)
-            #expect(!list.html.contains(key.secret))
-            let action = try #require(list.html.firstMatch(of: #/action="([^"]*/revoke)"/#)).1
+            expectNotContains(list.html, key.secret)
+            let action = try require(list.html.firstMatch(of: #/action="([^"]*/revoke)"/#)).1
             _ = try await browser.send(list.form(String(action)))
             try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 401)
         }
@@ -334,7 +336,7 @@ extension CharityWorld {
 
     fileprivate func add(_ name: String, as role: String) async throws -> TestUser {
         let user = try await client.user(name)
-        try #require(try await put("/members/\(user.id)", #"{"role": "\#(role)"}"#).status < 300)
+        try require(try await put("/members/\(user.id)", #"{"role": "\#(role)"}"#).status < 300)
         return user
     }
 }

@@ -16,7 +16,7 @@ import Testing
             expectEqual(form.fields["events-email"], "on")
             var change = ["name": "Ada L.", "phone": "+49 (30) 901820", "language": "de", "location": "Łódź"]
             let saved = try await browser.send(form, change)
-            #expect(saved.text.contains("Your settings are saved"), "\(saved.text)")
+            expectContains(saved.text, "Your settings are saved")
             let again = try saved.form("/me/settings")
             expectEqual(again.fields["phone"], "+4930901820")
             expectEqual(again.fields["language"], "de")
@@ -28,7 +28,7 @@ import Testing
             change["phone"] = "seven"
             let wrong = try await browser.send(again, change)
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("Must be a phone number with a country code"))
+            expectContains(wrong.text, "Must be a phone number with a country code")
         }
     }
 
@@ -37,7 +37,7 @@ import Testing
             try await browser.signUp("ada")
             let text = try await browser.open("/me/settings").text
             for words in ["text messages from Gala", "frequency varies", "data rates may apply", "STOP", "HELP"] {
-                #expect(text.contains(words))
+                expectContains(text, words)
             }
         }
     }
@@ -64,9 +64,9 @@ import Testing
             let page = try await browser.open("/me/password").form()
             let wrong = try await browser.send(page, ["current": "another one", "new": "a new password"])
             expectEqual(wrong.status, 403)
-            #expect(wrong.text.contains("This is not your current password."))
+            expectContains(wrong.text, "This is not your current password.")
             let done = try await browser.send(page, ["current": "password of ada", "new": "a new password"])
-            #expect(done.text.contains("Your password has been changed"))
+            expectContains(done.text, "Your password has been changed")
             expect(try await browser.open("/me").text.contains("Hello"))
             browser.session = first
             expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
@@ -81,12 +81,12 @@ import Testing
             let gate = try await browser.open("/sign-in").form()
             _ = try await browser.send(gate, ["username": "ada", "password": "password of ada"])
             let page = try await browser.open("/me/settings")
-            #expect(page.text.contains("Another browser or app"))
-            let other = try #require(
+            expectContains(page.text, "Another browser or app")
+            let other = try require(
                 page.html.firstMatch(of: #/Another browser.*?action="(/me/sessions/[0-9]+)"/#.dotMatchesNewlines())?.1
             )
             let after = try await browser.send(page.form(String(other)))
-            #expect(!after.text.contains("Another browser or app"))
+            expectNotContains(after.text, "Another browser or app")
             browser.session = first
             expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
         }

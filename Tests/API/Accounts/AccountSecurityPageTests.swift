@@ -78,7 +78,7 @@ import Testing
             ]
             let refused = try await browser.send(browser.open("/new-password").form(), fields)
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("commonly used password"))
+            expectContains(refused.text, "commonly used password")
         }
     }
 
@@ -112,7 +112,7 @@ import Testing
             let browser = Browser(client.client)
             try await browser.signUp("ada")
             let saved = try await browser.send(browser.open("/me/settings").form(), ["phone": "+49 30 901820"])
-            #expect(saved.text.contains("Enter the code"))
+            expectContains(saved.text, "Enter the code")
             let form = try await browser.open("/me/phone").form()
             try await expectEqual(browser.send(form, ["code": "wrong"]).status, 422)
             let code = String(try await site.textMessages().last?.prefix(6) ?? "")
@@ -131,12 +131,12 @@ import Testing
             let browser = Browser(client.client)
             let start = try await Self.signIn(browser, "ada")
             expectEqual(start.address, "/me/second-factor")
-            #expect(start.text.contains("admins need a second factor"))
+            expectContains(start.text, "admins need a second factor")
             try await expectEqual(browser.open("/console").status, 403)
             let setup = try await browser.send(start.form(), ["password": "password of ada"])
             expectEqual(setup.headers[.cacheControl], "no-store")
-            #expect(setup.html.contains("<svg xmlns"))
-            let secret = String(try #require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
+            expectContains(setup.html, "<svg xmlns")
+            let secret = String(try require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
             let codes = try await browser.send(setup.form(), ["code": site.code(secret)])
             expectEqual(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){5}/#).count, 10)
             try await expectEqual(browser.open("/console").status, 200)
@@ -144,14 +144,14 @@ import Testing
             try await site.advance(seconds: 30)
             let second = try await Self.signIn(browser, "ada")
             expectNil(browser.session)
-            #expect(!second.html.contains("password of ada"))
+            expectNotContains(second.html, "password of ada")
             let form = try second.form("/sign-in/code")
             expect(try await browser.send(form, ["code": "wrong"]).text.contains("This code is wrong"))
             let forged = String(form.fields["ticket"]?.prefix(32) ?? "") + String(repeating: "A", count: 32)
             try await expectEqual(browser.send(form, ["code": site.code(secret), "ticket": forged]).status, 401)
             // A copy of the data holds the password hash, but not the key.
             let accounts = site.server.users.accounts
-            let stolen = try await accounts.loginCandidate(try #require(UserID(id)))
+            let stolen = try await accounts.loginCandidate(try require(UserID(id)))
             let copied = accounts.loginTicket(stolen, key: Array(stolen.passwordHash.utf8))
             try await expectEqual(browser.send(form, ["code": site.code(secret), "ticket": copied]).status, 401)
             try await expectEqual(browser.send(form, ["code": site.code(secret)]).address, "/me")

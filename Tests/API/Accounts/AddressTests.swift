@@ -128,14 +128,14 @@ extension TestServer.Client {
             as: owner,
             body: #"{"name": "Buy now", "currency": "USD"}"#
         )
-        let id = try #require(event.json["id"].string)
+        let id = try require(event.json["id"].string)
         let type = try await client.send(
             .post,
             "/v1/events/\(id)/ticket-types",
             as: owner,
             body: #"{"name": "A", "price": 0, "maxPerUser": 100}"#
         )
-        let typeID = try #require(type.json["id"].string)
+        let typeID = try require(type.json["id"].string)
         return (id, #"{"eventId": "\#(id)", "items": [{"ticketTypeId": "\#(typeID)", "quantity": 1}]}"#)
     }
 
@@ -177,7 +177,7 @@ extension TestServer.Client {
             _ = try await client.signedUp("trudy", email: "stranger+2@example.org")
             let second = try await site.mails(to: "stranger+2@example.org")
             try #require(second.map(\.kind) == ["confirm-email"])
-            #expect(!second[0].text.contains("Buy now"))
+            expectNotContains(second[0].text, "Buy now")
 
             let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
             try await Self.send("/v1/wallet/top-ups", topUp, keys: 0..<1, mallory, client)
@@ -247,7 +247,7 @@ extension TestServer.Client {
             try await expectEqual(confirm(newestCode(), bob), 204)
             try await expectEqual([isConfirmed(ada), isConfirmed(bob)], [false, true])
             let changed = try await client.patchCurrent(settings, #"{"phone": "+49 30 111111"}"#, as: bob)
-            #expect(!changed.json["phoneConfirmed"].isJSONTrue)
+            expect(!changed.json["phoneConfirmed"].isJSONTrue)
         }
     }
 }
@@ -281,7 +281,7 @@ extension TestServer.Client {
             try await expectEqual([client.undo(thiefs), client.undo(owners)], [410, 410])
             let profile = try await client.send(.get, me, as: client.again("ada", id: ada.id)).json
             expectEqual(profile["email"].string, "ada@example.org")
-            #expect(profile["emailConfirmed"].isJSONTrue)
+            expect(profile["emailConfirmed"].isJSONTrue)
         }
     }
 
@@ -385,8 +385,9 @@ extension TestServer.Client {
             try await expectEqual(client.post(me + "/phone/confirm", strings: ["code": code], as: ada).status, 204)
             let undo = try await site.token("email-changed", to: "first@erased.example")
             let export = try await client.send(.get, me + "/export", as: ada)
-            #expect(export.text.contains("formerAddresses") && export.text.contains("first@erased.example"))
-            #expect(!export.text.contains(undo))
+            expectContains(export.text, "formerAddresses")
+            expectContains(export.text, "first@erased.example")
+            expectNotContains(export.text, undo)
 
             try await expectComparison(
                 client.send(.delete, me, as: ada, body: #"{"password": "password of ada"}"#).status,
@@ -398,7 +399,8 @@ extension TestServer.Client {
             for item in site.server.backend.contents {
                 var text = String(decoding: item.key, as: UTF8.self)
                 if case .bytes(let bytes) = item.entry.content { text += String(decoding: bytes, as: UTF8.self) }
-                #expect(!text.contains("erased.example") && !text.contains("4930901820"), "table \(item.key[3])")
+                expectNotContains(text, "erased.example", "table \(item.key[3])")
+                expectNotContains(text, "4930901820", "table \(item.key[3])")
             }
         }
     }
@@ -424,7 +426,7 @@ extension TestServer.Client {
             // More than one page of the index's backfill.
             for number in 0..<120 {
                 let profile = Profile(name: "A", email: "user\(number)@example.org")
-                let username = try #require(Username("user\(number)"))
+                let username = try require(Username("user\(number)"))
                 _ = try await site.server.users.accounts.signUp(
                     .init(username: username, passwordHash: "x", profile: profile)
                 )

@@ -39,7 +39,7 @@ import Testing
                 let created = try await Self.signUp(email, client)
                 let updated = try await Self.update(#"{"email": "\#(email)"}"#, as: user, client)
                 for answer in [created, updated] {
-                    let error = try #require(answer.json["errors"].array?.first, "\(email): \(answer.text)")
+                    let error = try require(answer.json["errors"].array?.first, "\(email): \(answer.text)")
                     expectEqual(answer.status, 422)
                     expectEqual(error["pointer"].string, "/email")
                     expectEqual(error["code"].string, "no-address")
@@ -56,14 +56,14 @@ import Testing
                 let fields = ["name": "Eva", "email": email, "username": "eva", "password": "password of eva"]
                 let page = try await browser.send(signUp, fields)
                 expectEqual(page.status, 422, "\(email): \(page.text)")
-                #expect(page.text.contains(rule), "\(email): \(page.text)")
+                expectContains(page.text, rule, "\(email): \(page.text)")
             }
             try await browser.signUp("ada")
             let settings = try await browser.open("/me/settings").form()
             for (email, rule) in Self.malformed {
                 let page = try await browser.send(settings, ["email": email, "language": "de"])
                 expectEqual(page.status, 422, "\(email): \(page.text)")
-                #expect(page.text.contains(rule), "\(email): \(page.text)")
+                expectContains(page.text, rule, "\(email): \(page.text)")
             }
             let after = try await browser.open("/me/settings").form()
             expectEqual(after.fields["email"], "ada@example.org")
@@ -88,7 +88,7 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("ada")
-            let id = try #require(UserID(user.id))
+            let id = try require(UserID(user.id))
             var record = try await server.users.accounts.user(id).record
             record.profile.email = "a..b@example.org"
             _ = try await server.platform.services.database.transact { [record] in
@@ -106,9 +106,9 @@ import Testing
             _ = try await browser.send(signIn, ["username": user.username, "password": user.password])
             let settings = try await browser.open("/me/settings")
             // Browsers refuse to submit a form whose `type="email"` field fails their own syntax check.
-            #expect(!settings.html.contains("type=\"email\""))
+            expectNotContains(settings.html, "type=\"email\"")
             let saved = try await browser.send(settings.form(), ["location": "Paris"])
-            #expect(saved.text.contains("Your settings are saved"), "\(saved.text)")
+            expectContains(saved.text, "Your settings are saved")
 
             try await expectEqual(Self.update(#"{"email": "a.b@example.org"}"#, as: user, client).status, 200)
             try await expectEqual(Self.update(#"{"email": "a..b@example.org"}"#, as: user, client).status, 422)

@@ -80,7 +80,8 @@ import Testing
             let browser = try await site.browser(site.olga)
             for page in ["", "/sales", "/sales/\(given.json["id"].string ?? "")"] {
                 let text = try await browser.open("/organize/\(site.event)" + page).text
-                #expect(text.contains("Invited guest") && !text.contains("Name of dora"), "\(page)")
+                expectContains(text, "Invited guest", "\(page)")
+                expectNotContains(text, "Name of dora", "\(page)")
             }
             try await expectEqual(site.reserve(as: site.dora).status, 201)
             expect(try await browser.open("/organize/\(site.event)/sales").text.contains("Name of dora"))
@@ -119,7 +120,7 @@ import Testing
             expectEqual(outside.posts.withLockedValue { $0.map(\.url) }, ["https://example.org/olga"])
             let paused = try await client.send(.get, hers, as: olga)
             expectEqual(paused.json["status"].string, "disabled")
-            #expect(paused.json["pausedAt"].string != nil)
+            expect(paused.json["pausedAt"].string != nil)
             let enabled = try await client.send(
                 .patch,
                 hers,

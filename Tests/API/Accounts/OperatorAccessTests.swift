@@ -61,7 +61,7 @@ import Testing
             let wider = try await client.clusterKey(.metrics, .cluster)
             for key in [scraping, idle, wider] {
                 try await expectEqual(client.send(.get, "/metrics", key.headers).status, 200)
-                let id = try #require(APIKeyID(key.id))
+                let id = try require(APIKeyID(key.id))
                 _ = try await server.platform.apiKeys.revoke(id, Actor(user: UserID(1), roles: .admin))
             }
             for _ in 0..<4 {
@@ -79,13 +79,15 @@ import Testing
         try await Site.test { site async throws in
             let (admin, path) = (try await site.browser("admin", "secret"), "/console/cluster/api-keys")
             let shown = try await admin.send(admin.open(path).form(), ["name": "Ansible", "access": "cluster"])
-            let key = TestAPIKey(id: "", secret: String(try #require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
+            let key = TestAPIKey(id: "", secret: String(try require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
             try await expectEqual(site.client.send(.get, "/v1/cluster", key.headers).status, 200)
             try await site.server.users.keyUsage.flush()
             let list = try await admin.open(path)
-            #expect(list.text.contains("Ansible For cluster") && list.text.contains("Last used around"))
-            #expect(list.html.contains("Read metrics") && !list.html.contains("Read only"))
-            let action = try #require(list.html.firstMatch(of: #/action="([^"]*/revoke)"/#)).1
+            expectContains(list.text, "Ansible For cluster")
+            expectContains(list.text, "Last used around")
+            expectContains(list.html, "Read metrics")
+            expectNotContains(list.html, "Read only")
+            let action = try require(list.html.firstMatch(of: #/action="([^"]*/revoke)"/#)).1
             _ = try await admin.send(list.form(String(action)))
             try await expectEqual(site.client.send(.get, "/v1/cluster", key.headers).status, 401)
         }

@@ -44,7 +44,7 @@ import Testing
             for name in ["river-homes", "St-Marys-Cafe", world.organization] {
                 let page = try await visitor.open("/o/\(name)")
                 expectEqual(page.address, "/o/st-marys-cafe")
-                #expect(page.text.contains("Roofs"))
+                expectContains(page.text, "Roofs")
             }
             expect(try await visitor.open("/o/st-marys-cafe/terms").text.contains("<b>Be kind</b>"))
             try await expectEqual(visitor.open("/o/st-marys-cafe/privacy").status, 404)
@@ -57,11 +57,11 @@ import Testing
         try await CharityWorld.run { world in
             try await world.put("/profile", CharityWorld.profile)
             let donation = try await world.give(500, as: world.client.user("berta"))
-            let mail = try #require(try await world.mails("donation-receipt", to: "berta").first)
+            let mail = try require(try await world.mails("donation-receipt", to: "berta").first)
             expectEqual(mail.value("From"), "River Homes via Gala <gala@localhost>")
             expectEqual(mail.value("Reply-To"), "<help@river.example>")
             for text in ["/me/gifts/\(donation)", "River Homes Trust\r\n1 Quay\r\nBristol\r\nCharity 112233"] {
-                #expect(mail.firstText.contains(text), "\(mail.firstText)")
+                expectContains(mail.firstText, text)
             }
             expectEqual(mail.attachedFiles.map(\.isPDF), [true])
             expectEqual(mail.attachedFiles.first?.type.parameters["name"], "receipt-\(donation).pdf")
@@ -94,7 +94,7 @@ import Testing
             let typed = ["name": "Choir", "timeZone": "europe/london", "taxYearMonth": "4", "taxYearDay": "6"]
             let home = try await browser.send(form, typed)
             try await expectEqual(browser.send(form, typed).address, home.address)
-            let id = try #require(home.address.split(separator: "/").last)
+            let id = try require(home.address.split(separator: "/").last)
             try await expectEqual(world.get("/v1/organizations/\(id)/profile").json["taxYearStart"].string, "04-06")
             let fields = try await browser.open("/organize/new").form().fields
             expectEqual(fields["organization"], String(id))

@@ -9,14 +9,15 @@ import Testing
         try await server.browse { browser async throws in
             let page = try await browser.open("/forgot-password")
             expectEqual(page.status, 200)
-            #expect(page.text.contains("Password reset is not available"))
-            #expect(!page.text.contains("Send the link"))
+            expectContains(page.text, "Password reset is not available")
+            expectNotContains(page.text, "Send the link")
 
             // A form that was opened before the mail server was removed.
             var form = Browser.WebForm(head: "method=\"post\"", body: "", on: "/forgot-password")
             form.fields = try await browser.open("/sign-in").form().fields
             let sent = try await browser.send(form, ["username": "ada"])
-            #expect(sent.text.contains("Password reset is not available") && !sent.text.contains("on its way"))
+            expectContains(sent.text, "Password reset is not available")
+            expectNotContains(sent.text, "on its way")
         }
     }
 
@@ -25,7 +26,7 @@ import Testing
         try await server.browse { browser async throws in
             let form = try await browser.open("/forgot-password").form()
             let sent = try await browser.send(form, ["username": "ada"])
-            #expect(sent.text.contains("a link is on its way"))
+            expectContains(sent.text, "a link is on its way")
         }
     }
 }

@@ -55,7 +55,7 @@ import Testing
                 try await expectEqual(browser.send(form, typed).status, 422)
             }
             let page = try await browser.send(form, ["title1": "", "title3": "Move", "date3": "2020-01-31"])
-            #expect(page.text.contains("are saved"))
+            expectContains(page.text, "are saved")
             let saved = try await client.send(.get, Self.path, as: ada).json
             expectEqual(saved["lifeEvents"].array?.map { $0["title"].string }, ["Move", "Wedding"])
             expectEqual(saved["postalAddress"]["street"].string, "1 Zebra Lane\nFlat 2")

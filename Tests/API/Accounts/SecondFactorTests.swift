@@ -18,11 +18,11 @@ import Testing
         _ site: MailedSite,
         _ client: TestServer.Client
     ) async throws -> (secret: String, recoveryCodes: [String]) {
-        let secret = try #require(
+        let secret = try require(
             try await client.post(path, strings: ["password": user.password], as: user).json["secret"].string
         )
         let active = try await client.post(path + "/activate", strings: ["code": site.code(secret)], as: user)
-        return (secret, try #require(active.json["recoveryCodes"].array, "\(active.text)").compactMap(\.string))
+        return (secret, try require(active.json["recoveryCodes"].array, "\(active.text)").compactMap(\.string))
     }
 
     private static func login(_ user: TestUser, _ code: String, _ client: TestServer.Client) async throws -> APIResponse
@@ -47,7 +47,7 @@ import Testing
 
     @Test func theKeyURIEncodesItsParts() throws {
         expectEqual(["f", "foob", "foobar"].map { TOTP.base32(Array($0.utf8)) }, ["MY", "MZXW6YQ", "MZXW6YTBOI"])
-        let setup = TOTPSetup(secret: Array("fooba".utf8), issuer: "Gö: &", username: try #require(Username("a+b@c")))
+        let setup = TOTPSetup(secret: Array("fooba".utf8), issuer: "Gö: &", username: try require(Username("a+b@c")))
         expectEqual(setup.uri, "otpauth://totp/G%C3%B6%20%26:a%2Bb%40c?secret=MZXW6YTB&issuer=G%C3%B6%20%26")
     }
 
@@ -164,7 +164,7 @@ import Testing
         let site = try await MailedSite(policy)
         try await site.test { client async throws in
             func listUsers(_ session: APIResponse) async throws -> Int {
-                let token = try #require(session.json["accessToken"].string)
+                let token = try require(session.json["accessToken"].string)
                 return try await client.send(.get, "/v1/users", [.authorization: "Bearer \(token)"]).status
             }
             let id = try await client.user("ada").id
@@ -175,7 +175,7 @@ import Testing
                 200
             )
             let limited = try await client.login("ada", "password of ada")
-            #expect(limited.json["secondFactorNeeded"].isJSONTrue)
+            expect(limited.json["secondFactorNeeded"].isJSONTrue)
             try await expectEqual(listUsers(limited), 403)
             try await expectEqual(listUsers(client.refresh(limited.json["refreshToken"].string ?? "")), 403)
 
@@ -212,7 +212,7 @@ import Testing
                     [.authorization: olga.authorization, .idempotencyKey: uri],
                     body: body
                 )
-                return try #require(answer.json["id"].string, "\(answer.text)")
+                return try require(answer.json["id"].string, "\(answer.text)")
             }
             let event = try await create("/v1/events", #"{"name": "A", "currency": "USD"}"#)
             _ = try await create("/v1/wallet/top-ups", #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#)
@@ -236,7 +236,7 @@ import Testing
             let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""
             _ = try await client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
             let ada = try await client.again("ada", id: id)
-            let limited = try #require(await site.server.tokens.caller(ada.accessToken))
+            let limited = try require(await site.server.tokens.caller(ada.accessToken))
             // As issued before the setting was turned on.
             let earlier = Caller(id: id, roles: .admin, session: limited.session, epoch: limited.epoch)
             try await expectEqual(
@@ -276,7 +276,7 @@ import Testing
                 client.post(Self.path, strings: ["password": ada.password], as: ada).code,
                 "upgrade-not-finished"
             )
-            #expect(!site.server.users.accounts.requiresAdminSecondFactor)
+            expect(!site.server.users.accounts.requiresAdminSecondFactor)
         }
     }
 }

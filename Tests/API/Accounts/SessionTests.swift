@@ -16,7 +16,7 @@ import Testing
             expectEqual(session.json["tokenType"], .string("Bearer"))
             expectEqual(session.json["expiresIn"], .int(600))
             expectEqual(session.headers[.cacheControl], "no-store")
-            let token = try #require(session.json["accessToken"].string)
+            let token = try require(session.json["accessToken"].string)
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status, 200)
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "bearer  \(token)"]).status, 200)
             server.advance(seconds: 599)
@@ -33,7 +33,7 @@ import Testing
             server.advance(seconds: 601)
             try await server.readRevocations()
             try await expectEqual(client.send(.get, "/v1/users/me", as: user).status, 401)
-            let next = try #require(try await client.refresh(user.refreshToken).json["accessToken"].string)
+            let next = try require(try await client.refresh(user.refreshToken).json["accessToken"].string)
             try await expectEqual(client.send(.get, "/v1/users/me", [.authorization: "Bearer \(next)"]).status, 200)
         }
     }
@@ -76,7 +76,7 @@ import Testing
             let refused = try await client.login("eve", "public")
             expectEqual(refused.status, 429)
             expectEqual(refused.code, "rate-limited")
-            #expect(refused.headers[.retryAfter] != nil)
+            expect(refused.headers[.retryAfter] != nil)
         }
     }
 
@@ -125,8 +125,8 @@ import Testing
 
     @Test func tooManyConcurrentLoginsAreRefused() async throws {
         let checks = PasswordChecks(concurrent: 1, waitingLimit: 0)
-        let hash = try #require(PasswordHash.of("a", cost: TestServer.cost))
-        await #expect(throws: Problem.self) { try await checks.isRight("a", for: hash) }
+        let hash = try require(PasswordHash.of("a", cost: TestServer.cost))
+        await expectThrows(Problem.self) { try await checks.isRight("a", for: hash) }
         try await checks.shutDown()
     }
 }

@@ -15,10 +15,10 @@ import Testing
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             _ = try await client.user("mallory")
-            let foreign = try #require(
+            let foreign = try require(
                 try await client.login("mallory", "password of mallory").json["deviceToken"].string
             )
-            let own = try #require(try await client.login(username, password).json["deviceToken"].string)
+            let own = try require(try await client.login(username, password).json["deviceToken"].string)
             func login(_ password: String, _ token: String) async throws -> Int {
                 try await client.post(
                     "/v1/sessions",

@@ -15,14 +15,14 @@ import Testing
             try await browser.signUp("ada", name: "Ada")
             let known = try await browser.open("/sign-in?next=%2Fnowhere")
             expectEqual(known.address, "/nowhere")
-            #expect(known.text.contains("Ada"))
+            expectContains(known.text, "Ada")
             let out = try await browser.send(known.form("/sign-out"))
             expectNil(browser.session)
-            #expect(out.text.contains("Sign in"))
+            expectContains(out.text, "Sign in")
             let gate = try await browser.open("/sign-in?next=%2Fnowhere%3Fa%3D1")
             let back = try await browser.send(gate.form(), ["username": "ADA", "password": "password of ada"])
             expectEqual(back.address, "/nowhere?a=1")
-            #expect(back.text.contains("Ada"))
+            expectContains(back.text, "Ada")
         }
     }
 
@@ -32,9 +32,9 @@ import Testing
             let gate = try await browser.open("/sign-in")
             let refused = try await browser.send(gate.form(), ["username": "nobody", "password": "a wrong one"])
             expectEqual(refused.status, 401)
-            #expect(refused.text.contains("Username and password do not match"))
+            expectContains(refused.text, "Username and password do not match")
             try expectEqual(refused.form().fields["username"], "nobody")
-            #expect(!refused.html.contains("a wrong one"))
+            expectNotContains(refused.html, "a wrong one")
         }
     }
 
@@ -47,17 +47,17 @@ import Testing
             let fields = ["name": " Eva ", "email": "eva@", "username": "eva", "password": "short"]
             let refused = try await browser.send(page.form(), fields)
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("Two things to change"))
-            #expect(refused.text.contains("Must be an email address."))
-            #expect(refused.html.contains(#"id="password-error""#))
+            expectContains(refused.text, "Two things to change")
+            expectContains(refused.text, "Must be an email address.")
+            expectContains(refused.html, #"id="password-error""#)
             try expectEqual(refused.form().fields["email"], "eva@")
-            #expect(!refused.html.contains("short"))
+            expectNotContains(refused.html, "short")
             let better = ["email": "eva@example.org", "username": "Ada", "password": "long enough"]
             let taken = try await browser.send(refused.form(), better)
             expectEqual(taken.status, 409)
-            #expect(taken.text.contains("“Ada” is already taken"))
+            expectContains(taken.text, "“Ada” is already taken")
             let done = try await browser.send(taken.form(), ["username": "eva", "password": "long enough"])
-            #expect(done.text.contains("Eva"))
+            expectContains(done.text, "Eva")
         }
     }
 
@@ -69,7 +69,7 @@ import Testing
             try await expectEqual(browser.send(form, fields).address, "/")
             browser.session = nil
             try await expectEqual(browser.send(form, fields).address, "/")
-            #expect(browser.session != nil)
+            expect(browser.session != nil)
         }
     }
 
@@ -88,7 +88,7 @@ import Testing
             let refused = try await browser.send(form, headers: headers)
             expectEqual(refused.status, 403)
             #expect(refused.text.contains("came from another site") || refused.text.contains("Please fill it in again"))
-            #expect(browser.session != nil)
+            expect(browser.session != nil)
             expectEqual(server.backend.contents, before)
         }
     }
@@ -100,7 +100,7 @@ import Testing
             try await browser.signUp("ada")
             let again = try await browser.send(form, ["username": "ada"])
             expectEqual(again.status, 403)
-            #expect(again.text.contains("Please check the form and send it again"))
+            expectContains(again.text, "Please check the form and send it again")
             expect(try await browser.send(again.form()).text.contains("Check your email"))
         }
     }
@@ -134,8 +134,8 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
-            let name = try #require(Username("ada"))
-            let user = try #require(try await server.users.accounts.user(named: name)).record.id
+            let name = try require(Username("ada"))
+            let user = try require(try await server.users.accounts.user(named: name)).record.id
             for session in try await server.users.accounts.sessions(of: user) {
                 server.users.revocations.note(try await server.users.accounts.endSession(session.id, of: user))
             }
@@ -149,8 +149,8 @@ import Testing
         try await server.browse { browser async throws in
             let gate = try await browser.open("/sign-in")
             let page = try await browser.send(gate.form(), ["username": "admin", "password": "secret"])
-            #expect(page.text.contains("admin"))
-            #expect(page.text.contains("Console"))
+            expectContains(page.text, "admin")
+            expectContains(page.text, "Console")
             server.advance(seconds: 500)
             expect(try await browser.open("/nowhere").text.contains("admin"))
             server.advance(seconds: 500)

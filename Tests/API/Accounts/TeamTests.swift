@@ -9,7 +9,7 @@ import Testing
 @Suite struct TeamTests {
     private static func invite(_ role: String, _ world: CharityWorld, by user: TestUser? = nil) async throws -> String {
         let body = #"{"email": "berta@example.org", "role": "\#(role)"}"#
-        return try #require(try await world.post(world.uri + "/invitations", body, as: user).json["token"].string)
+        return try require(try await world.post(world.uri + "/invitations", body, as: user).json["token"].string)
     }
 
     private static func accept(_ token: String, as user: TestUser, _ world: CharityWorld) async throws -> APIResponse {
@@ -20,8 +20,9 @@ import Testing
         try await CharityWorld.run { world in
             let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
             let token = try await Self.invite("member", world)
-            let mail = try #require(try await world.mails("team-invitation", to: "berta").first)
-            #expect(mail.firstText.contains("/invitation?code=3D\(token)") && mail.firstText.contains("as door staff"))
+            let mail = try require(try await world.mails("team-invitation", to: "berta").first)
+            expectContains(mail.firstText, "/invitation?code=3D\(token)")
+            expectContains(mail.firstText, "as door staff")
 
             let browser = try await world.browser(berta)
             let page = try await browser.open("/invitation?code=\(token)")
@@ -75,14 +76,14 @@ import Testing
             try await world.setRole("admin", of: carl)
             let login = #"{"username": "carl", "password": "\#(carl.password)"}"#
             let session = try await world.client.send(.post, "/v1/sessions", [.authorization: ""], body: login)
-            let access = try #require(session.json["accessToken"].string)
+            let access = try require(session.json["accessToken"].string)
             let invited = try await world.client.send(
                 .post,
                 world.uri + "/invitations",
                 isOperator ? [:] : [.authorization: "Bearer \(access)"],
                 body: #"{"email": "berta@example.org", "role": "owner"}"#
             )
-            let token = try #require(invited.json["token"].string)
+            let token = try require(invited.json["token"].string)
             let browser = try await world.browser(berta)
             try await expectEqual(browser.open("/invitation?code=\(token)").status, 200)
             if isOperator {
@@ -103,8 +104,9 @@ import Testing
             let invited = "Invited user (ID ending in \(stranger.id.suffix(4)))"
             for (tab, placeholder) in [("team", invited), ("activity", "an invited or former member")] {
                 let text = try await browser.open("/organizations/\(world.organization)/\(tab)").text
-                #expect(text.contains(placeholder) && !text.contains("berta"), "\(text)")
-                #expect(!text.replacing(placeholder, with: "").contains(stranger.id), "\(text)")
+                expectContains(text, placeholder)
+                expectNotContains(text, "berta")
+                expectNotContains(text.replacing(placeholder, with: ""), stranger.id, "\(text)")
             }
         }
     }

@@ -19,28 +19,29 @@ import Testing
                 """
             let made = try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
             expectEqual(made.status, 201)
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             expectEqual(made.headers[.location], "/v1/users/me")
-            #expect(!id.isEmpty)
+            expect(!id.isEmpty)
             expectEqual(made.json["username"], .string("Amelie"))
             expectEqual(made.json["roles"], .array([.string("donor")]))
             expectEqual(made.json["password"], .null)
-            #expect(!made.text.contains("long enough") && !made.text.contains("scrypt"))
+            expectNotContains(made.text, "long enough")
+            expectNotContains(made.text, "scrypt")
             let session = try await client.login("amelie", "long enough")
             expectEqual(session.status, 201)
-            let token = try #require(session.json["accessToken"].string)
+            let token = try require(session.json["accessToken"].string)
             let own = try await client.send(.get, "/v1/users/me", [.authorization: "Bearer \(token)"])
             expectEqual(own.status, 200)
             expectEqual(own.json, made.json)
             expectEqual(own.headers[.eTag], made.headers[.eTag])
-            let tag = try #require(own.headers[.eTag])
+            let tag = try require(own.headers[.eTag])
             let known = try await client.send(
                 .get,
                 "/v1/users/me",
                 [.authorization: "Bearer \(token)", .ifNoneMatch: tag]
             )
             expectEqual(known.status, 304)
-            #expect(known.text.isEmpty)
+            expectEmpty(known.text)
         }
     }
 
@@ -110,7 +111,7 @@ import Testing
                 let answer = try await client.send(.post, "/v1/users", headers, body: other)
                 expectEqual(answer.status, 422)
                 expectEqual(answer.code, "idempotency-key-reused")
-                #expect(!answer.text.contains(try #require(first.json["id"].string)))
+                #expect(!answer.text.contains(try require(first.json["id"].string)))
             }
             // These guesses share the login's failure limit, which is now exhausted.
             try await expectEqual(client.send(.post, "/v1/users", headers, body: other).status, 429)
@@ -172,7 +173,7 @@ import Testing
             expectEqual(answer.status, status)
             expectEqual(answer.code, code)
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
-            #expect(server.backend.contents.isEmpty)
+            expectEmpty(server.backend.contents)
         }
     }
 
@@ -217,7 +218,7 @@ import Testing
             let answer = try await client.send(.get, "/v1/users/me", as: user)
             expectEqual(answer.status, 503)
             expectEqual(answer.code, "no-leader")
-            #expect(answer.headers[.retryAfter] != nil)
+            expect(answer.headers[.retryAfter] != nil)
             // Operators can still log in.
             try await expectEqual(client.login("admin", "secret").status, 201)
             server.backend.failures = FailureOdds(unknownWithoutEffect: 1_000)
@@ -243,7 +244,7 @@ import Testing
             expectEqual(answer.json["tokenType"], .string("Bearer"))
             expectEqual(answer.json["expiresIn"], .int(600))
             expectEqual(answer.headers[.cacheControl], "no-store")
-            let next = try #require(answer.json["refreshToken"].string)
+            let next = try require(answer.json["refreshToken"].string)
             // A retry succeeds, because the response may have been lost.
             try await expectEqual(client.refresh(user.refreshToken).json["refreshToken"].string, next)
             server.advance(seconds: 11)
@@ -293,7 +294,7 @@ import Testing
             for _ in 0..<2 {
                 let answer = try await client.send(.delete, uri)
                 expectEqual(answer.status, 204)
-                #expect(answer.bytes.isEmpty)
+                expectEmpty(answer.bytes)
                 for session in [one, other] {
                     try await expectEqual(client.send(.get, "/v1/users/me", as: session).status, 401)
                     try await expectEqual(client.refresh(session.refreshToken).status, 401)
@@ -319,7 +320,7 @@ import Testing
         try await server.test { client async throws in
             let user = try await client.user("amelie")
             let admin = Actor(user: .init(1), roles: .admin)
-            _ = try await server.users.accounts.endSessions(of: .init(try #require(UInt64(user.id))), admin)
+            _ = try await server.users.accounts.endSessions(of: .init(try require(UInt64(user.id))), admin)
             try await expectEqual(client.refresh(user.refreshToken).status, 401)
             try await server.readRevocations()
             try await expectEqual(client.send(.get, "/v1/users/me", as: user).status, 401)
@@ -366,8 +367,8 @@ import Testing
         try await server.test { client async throws in
             let one = try await client.user("amelie")
             let other = try await client.user("berta")
-            let session = try #require(await server.tokens.caller(one.accessToken)?.session)
-            try await server.users.accounts.endSession(session, of: .init(try #require(UInt64(one.id))))
+            let session = try require(await server.tokens.caller(one.accessToken)?.session)
+            try await server.users.accounts.endSession(session, of: .init(try require(UInt64(one.id))))
             try await expectEqual(client.send(.get, "/v1/users/me", as: one).status, 200)
             try await server.readRevocations()
             try await expectEqual(client.send(.get, "/v1/users/me", as: one).status, 401)
@@ -375,14 +376,14 @@ import Testing
             // A view that is two seconds old is not trusted.
             let third = try await client.user("carla")
             server.advance(seconds: 2)
-            let ended = try #require(await server.tokens.caller(third.accessToken)?.session)
-            try await server.users.accounts.endSession(ended, of: .init(try #require(UInt64(third.id))))
+            let ended = try require(await server.tokens.caller(third.accessToken)?.session)
+            try await server.users.accounts.endSession(ended, of: .init(try require(UInt64(third.id))))
             try await expectEqual(client.send(.get, "/v1/users/me", as: third).status, 401)
             try await expectEqual(client.send(.get, "/v1/users/me", as: other).status, 200)
             server.backend.failures = .each(perMille: 1_000)
             let blind = try await client.send(.get, "/v1/users/me", as: other)
             expectEqual(blind.status, 503)
-            #expect(blind.headers[.retryAfter] != nil)
+            expect(blind.headers[.retryAfter] != nil)
             try await expectEqual(client.send(.get, "/v1/kv").status, 200)
             server.backend.failures = .none
             try await expectEqual(client.send(.get, "/v1/users/me", as: other).status, 200)
@@ -395,7 +396,7 @@ import Testing
         try await server.test { client async throws in
             let user = try await client.user("amelie")
             server.advance(seconds: 2)
-            let stored = try await server.users.accounts.user(.init(try #require(UInt64(user.id))))
+            let stored = try await server.users.accounts.user(.init(try require(UInt64(user.id))))
             let admin = Actor(user: .init(1), roles: .admin, session: nil)
             _ = try await server.users.accounts.setRoles(.donor, of: stored.record.id, ifVersion: stored.version, admin)
             try await expectEqual(client.send(.get, "/v1/users/me", as: user).status, 401)
@@ -406,8 +407,8 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
-            let session = try #require(await server.tokens.caller(user.accessToken)?.session)
-            try await server.users.accounts.endSession(session, of: .init(try #require(UInt64(user.id))))
+            let session = try require(await server.tokens.caller(user.accessToken)?.session)
+            try await server.users.accounts.endSession(session, of: .init(try require(UInt64(user.id))))
             let log = RevocationLog(Database(server.backend))
             try await server.readRevocations()
             try await server.users.revocations.sweep()
@@ -426,12 +427,12 @@ import Testing
             func status() async throws -> Int { try await client.send(.get, "/v1/kv").status }
             let file = try AccountFile([server.admin, server.user])
             try await expectEqual(status(), 200)
-            server.operators.replace(try #require(file.endingTokens(of: "admin")))
+            server.operators.replace(try require(file.endingTokens(of: "admin")))
             try await expectEqual(status(), 401)
-            let token = try #require(try await client.login("admin", "secret").json["accessToken"].string)
+            let token = try require(try await client.login("admin", "secret").json["accessToken"].string)
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status, 200)
             // The epoch is stored in the file, so it survives a restart.
-            let again = try AccountFile(text: try #require(file.endingTokens(of: "admin")).text)
+            let again = try AccountFile(text: try require(file.endingTokens(of: "admin")).text)
             server.operators.replace(again)
             try await expectEqual(client.send(.get, "/v1/kv", [.authorization: "Bearer \(token)"]).status, 200)
             server.operators.replace(try AccountFile([server.user]))
@@ -455,11 +456,11 @@ import Testing
         try await server.test { client async throws in
             let answer = try await client.send(.get, "/.well-known/jwks.json", [.authorization: ""])
             expectEqual(answer.status, 200)
-            let key = try #require(answer.json["keys"].array?.first)
+            let key = try require(answer.json["keys"].array?.first)
             expectEqual(key["kid"].string, server.keys.keys[0].id)
             expectEqual(key["kty"], .string("OKP"))
             expectEqual(key["crv"], .string("Ed25519"))
-            let x = try #require(key["x"].string.flatMap { Base64.decodeForAddresses($0) })
+            let x = try require(key["x"].string.flatMap { Base64.decodeForAddresses($0) })
             expectEqual(x, [UInt8](server.keys.keys[0].key.publicKey.rawRepresentation))
             expectEqual(key["d"], .null)
         }

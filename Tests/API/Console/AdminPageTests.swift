@@ -16,7 +16,7 @@ import Testing
                 ("payouts", "ledger"), ("moderation/users", "deliveries"), ("settings", "mail-test"),
                 ("settings", "checks"), ("cluster", "jobs"),
             ] {
-                #expect(start.contains(#"href="/console/\#(section)""#))
+                expectContains(start, #"href="/console/\#(section)""#)
                 expect(try await admin.open("/console/" + section).html.contains(#"href="/console/\#(page)""#))
             }
         }
@@ -50,16 +50,16 @@ import Testing
             let (ada, admin) = (Browser(client.client), Browser(client.client))
             try await ada.signUp("ada")
             let setup = try await ada.send(ada.open("/me/second-factor").form(), ["password": "password of ada"])
-            let secret = String(try #require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
+            let secret = String(try require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
             _ = try await ada.send(setup.form(), ["code": site.code(secret)])
 
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let form = try await admin.open("/console/moderation/users?q=ada").form()
             let unconfirmed = try await admin.send(form, ["step": "remove-second-factor"])
             expectEqual(unconfirmed.status, 422)
-            #expect(unconfirmed.text.contains("Remove the second factor"))
+            expectContains(unconfirmed.text, "Remove the second factor")
             let removed = try await admin.send(form, ["step": "remove-second-factor", "sure": "on"])
-            #expect(removed.text.contains("They have no second factor."))
+            expectContains(removed.text, "They have no second factor.")
             let gate = try await ada.open("/me")
             #expect(gate.address.hasPrefix("/sign-in"))
             expect(try await client.login("ada", "password of ada").json["accessToken"].string != nil)
@@ -73,7 +73,7 @@ import Testing
             let admin = Browser(scene.client.client)
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let page = try await admin.open("/console/deliveries?q=Vera%40example.org")
-            #expect(page.text.contains("Gift receipt Email"), "\(page.text)")
+            expectContains(page.text, "Gift receipt Email")
             for _ in 0..<2 { expect(try await admin.send(page.form()).text.contains("will be sent again")) }
             try await expectEqual(scene.mails().count, before + 1)
             expect(try await admin.open(page.address + "&status=failed").text.contains("No messages were found"))
@@ -87,10 +87,13 @@ import Testing
             try await site.runJobs()
             let admin = try await site.browser("admin", "secret")
             let all = try await admin.open("/console/deliveries")
-            #expect(all.text.contains("Gift receipt") && !all.text.contains("dora") && !all.html.contains(site.dora.id))
+            expectContains(all.text, "Gift receipt")
+            expectNotContains(all.text, "dora")
+            expectNotContains(all.html, site.dora.id)
             for recipient in ["dora", "dora%40example.org"] {
                 let text = try await admin.open("/console/deliveries?q=" + recipient).text
-                #expect(text.contains("Send again") && !text.contains("Gift receipt"))
+                expectContains(text, "Send again")
+                expectNotContains(text, "Gift receipt")
             }
         }
     }
@@ -128,13 +131,15 @@ import Testing
         try await Site.test { site async throws in
             try await site.runJobs()
             let balances = try await site.client.send(.get, "/v1/ledger/balances").json["items"].array ?? []
-            let fee = -(try #require(balances.first { $0["account"].string == "gateway-fees" }?["amount"].int))
+            let fee = -(try require(balances.first { $0["account"].string == "gateway-fees" }?["amount"].int))
             let amount = "$\(fee / 100).\(fee / 10 % 10)\(fee % 10)"
             let admin = try await site.browser("admin", "secret")
             expect(try await admin.open("/console/ledger").text.contains("causes and events. " + amount))
             expect(try await admin.open("/console/ledger/gateway-fees").text.contains(" " + amount))
             let clearing = try await admin.open("/console/ledger/gateway-clearing").text
-            #expect(clearing.contains(" $90.00") && clearing.contains("−" + amount) && !clearing.contains("dora"))
+            expectContains(clearing, " $90.00")
+            expectContains(clearing, "−" + amount)
+            expectNotContains(clearing, "dora")
             expect(try await admin.open("/console/ledger/commission").text.contains("There are no transfers."))
             try await expectEqual(admin.open("/console/ledger/wallets").status, 404)
         }

@@ -24,7 +24,8 @@ import Testing
             let berta = try await world.client.user("berta")
             let browser = try await world.browser(berta)
             let page = try await browser.open("/organize/new")
-            #expect(page.text.contains("Who is the money for?") && page.html.contains(#"href="/organizations/new""#))
+            expectContains(page.text, "Who is the money for?")
+            expectContains(page.html, #"href="/organizations/new""#)
             let home = try await browser.send(page.form(), ["name": "Boats"]).address
             let choir = try await world.create("/v1/organizations", #"{"name": "Choir"}"#, as: berta)
             expect(try await browser.open(home + "/edit").html.contains("href=\"\(home)/move\""))
@@ -71,7 +72,8 @@ import Testing
             let own = try await world.create("/v1/events", doors)
             let foreign = try await world.personalCause("Boats", of: world.owner)
             let page = try await world.browser(world.owner).open("/causes/\(world.event)").html
-            #expect(page.contains("to-\(own)") && !page.contains("to-\(foreign)"))
+            expectContains(page, "to-\(own)")
+            expectNotContains(page, "to-\(foreign)")
         }
     }
 }

@@ -23,7 +23,7 @@ import Testing
 
     @Test func aDownVoterLeavesNoMargin() {
         let view = view(voters: [1, 2, 3])
-        #expect(view.lead.contains("no other node may stop"))
+        expectContains(view.lead, "no other node may stop")
         expectEqual(view.advice?.contains("galactl node replace"), true)
     }
 

@@ -20,7 +20,7 @@ import Testing
             let first = try await client.send(.get, path)
             expectEqual(first.json["value"].string, "run")
             expectNil(first.json["changedAt"].string)
-            let tag = try #require(first.headers[.eTag])
+            let tag = try require(first.headers[.eTag])
             let body = #"{"value": "hold", "comment": "A copy"}"#
             try await expectEqual(client.send(.put, path, body: body).status, 428)
             let held = try await client.send(.put, path, [.ifMatch: tag], body: body)
@@ -86,7 +86,7 @@ import Testing
     @Test func theListHasEverySettingOnceAndEachDefaultKeepsItsRule() async throws {
         let server = try await TestServer()
         let declared = server.platform.configuration.settings.all
-        for setting in declared { #expect(setting.normalized(setting.encodedDefault) != nil, "\(setting.name)") }
+        for setting in declared { expect(setting.normalized(setting.encodedDefault) != nil, "\(setting.name)") }
         let names = try await server.test { client async throws in
             var names: [String] = []
             var cursor: String? = ""
@@ -137,7 +137,7 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/users", [.authorization: ""], body: common).status, 422)
         }
         let (platform, registry) = (server.platform, server.platform.registry)
-        #expect(platform.policy.listsApprovedOnly)
+        expect(platform.policy.listsApprovedOnly)
         expectEqual(platform.policy.declinesPerAddress, 4)
         expectEqual(platform.payments.cardTesting.perUser, 3)
         expectEqual(platform.payments.answerTime, .seconds(9))
@@ -176,7 +176,9 @@ import Testing
             try await world.runJobs(after: .seconds(5))
             for path in ["/v1/config", "/v1/config/history"] {
                 let text = try await client.send(.get, path).text
-                #expect(text.contains("debug") && !text.contains("Zelda") && !text.contains("changedBy"), "\(text)")
+                expectContains(text, "debug")
+                expectNotContains(text, "Zelda")
+                expectNotContains(text, "changedBy")
             }
         }
     }

@@ -37,12 +37,14 @@ import Testing
         try await Site.test { site async throws in
             let admin = try await site.browser("admin", "secret")
             let checks = try await admin.open("/console/checks")
-            #expect(checks.text.contains("Backup There is no backup") && checks.text.contains("Feature level"))
+            expectContains(checks.text, "Backup There is no backup")
+            expectContains(checks.text, "Feature level")
             let kind = Incident.Kind("flood", .failure, title: "The cellar is flooded", remedy: "Call a plumber.")
             await site.server.platform.notifications.incidents.raise(kind, "A pipe has burst")
             let overview = try await admin.open("/console").text
-            #expect(overview.contains("Waiting for you The cellar is flooded A pipe has burst. Call a plumber."))
-            #expect(overview.contains("Backup There is no backup") && !overview.contains("Feature level"))
+            expectContains(overview, "Waiting for you The cellar is flooded A pipe has burst. Call a plumber.")
+            expectContains(overview, "Backup There is no backup")
+            expectNotContains(overview, "Feature level")
 
             expect(try await !admin.open("/console/checks").text.contains("plumber"))
             expect(try await admin.send(checks.form()).text.contains("plumber"))
@@ -56,8 +58,9 @@ import Testing
             site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
             let page = try await admin.open("/console")
             expectEqual(page.status, 200)
-            #expect(page.text.contains("One partition cannot be reached"))
-            #expect(page.text.contains("have not been checked yet") && !page.text.contains("Nothing is waiting"))
+            expectContains(page.text, "One partition cannot be reached")
+            expectContains(page.text, "have not been checked yet")
+            expectNotContains(page.text, "Nothing is waiting")
             expect(try await admin.open("/console/checks").text.contains("Most checks cannot run"))
         }
     }
@@ -82,7 +85,7 @@ import Testing
             var ids: [String] = []
             for isCancelled in [true, false, true] {
                 let made = try await site.post("/v1/events/\(site.event)/payouts", body, as: site.olga)
-                let id = try #require(made.json["id"].string)
+                let id = try require(made.json["id"].string)
                 ids.append(id)
                 guard isCancelled else { continue }
                 try await expectEqual(site.client.send(.post, "/v1/payouts/\(id)/cancel", as: site.olga).status, 200)
@@ -107,7 +110,7 @@ import Testing
     }
 
     @Test func slowChecksContinueAndRunOnceInFiveMinutes() async throws {
-        let now = NIOLockedValueBox(try #require(Instant(rfc3339: "2031-09-20T16:00:00Z")))
+        let now = NIOLockedValueBox(try require(Instant(rfc3339: "2031-09-20T16:00:00Z")))
         let (runs, gate) = (NIOLockedValueBox(0), AsyncStream.makeStream(of: Int.self))
         let cache = SetupCheckCache(
             now: { now.withLockedValue { $0 } },
@@ -127,7 +130,7 @@ import Testing
     }
 
     @Test func findingsShowFailuresFirstWithLocalTimesAndWithoutIDs() throws {
-        let time = try #require(Instant(rfc3339: "2031-09-20T16:00:00Z"))
+        let time = try require(Instant(rfc3339: "2031-09-20T16:00:00Z"))
         let rows = FindingRow.rows([
             SetupCheck("a", .ok, "site.url is set"), SetupCheck("b", .warning, "complete /organizations/17/profile"),
             SetupCheck("c", .failed, "made \(time), too long ago"),

@@ -16,7 +16,7 @@ import Testing
     ]
 
     private static func link(_ world: CharityWorld) async throws -> String {
-        try #require(try await world.client.send(.post, "/v1/site/setup-link").json["path"].string)
+        try require(try await world.client.send(.post, "/v1/site/setup-link").json["path"].string)
     }
 
     @Test func oneFormMakesTheSiteACharitysWithAListedCause() async throws {
@@ -31,16 +31,17 @@ import Testing
             }
             let refused = try await browser.send(form, Self.typed)
             expectEqual(refused.status, 409)
-            #expect(refused.text.contains("Roofs"))
+            expectContains(refused.text, "Roofs")
             try await expectEqual(world.post("/v1/events/\(world.event)/close", "{}").status, 200)
 
             let cause = try await browser.send(form, Self.typed)
             #expect(cause.address.hasPrefix("/causes/") && cause.text.contains("£5,000"), "\(cause.text)")
             try await expectEqual(browser.send(form, Self.typed).address, cause.address)
             let start = try await Browser(world.client.client).open("/?q=floor").html
-            #expect(start.contains("A new floor") && start.contains("Village Hall</title>"))
+            expectContains(start, "A new floor")
+            expectContains(start, "Village Hall</title>")
             let site = await world.server.platform.siteIdentity()
-            #expect(site.isCharity)
+            expect(site.isCharity)
             expectEqual(site.owner?.profile.color?.description, "#aa2200")
             expectEqual(site.owner?.profile.taxYearStart.description, "04-06")
             try await expectEqual(browser.open("/organize/new").form().fields["currency"], "GBP")

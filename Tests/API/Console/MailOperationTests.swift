@@ -16,7 +16,7 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) struct MailOperationTests {
     private static func mailCheck(_ client: TestServer.Client) async throws -> ReadJSON {
         let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array ?? []
-        return try #require(checks.first { $0["name"].string == "mail" })
+        return try require(checks.first { $0["name"].string == "mail" })
     }
 
     @Test func doctorAndMetricsSayWhyMailWaitsOnEveryNode() async throws {
@@ -32,7 +32,8 @@ import Testing
             expectEqual(check["status"].string, "failed")
             expectEqual(check["detail"].string?.contains(shown), true)
             let metrics = try await site.client.send(.get, "/metrics").text
-            #expect(metrics.contains(#"gala_mail_waiting{reply="554 5.7.1"} 1"#) && !metrics.contains("dora@"))
+            expectContains(metrics, #"gala_mail_waiting{reply="554 5.7.1"} 1"#)
+            expectNotContains(metrics, "dora@")
             let otherNode = MailMonitor(site.server.platform.notifications.mailDiagnostics)
             expect(await otherNode.check().detail.contains(shown))
 

@@ -21,7 +21,7 @@ import Testing
     @Test func aHiddenEventIsOnNoRouteListOrPage() async throws {
         try await Site.test { site async throws in
             let (client, path) = (site.client, "/v1/events/\(site.event)")
-            let before = try #require(try await client.send(.get, path + "/totals").json["at"].string)
+            let before = try require(try await client.send(.get, path + "/totals").json["at"].string)
             for _ in 0..<2 { try await expectEqual(client.send(.post, path + "/hide").json["hidden"], .bool(true)) }
             let parts = [
                 "", "/totals", "/totals?at=\(before)", "/donations", "/ticket-types",
@@ -150,7 +150,7 @@ import Testing
             #expect(signIn.address.hasPrefix("/sign-in"))
             let refused = try await browser.send(signIn.form(), ["username": "dora", "password": dora.password])
             expectEqual(refused.status, 403)
-            #expect(refused.text.contains("This account is blocked"))
+            expectContains(refused.text, "This account is blocked")
             try await expectEqual(
                 client.send(.get, "/v1/moderation/blocked-users").json["items"][0]["userId"].string,
                 dora.id
@@ -186,12 +186,12 @@ import Testing
             for (step, result) in [("approve", "is approved"), ("hide", "Show it again"), ("close", "Closed")] {
                 page = try await admin.send(page.form(), ["step": step])
                 expectEqual(page.status, 200, "\(page.text)")
-                #expect(page.text.contains(result), "\(page.text)")
+                expectContains(page.text, result)
             }
             expect(try await admin.open("/console/moderation?only=hidden&q=well").text.contains("Tamale"))
             expect(try await admin.open("/console/moderation/users?q=nobody").text.contains("There is no user nobody"))
             page = try await admin.send(admin.open("/console/moderation/users?q=Dora").form(), ["step": "block"])
-            #expect(page.text.contains("Unblock"))
+            expectContains(page.text, "Unblock")
             try await expectEqual(site.client.send(.get, "/v1/users/me", as: site.dora).status, 401)
             expect(try await admin.open("/console/moderation/users").text.contains("dora"))
         }

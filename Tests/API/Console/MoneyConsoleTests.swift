@@ -38,7 +38,7 @@ import Testing
                 _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
                 let (organizer, donor) = (try await client.user("olga"), try await client.user("dora"))
                 let body = #"{"name": "A <well>", "currency": "USD"}"#
-                let event = try #require(
+                let event = try require(
                     try await client.send(.post, "/v1/events", as: organizer, body: body).json["id"].string
                 )
                 try await script(
@@ -81,7 +81,7 @@ import Testing
         func requestPayout(_ amount: Int) async throws -> String {
             let body = #"{"from": "gifts", "amount": \#(amount), "bankAccount": "DE89370400440532013000"}"#
             let answer = try await post("/v1/events/\(event)/payouts", as: organizer, body)
-            return "/console/payouts/" + (try #require(answer.json["id"].string, "\(answer.text)"))
+            return "/console/payouts/" + (try require(answer.json["id"].string, "\(answer.text)"))
         }
 
         func submit(_ address: String, _ fields: [String: String]) async throws -> Browser.Window {
@@ -97,7 +97,7 @@ import Testing
                 secret: CardSettings.secret,
                 at: WallClock.now() / 1_000 + 290
             )
-            let name = try #require(HTTPField.Name("Stripe-Signature"))
+            let name = try require(HTTPField.Name("Stripe-Signature"))
             let headers: HTTPFields = [name: signature, .contentType: "application/json", .authorization: ""]
             try await expectEqual(client.send(.post, "/v1/gateway/callbacks", headers, body: body).status, 200)
         }
@@ -108,7 +108,7 @@ import Testing
         }
 
         func raised() async throws -> Int64 {
-            try await server.platform.causes.totals(of: #require(EventID(event))).raised.amount
+            try await server.platform.causes.totals(of: require(EventID(event))).raised.amount
         }
     }
 
@@ -133,7 +133,7 @@ import Testing
             let answer = try await site.give(1_000)
             expectEqual(answer.status, 503)
             expectEqual(answer.code, "gateway-unavailable")
-            #expect(site.world.charges().isEmpty)
+            expectEmpty(site.world.charges())
             try await expectEqual(site.check("mode"), "failed")
             expect(try await site.client.send(.get, "/metrics").text.contains("gala_gateway_mode_mismatch 1"))
             expect(try await site.admin.open("/console/test-money").text.contains("start a new cluster"))
@@ -163,8 +163,8 @@ import Testing
             let form = try await browser.open("/me/wallet").form("/me/wallet")
             let page = try await browser.send(form, ["amount": "20", "currency": "USD", "card": "tok_ok"])
             expectEqual(page.status, 429, "\(page.text)")
-            #expect(page.text.contains("Too many cards were declined"), "\(page.text)")
-            #expect(site.world.charges().isEmpty)
+            expectContains(page.text, "Too many cards were declined")
+            expectEmpty(site.world.charges())
         }
     }
 
@@ -198,11 +198,11 @@ import Testing
             let checkout = #"{"type": "checkout", "returnUrl": "https://example.org/back"}"#
             try await expectEqual(site.give(500, checkout).status, 202)
             let payments = site.server.platform.payments
-            let donor = try #require(UserID(site.donor.id))
-            let payment = try #require(
+            let donor = try require(UserID(site.donor.id))
+            let payment = try require(
                 try await payments.history(of: donor, PageRequest()).items.first
             ).record
-            let ledger = try #require(try await payments.ledger.id())
+            let ledger = try require(try await payments.ledger.id())
             let intent =
                 #"{"id": "pi_none", "metadata": {"gala_payment": "\#(payment.id)", "gala_ledger": "\#(ledger)"}}"#
             for number in [1, 2, 3, 4, 5, 6, 7, 8, 9, 9, 1] {
@@ -225,14 +225,14 @@ import Testing
                 as: site.donor,
                 #"{\#(gift), "interval": "weekly", \#(source)}"#
             )
-            let first = try #require(site.world.sessions().last)
+            let first = try require(site.world.sessions().last)
             #expect(site.world.pay(session: first.id))
-            let payment = try #require(first.parameters.metadata["payment"].flatMap { PaymentID($0) })
+            let payment = try require(first.parameters.metadata["payment"].flatMap { PaymentID($0) })
             try await site.server.platform.payments.heard(ofSession: first.id, payment: payment)
-            let path = try #require(made.headers[.location]) + "/card"
+            let path = try require(made.headers[.location]) + "/card"
             try await expectEqual(site.post(path, as: site.donor, "{\(source)}").status, 202)
-            let metadata = try #require(site.world.sessions().last).parameters.metadata
-            let (reference, ledger) = (try #require(metadata["reference"]), try #require(metadata["ledger"]))
+            let metadata = try require(site.world.sessions().last).parameters.metadata
+            let (reference, ledger) = (try require(metadata["reference"]), try require(metadata["ledger"]))
             let setup =
                 #"{"id": "seti_1", "metadata": {"gala_reference": "\#(reference)", "gala_ledger": "\#(ledger)"}}"#
             for number in [1, 2, 3, 4, 5, 6, 7, 8, 9, 9, 1] {
@@ -254,13 +254,13 @@ import Testing
             )
             var state = LedgerMonitor.State()
             await monitor.round(&state)
-            let intent = try #require(site.world.charges().first).id
+            let intent = try require(site.world.charges().first).id
             site.world.refundInDashboard(intent, amount: 4_000)
             try await site.callBack("charge.refunded", #"{"id": "ch_1", "payment_intent": "\#(intent)"}"#)
             try await expectEqual(site.raised(), 6_000)
 
-            let usd = try #require(Currency("USD"))
-            let payout = try #require(site.world.payOut(usd))
+            let usd = try require(Currency("USD"))
+            let payout = try require(site.world.payOut(usd))
             await monitor.round(&state)
             try await expectEqual(site.client.send(.get, "/v1/ledger/reconciliation").json["transactions"].int, 1)
             try await site.callBack("payout.paid", #"{"id": "\#(payout)"}"#)
@@ -273,10 +273,11 @@ import Testing
     @Test func anUnmatchedChargeShowsEverywhereUntilItIsAccepted() async throws {
         try await Site.run(.test) { site in
             try await site.give(10_000)
-            let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try #require(Currency("USD")))
+            let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try require(Currency("USD")))
             let intent = site.world.chargeForeign(Money(700, usd), payment: PaymentID(987_654), ledger: ledger)
             let page = try await site.submit("/console/reconciliation", [:])
-            #expect(page.text.contains(intent) && page.text.contains("$7.00"), "\(page.text)")
+            expectContains(page.text, intent)
+            expectContains(page.text, "$7.00")
             try await expectEqual(site.check("reconciliation"), "failed")
             expect(
                 try await site.client.send(.get, "/metrics").text.contains(
@@ -302,7 +303,7 @@ import Testing
     @Test(arguments: [false, true]) func anAdminAssignsOrRefundsUnmatchedCharges(usesPage: Bool) async throws {
         try await Site.run(.test) { site in
             try await site.give(10_000)
-            let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try #require(Currency("USD")))
+            let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try require(Currency("USD")))
             let kept = site.world.chargeForeign(Money(700, usd), payment: PaymentID(987_654), ledger: ledger)
             let returned = site.world.chargeForeign(Money(900, usd), payment: PaymentID(987_655), ledger: ledger)
             expect(try await site.submit("/console/reconciliation", [:]).html.contains("?charge=\(kept)"))
@@ -312,7 +313,7 @@ import Testing
                 expect(try await site.admin.open(page + kept).html.contains(option))
                 expect(try await !site.admin.open(page + kept + "&q=nothing").html.contains(option))
                 let refused = try await site.submit(page + kept, fields)
-                #expect(refused.text.contains("the payer of this charge is not known"), "\(refused.text)")
+                expectContains(refused.text, "the payer of this charge is not known")
                 _ = try await site.admin.send(refused.form(), fields.merging(["email": "ada@example.org"]) { $1 })
                 expect(try await site.submit(page + returned, ["step": "refund"]).text.contains("There are none."))
             } else {
@@ -336,13 +337,13 @@ import Testing
         try await Site.run(.live) { site in
             site.server.backend.level = 2
             let key = RequestKey(
-                caller: try #require(UserID(site.donor.id)),
+                caller: try require(UserID(site.donor.id)),
                 route: "POST /x",
                 key: "k",
                 fingerprint: []
             )
             _ = try await TopUps(site.server.platform.services, gateway: SandboxGateway())
-                .take(Money(100_000_000, #require(Currency("USD"))), from: "tok_ok", once: key) { _ in
+                .take(Money(100_000_000, require(Currency("USD"))), from: "tok_ok", once: key) { _ in
                     RecordedResponse(status: 201, content: [])
                 }
             try await site.give(100_000_000, #"{"type": "wallet"}"#)
@@ -355,10 +356,8 @@ import Testing
             try await expectEqual(site.check("test-money"), "warning")
 
             let done = try await site.submit("/console/test-money", ["decision": "write-off"])
-            #expect(
-                done.text.contains("The sum was written off.") && done.text.contains("$1,000,000.00"),
-                "\(done.text)"
-            )
+            expectContains(done.text, "The sum was written off.")
+            expectContains(done.text, "$1,000,000.00")
             expect(try await !site.admin.open(payout).text.contains("built-in gateway"))
             try await expectEqual(site.client.send(.post, "/v1/ledger/test-money/write-off").status, 200)
             try await expectEqual(site.client.send(.post, "/v1/ledger/test-money/accept").code, "illegal-transition")
@@ -370,7 +369,7 @@ import Testing
             try await site.give(10_000)
             let (rejected, paid) = (try await site.requestPayout(1_000), try await site.requestPayout(9_000))
             let queue = try await site.admin.open("/console/payouts")
-            #expect(queue.text.contains("for A <well> Requested by olga"), "\(queue.text)")
+            expectContains(queue.text, "for A <well> Requested by olga")
             try await expectEqual(site.submit(rejected, ["step": "reject"]).status, 422)
             expect(try await site.submit(rejected, ["step": "reject", "reason": "Twice"]).text.contains("Rejected"))
             expect(try await site.submit(paid, ["step": "approve"]).text.contains("To be transferred"))
@@ -378,7 +377,7 @@ import Testing
             expect(try await site.submit(paid, ["step": "pay", "bankReference": "SEPA-1"]).text.contains("SEPA-1"))
             expect(try await site.admin.open("/console/payouts").text.contains("There are none."))
 
-            site.world.dispute(try #require(site.world.charges().first).id)
+            site.world.dispute(try require(site.world.charges().first).id)
             _ = try await site.client.send(.post, "/v1/ledger/reconciliation")
             let debt = "/console/debts/events/\(site.event)/USD"
             expect(try await site.admin.open("/console/debts").html.contains(debt))
@@ -389,10 +388,8 @@ import Testing
             }
             expect(try await site.admin.open(debt).text.contains("owes $50.00"))
             let settled = try await site.submit(debt, ["reason": "Insolvent"])
-            #expect(
-                settled.text.contains("Nobody owes anything.") && settled.text.contains("Written off"),
-                "\(settled.text)"
-            )
+            expectContains(settled.text, "Nobody owes anything.")
+            expectContains(settled.text, "Written off")
         }
     }
 
@@ -404,7 +401,7 @@ import Testing
                 #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#
             )
             try await site.give(5_000, #"{"type": "wallet"}"#)
-            site.world.dispute(try #require(site.world.charges().first).id)
+            site.world.dispute(try require(site.world.charges().first).id)
             _ = try await site.client.send(.post, "/v1/ledger/reconciliation")
             site.server.advance(seconds: 1)
             let platform = site.server.platform
@@ -413,7 +410,7 @@ import Testing
             let payout = try await site.requestPayout(5_000)
             let refused = try await site.submit(payout, ["step": "approve"])
             expectEqual(refused.status, 409, "\(refused.text)")
-            #expect(refused.text.contains("Override the warning"), "\(refused.text)")
+            expectContains(refused.text, "Override the warning")
             expect(
                 try await site.submit(payout, ["step": "approve", "override": "on"]).text.contains("To be transferred")
             )

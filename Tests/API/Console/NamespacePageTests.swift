@@ -22,7 +22,7 @@ import Testing
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let created = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
             expectEqual(created.address, Self.home)
-            #expect(created.text.contains("0 bytes of 1 GiB"))
+            expectContains(created.text, "0 bytes of 1 GiB")
             try await script(admin, server.platform.namespaces.open("shop"), server, client)
         }
     }
@@ -31,14 +31,14 @@ import Testing
     func escapedBytesAreVisibleAndReadBack(bytes: [UInt8]) {
         let text = ByteText.escaped(bytes)
         expectEqual(ByteText.unescaped(text), bytes)
-        #expect([#"a\\xff ü\xe2\x80\xae\x0a"#, #"\xff\\x\xe4\x00"#].contains(text))
+        expectContains([#"a\\xff ü\xe2\x80\xae\x0a"#, #"\xff\\x\xe4\x00"#], text)
     }
 
     @Test func limitsAreCheckedAndAFullNamespaceIsReported() async throws {
         try await withShop { admin, shop, server, client in
             let again = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
             expectEqual(again.status, 409)
-            #expect(again.text.contains("A namespace with this name exists."))
+            expectContains(again.text, "A namespace with this name exists.")
             let form = try await admin.open(Self.home).form()
             for quota in ["1023", "1.5 GiB", "9999999999 TiB", ""] {
                 expect(try await admin.send(form, ["quota": quota]).text.contains("Must be from 1 KiB"))
@@ -57,10 +57,12 @@ import Testing
             for byte in UInt8(200)...255 { try await shop.keys.put(Array("<b>".utf8), at: [0xFF, byte]) }
             try await shop.keys.put([0], at: Array("other".utf8))
             let first = try await admin.open(Self.home + "/keys?prefix=%5Cxff")
-            #expect(first.text.contains(#"\xff\xc8 <b> 3 bytes"#) && !first.text.contains("other"))
-            let more = try #require(first.html.firstMatch(of: #/href="([^"]*)">More/#)?.1)
+            expectContains(first.text, #"\xff\xc8 <b> 3 bytes"#)
+            expectNotContains(first.text, "other")
+            let more = try require(first.html.firstMatch(of: #/href="([^"]*)">More/#)?.1)
             let second = try await admin.open(Browser.unescaped(String(more))).text
-            #expect(second.contains(#"\xff\xfa"#) && !second.contains(#"\xff\xf9"#))
+            expectContains(second, #"\xff\xfa"#)
+            expectNotContains(second, #"\xff\xf9"#)
             expect(try await admin.open(Self.home + "/keys?key=other").text.contains(#"\x00"#))
             try await expectEqual(admin.open(Self.home + "/keys?key=missing").status, 404)
         }
@@ -77,7 +79,7 @@ import Testing
 
             try await shop.keys.put([], at: Array("worker".utf8), lifetime: .lease(lease))
             let page = try await admin.open(Self.home + "/leases/\(lease)")
-            #expect(page.text.contains("worker"))
+            expectContains(page.text, "worker")
             expect(try await admin.send(page.form()).text.contains("There are none."))
             try await expectNil(shop.lockState(name))
         }
@@ -88,13 +90,13 @@ import Testing
             let (form, typed) = (try await admin.open(Self.home + "/api-keys").form(), ["name": "a", "access": "read"])
             let issued = try await admin.send(form, typed)
             expectEqual(issued.headers[.cacheControl], "no-store")
-            let secret = String(try #require(issued.html.firstMatch(of: #/id="secret">([^<]*)/#)?.1))
+            let secret = String(try require(issued.html.firstMatch(of: #/id="secret">([^<]*)/#)?.1))
             let again = try await admin.send(form, typed)
             expectEqual(again.status, 422)
-            #expect(!again.html.contains(secret))
+            expectNotContains(again.html, secret)
             let headers: HTTPFields = [.authorization: "Bearer \(secret)"]
             try await expectEqual(client.send(.get, "/v1/namespaces/shop", headers).status, 200)
-            let revocation = String(try #require(again.html.firstMatch(of: #/action="([^"]*revoke)"/#)?.1))
+            let revocation = String(try require(again.html.firstMatch(of: #/action="([^"]*revoke)"/#)?.1))
             expect(try await admin.send(again.form(revocation)).text.contains("There are none."))
             try await expectEqual(client.send(.get, "/v1/namespaces/shop", headers).status, 401)
         }

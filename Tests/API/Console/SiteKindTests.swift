@@ -22,7 +22,7 @@ import Testing
             expect(try await world.ownSite(expecting: 409).text.contains("holds money"))
             try await expectEqual(world.siteKind, "platform")
 
-            let payout = try #require(try await world.askForPayout(1_000, of: cause, as: berta).json["id"].string)
+            let payout = try require(try await world.askForPayout(1_000, of: cause, as: berta).json["id"].string)
             try await world.ownSite()
             try await expectEqual(world.siteKind, "charity")
             try await expectEqual(world.client.send(.post, "/v1/payouts/\(payout)/approve", body: "{}").status, 200)
@@ -64,7 +64,7 @@ import Testing
 
     @Test func aDeficitInOneFundIsNotCountedAsBanked() async throws {
         let database = try await TestServer().platform.services.database
-        let (event, currency) = (EventID(5), try #require(Currency("USD")))
+        let (event, currency) = (EventID(5), try require(Currency("USD")))
         _ = try await database.transact { txn in
             try txn.add(1_000, to: LedgerKeys.balance(of: .cause(event), currency, in: Home(of: event)).bytes)
             try txn.add(-30, to: LedgerKeys.balance(of: .eventSales(event), currency).bytes)
@@ -78,10 +78,10 @@ import Testing
     @Test func anEventCreatedDuringThePreparationStopsTheChange() async throws {
         try await CharityWorld.run { world in
             let (services, value) = (world.server.platform.services, SettingValue.text(world.organization))
-            let hook = try #require(Setting.siteOrganization.hook)
+            let hook = try require(Setting.siteOrganization.hook)
             try await hook.prepare(for: value, services)
             _ = try await world.personalCause("Boats", of: world.owner)
-            let error = await #expect(throws: DomainError.self) {
+            let error = await expectThrows(DomainError.self) {
                 _ = try await services.database.transact { try await hook.apply(value, by: nil, in: $0) }
             }
             expectEqual(error?.code, "other-organizers")
@@ -154,7 +154,7 @@ import Testing
             // The platform pays this refund, so it comes out of later income.
             try await world.create("/v1/donations/\(early)/refunds", "{}")
             for _ in 0..<2 { try await world.fund(cause: world.event) }
-            let outlook = try await world.server.platform.payouts.outlook(of: #require(EventID(world.event)))
+            let outlook = try await world.server.platform.payouts.outlook(of: require(EventID(world.event)))
             expectEqual(outlook.payableGifts, 1_000)
             expectEqual(outlook.banked, 1_000)
             try await expectEqual(world.askForPayout(1_001, of: world.event).code, "insufficient-funds")
@@ -166,7 +166,7 @@ import Testing
         try await CharityWorld.run { world in
             try await world.ownSite()
             try await world.fund(cause: world.event)
-            let payout = try #require(try await world.askForPayout(400, of: world.event).json["id"].string)
+            let payout = try require(try await world.askForPayout(400, of: world.event).json["id"].string)
             try await expectEqual(world.ownSite(false, expecting: 409).code, "payouts-open")
             try await expectEqual(world.client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#).status, 200)
             try await expectEqual(world.siteKind, "charity")
@@ -199,7 +199,7 @@ import Testing
                 ("/refunds", "Ask within a month."),
             ]
             for (path, text) in pages {
-                #expect(start.contains("href=\"\(path)\""))
+                expectContains(start, "href=\"\(path)\"")
                 expect(try await visitor.open(path).text.contains(text))
             }
             try await expectEqual(world.siteKind, "platform")
@@ -230,7 +230,7 @@ import Testing
     }
 
     @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {
-        let (passing, failing) = (try #require(BrandColor("#767676")), try #require(BrandColor("#777777")))
+        let (passing, failing) = (try require(BrandColor("#767676")), try require(BrandColor("#777777")))
         expectEqual(passing.darkened(), passing)
         #expect(failing.darkened() != failing)
         expectEqual(BrandColor("#FFFF00")?.darkened().description, "#7a7a00")

@@ -53,7 +53,7 @@ import Testing
     @Test func noPageLinksToTheSite() async throws {
         try await Self.server().test { client async throws in
             let user = #"{"username": "ada", "password": "a long password", "name": "Ada", "email": "a@example.org"}"#
-            let id = try #require(await client.send(.post, "/v1/users", body: user).json["id"].string)
+            let id = try require(await client.send(.post, "/v1/users", body: user).json["id"].string)
             let roles = #"{"roles": ["donor", "admin"]}"#
             let tag = try await client.send(.get, "/v1/users/\(id)").response.headers[.eTag] ?? ""
             try await expectEqual(client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: roles).status, 200)

@@ -58,7 +58,7 @@ import Testing
                 [paid.json["id"].string]
             )
             try await expectEqual(api.list("id", "/v1/wallet/entries?kind=ticket-sale", as: api.rita), [])
-            let transaction = try #require(try await api.list("id", "/v1/wallet/entries", as: api.rita).first)
+            let transaction = try require(try await api.list("id", "/v1/wallet/entries", as: api.rita).first)
             try await expectEqual(
                 api.get("/v1/transactions/\(transaction)", as: api.rita).json["kind"].string,
                 "order-tax"
@@ -67,7 +67,7 @@ import Testing
             expectEqual(promo?["used"].int, 150)
             expectEqual(promo?["remaining"].int, 750)
 
-            let path = "/v1/invoices/" + (try #require(paid.json["invoiceId"].string))
+            let path = "/v1/invoices/" + (try require(paid.json["invoiceId"].string))
             let invoice = try await api.get(path, as: api.rita).json
             expectEqual(invoice["number"].string?.hasSuffix("-000001"), true)
             expectEqual(invoice["paidBy"].string, "wallet")
@@ -79,7 +79,7 @@ import Testing
             let refund = try await api.post(order + "/refunds", as: api.mia, #"{"amount": 659}"#)
             expectEqual(refund.status, 201)
             expectEqual(refund.json["creditNote"]["bill"]["total"].int, 659)
-            try await expectEqual(api.get(#require(refund.headers[.location]), as: api.mia).json["to"].string, "wallet")
+            try await expectEqual(api.get(require(refund.headers[.location]), as: api.mia).json["to"].string, "wallet")
             try await expectEqual(api.post(order + "/refunds", as: api.mia).json["amount"].int, 1_000)
             try await expectEqual(Self.balance(api), 0)
             try await expectEqual(
@@ -106,7 +106,7 @@ import Testing
                 try await expectEqual(api.ask(service, #", "promoCode": "\#(code)""#).status, status)
             }
             let ended = try await api.client.send(.post, "/v1/dispatch/promo-codes/end", body: #"{"code": "b"}"#)
-            #expect(ended.json["endsAt"].string != nil)
+            expect(ended.json["endsAt"].string != nil)
             expectEqual(ended.json["reserved"].int, 1)
             try await expectEqual(api.ask(service, #", "promoCode": "B""#).code, "unknown-promo-code")
         }
@@ -145,7 +145,7 @@ import Testing
             expectEqual(begun.json["status"].string, "processing")
             expectEqual(begun.headers[.location], order)
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
-            let url = try #require(begun.json["nextAction"]["url"].string)
+            let url = try require(begun.json["nextAction"]["url"].string)
             #expect(sandbox.pay(session: url, method: "paypal", at: now))
             try await api.pass(seconds: 10)
             let closed = try await api.get(order, as: api.rita).json
@@ -200,7 +200,7 @@ import Testing
                 return try await api.post("/v1/associates/me/payouts", as: api.alan, body)
             }
             try await expectEqual(request(1_476).code, "insufficient-funds")
-            let first = try #require(try await request(1_475).headers[.location])
+            let first = try require(try await request(1_475).headers[.location])
             try await expectEqual(api.get(first, as: api.mia).status, 404)
             try await expectEqual(
                 api.client.send(.get, "/v1/payouts").json["items"].array?.first?["from"].string,
@@ -213,8 +213,8 @@ import Testing
             try await api.post(Self.unpaid(api) + "/cash", as: api.alan, #"{"received": true}"#)
             try await expectEqual(api.client.send(.post, first + "/approve", body: "{}").code, "payout-uncovered")
             try await expectEqual(api.post(first + "/cancel", as: api.alan).json["status"].string, "cancelled")
-            let rest = try #require(try await Self.balance(api))
-            let second = try #require(try await request(rest).headers[.location])
+            let rest = try require(try await Self.balance(api))
+            let second = try require(try await request(rest).headers[.location])
             try await expectEqual(api.client.send(.post, second + "/approve", body: "{}").status, 200)
             try await expectEqual(
                 api.client.send(.post, second + "/pay", body: #"{"bankReference": "R1"}"#).status,
@@ -225,7 +225,8 @@ import Testing
             expect(try await api.list("kind", "/v1/notifications", as: api.alan).contains("earnings-paid"))
 
             let export = try await api.get("/v1/users/me/export", as: api.alan).text
-            #expect(export.contains("DE02 1203") && export.contains("order-commission"))
+            expectContains(export, "DE02 1203")
+            expectContains(export, "order-commission")
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
             try await api.pass(seconds: 60)
             try await expectEqual(api.client.send(.get, first).json["bankAccount"].string, "[deleted]")
@@ -261,20 +262,23 @@ import Testing
             // U+0600 forms one character with the `<` that follows it.
             let body =
                 #"{"name": "\u0600<b>Song & \"dance\"", "currency": "USD", "zones": \#(DispatchAPI.zones)\#(Self.prices)}"#
-            let service = try #require(
+            let service = try require(
                 try await api.post(api.organization + "/services", as: api.mia, body).json["id"].string
             )
             let order = try await api.finishedOrder(service)
             let closed = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
-            let path = "/v1/invoices/" + (try #require(closed.json["invoiceId"].string))
+            let path = "/v1/invoices/" + (try require(closed.json["invoiceId"].string))
             func get(_ accept: String) async throws -> APIResponse {
                 try await api.client.send(.get, path, [.authorization: api.mia.authorization, .accept: accept])
             }
             let page = try await get("text/html,application/xml;q=0.9,*/*;q=0.8")
             expectEqual(page.headers[.contentType], "text/html; charset=utf-8")
             let text = String(decoding: page.bytes.filter { $0 < 0x80 }, as: UTF8.self)
-            #expect(text.contains("&lt;b&gt;Song &amp; &quot;dance&quot;") && !text.contains("<b>"))
-            #expect(text.contains("Tax, 8.1%") && text.contains("16.22USD") && text.contains("Paid in cash."))
+            expectContains(text, "&lt;b&gt;Song &amp; &quot;dance&quot;")
+            expectNotContains(text, "<b>")
+            expectContains(text, "Tax, 8.1%")
+            expectContains(text, "16.22USD")
+            expectContains(text, "Paid in cash.")
             expect(try await get("application/pdf").bytes.starts(with: Array("%PDF-".utf8)))
             let before = try await get("text/html;q=0.5, application/json")
             expectEqual(before.json["kind"].string, "invoice")

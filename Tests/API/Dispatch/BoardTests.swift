@@ -155,7 +155,7 @@ import Testing
             for list in ["board", "services"] {
                 let page = try await alan.open("/dispatch/\(api.alan.id)/\(list)")
                 expectEqual(page.status, 200)
-                #expect(!page.html.contains("/services/new"))
+                expectNotContains(page.html, "/services/new")
             }
             try await expectEqual(api.ask(earlier, by: api.alan).status, 201)
             _ = try await api.service()

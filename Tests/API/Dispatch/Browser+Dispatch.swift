@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -24,19 +25,19 @@ extension Browser {
         let page = try await open(path)
         let found = page.html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines())
             .first { $0.2.contains("name=\"step\" value=\"\(step)\"") }
-        let form = try #require(found.map { WebForm(head: String($0.1), body: String($0.2), on: path) }, "\(page.text)")
+        let form = try require(found.map { WebForm(head: String($0.1), body: String($0.2), on: path) }, "\(page.text)")
         return try await send(form, typed.merging(["step": step]) { $1 })
     }
 
     func follow(_ text: String, on page: Window) async throws -> Window {
         let link = page.html.matches(of: #/<a [^>]*href="([^"]*)"[^>]*>(.*?)</a>/#).first { $0.2.contains(text) }
-        return try await open(Self.unescaped(String(try #require(link?.1, "\(page.text)"))))
+        return try await open(Self.unescaped(String(try require(link?.1, "\(page.text)"))))
     }
 }
 
 extension Browser.Window {
     func shows(_ texts: String..., at location: SourceLocation = #_sourceLocation) {
         let shown = text
-        for text in texts { #expect(shown.contains(text), "\(text)", sourceLocation: location) }
+        for text in texts { expectContains(shown, text, "\(text)", sourceLocation: location) }
     }
 }

@@ -15,7 +15,7 @@ import Testing
             for path in [order, "/v1/orders", "/v1/associates/me", "/v1/notifications", "/v1/users/me/export"] {
                 let response = try await api.get(path, as: api.alan)
                 expectEqual(response.status, 200, "\(path)")
-                #expect(!response.text.contains("Zebra"), "\(path)")
+                expectNotContains(response.text, "Zebra", "\(path)")
             }
             for user in [api.rita, api.mia] { expect(try await api.get(order, as: user).text.contains("Zebra")) }
 
@@ -31,17 +31,18 @@ import Testing
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             let seen = try await api.get(order, as: api.alan)
             expectEqual(seen.json["releasedAt"], .null)
-            #expect(!seen.text.contains("Zebra"))
+            expectNotContains(seen.text, "Zebra")
             expectEqual(seen.json["requester"]["name"].string, "[withheld]")
 
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             let closed = try await api.get(order, as: api.rita).json
-            let invoice = "/v1/invoices/" + (try #require(closed["invoiceId"].string))
+            let invoice = "/v1/invoices/" + (try require(closed["invoiceId"].string))
             try await expectEqual(api.get(invoice, as: api.alan).json["buyer"]["name"].string, "[withheld]")
             try await expectEqual(api.get(invoice, as: api.mia).json["buyer"]["name"], closed["requester"]["name"])
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 100}"#)
             let refunds = try await api.get(order + "/refunds", as: api.alan).text
-            #expect(refunds.contains("[withheld]") && !refunds.contains("of rita"))
+            expectContains(refunds, "[withheld]")
+            expectNotContains(refunds, "of rita")
         }
     }
 }

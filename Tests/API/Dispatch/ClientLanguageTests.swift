@@ -120,7 +120,7 @@ private struct Proofreader {
             for path in [page, page + "/history", invoice, request] {
                 let shown = try await mia.open(path)
                 expectEqual(shown.headers[.contentLanguage], "en", "\(path)")
-                #expect(shown.html.contains(api.scene + "/services"), "\(path)")
+                expectContains(shown.html, api.scene + "/services", "\(path)")
                 expect(try await !rita.open(path).html.contains(api.scene))
             }
             try await mia.take("refund", on: page, ["amount": "x"]).shows("Please enter an amount")

@@ -54,7 +54,7 @@ import Testing
         let characters = Array(Self.zurich.joined() + "½٣\u{301}👩‍👧-")
         var accepted = 0
         for _ in 0..<1_500 {
-            var text = Array(try #require(Self.zurich.randomElement(using: &random)))
+            var text = Array(try require(Self.zurich.randomElement(using: &random)))
             for _ in 0..<Int.random(in: 1...4, using: &random) {
                 let start = Int.random(in: 0...text.count, using: &random)
                 let end = min(text.count, start + Int.random(in: 0...3, using: &random))
@@ -64,12 +64,12 @@ import Testing
             accepted += 1
             expectEqual(CoordinateText.read(point.description), .success(point))
         }
-        #expect(accepted > 100)
+        expectComparison(accepted, >, 100)
     }
 
     @Test func theMapPointsAcrossTheDateLine() throws {
-        let place = try #require(GeoPoint(latitude: 0, longitude: 179.999))
-        let helper = try #require(GeoPoint(latitude: 0, longitude: -179.999))
+        let place = try require(GeoPoint(latitude: 0, longitude: 179.999))
+        let helper = try require(GeoPoint(latitude: 0, longitude: -179.999))
         expectEqual(OrderMap.offset(of: helper, from: place), "220 m east of the location")
         let map = OrderMap(place, helper: ("Ivo", helper), requester: nil)
         expectEqual(map.rings.map(\.label), ["300 m", "200 m", "100 m"])

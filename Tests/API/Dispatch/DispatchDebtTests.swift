@@ -64,10 +64,10 @@ import Testing
             try await expectEqual(api.ask(service).code, "unpaid-order")
             let unpaid = try await api.client.send(.get, "/v1/users/\(api.rita.id)/unpaid-orders")
             expectEqual(unpaid.json["items"].array?.count, 1)
-            #expect(!unpaid.text.contains("Zebra"))
+            expectNotContains(unpaid.text, "Zebra")
             let waived = try await api.client.send(.post, order + "/waive", body: #"{"reason": "Abuse"}"#)
             expectEqual(waived.json["status"].string, "closed")
-            #expect(!waived.text.contains("Zebra"))
+            expectNotContains(waived.text, "Zebra")
             try await expectEqual(api.ask(service).status, 201)
         }
     }

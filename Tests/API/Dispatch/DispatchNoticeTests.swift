@@ -45,8 +45,8 @@ import Testing
             let (now, disputes) = (
                 Int64(api.server.backend.estimatedNow.milliseconds), api.server.platform.registry[Disputes.self]
             )
-            let charge = try #require(sandbox.charges(at: now).first)
-            let dispute = try #require(sandbox.dispute(charge.id, amount: 1_000, at: now))
+            let charge = try require(sandbox.charges(at: now).first)
+            let dispute = try require(sandbox.dispute(charge.id, amount: 1_000, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await api.expectLatest("order-chargeback", of: api.alan, has: "was charged back", "by -8.50 USD")
             try await expectEqual(api.texts("order-chargeback", of: api.rita), [])
@@ -176,7 +176,7 @@ import Testing
             try await expectEqual(api.list("source", feedback, as: api.alan), ["associate"])
             let export = try await api.get("/v1/users/me/export", as: api.alan)
             expectEqual(export.status, 200)
-            #expect(!export.text.contains("Zebra"))
+            expectNotContains(export.text, "Zebra")
 
             try await api.request(service)
             try await expectEqual(api.me(api.alan)["offer"], .null)
@@ -215,7 +215,7 @@ import Testing
             #expect(
                 kinds.isSuperset(of: ["dispatch-manager-alert", "matching-notification", "engagement-notification"])
             )
-            #expect(!kinds.contains("dispatch-event"))
+            expectNotContains(kinds, "dispatch-event")
 
             if isFinalized { api.server.backend.level = .newest }
             for kind in ["associate-engaged", "order-offer"] {
@@ -244,7 +244,7 @@ extension DispatchAPI {
     /// Runs the jobs, and returns the title and text of a user's notifications of one kind, newest first.
     fileprivate func texts(_ kind: String, of user: TestUser) async throws -> [String] {
         try await pass()
-        let items = try #require(try await get("/v1/notifications", as: user).json["items"].array)
+        let items = try require(try await get("/v1/notifications", as: user).json["items"].array)
         return items.filter { $0["kind"].string == kind }.map {
             "\($0["title"].string ?? "") \($0["text"].string ?? "")"
         }
@@ -252,7 +252,7 @@ extension DispatchAPI {
 
     fileprivate func expectLatest(_ kind: String, of user: TestUser, has parts: String...) async throws {
         let text = try await texts(kind, of: user).first ?? "no \(kind)"
-        for part in parts { #expect(text.contains(part)) }
+        for part in parts { expectContains(text, part) }
     }
 
     fileprivate func secondManager() async throws -> TestUser {
@@ -265,7 +265,7 @@ extension DispatchAPI {
     /// Returns the path of a request for next week, which Mia has offered to Alan and he has accepted.
     fileprivate func assignedBooking() async throws -> String {
         let nextWeek = server.platform.services.now.advanced(by: .seconds(7 * 86_400))
-        let id = try #require(try await ask(service(), #", "startsAt": "\#(nextWeek)""#).json["id"].string)
+        let id = try require(try await ask(service(), #", "startsAt": "\#(nextWeek)""#).json["id"].string)
         let path = "/v1/dispatch/requests/" + id
         _ = try await client.send(.put, path + "/assignment", as: mia, body: #"{"associateId": "\#(alan.id)"}"#)
         try await pass()

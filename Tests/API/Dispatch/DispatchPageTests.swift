@@ -27,9 +27,9 @@ import Testing
             expect(try await rita.open(waiting.address + "/feed?seen=searching").html.contains("event: go"))
             let tracked = try await rita.open(waiting.address)
             tracked.shows("is on the way", "100 m north of the location", "<b>Twelve</b> tables")
-            let code = String(try #require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
+            let code = String(try require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
             expectEqual(tracked.address, page)
-            #expect(!tracked.text.contains("Commission"))
+            expectNotContains(tracked.text, "Commission")
             for other in [alan, try await api.browser("mia")] {
                 expect(try await !other.open(page).html.contains("secret-code"))
             }
@@ -233,7 +233,8 @@ import Testing
                 expect(try await !mia.open(api.scene + path).text.contains("rita"))
             }
             let removed = try await mia.take("remove", on: "\(api.scene)/helpers/\(api.rita.id)")
-            #expect(!removed.text.contains("Lake") && removed.text.contains("Online"))
+            expectNotContains(removed.text, "Lake")
+            expectContains(removed.text, "Online")
         }
     }
 
@@ -249,25 +250,25 @@ import Testing
 
             let page = try await api.billPage()
             _ = try await api.browser("alan").take("cash-received", on: page)
-            let post = try #require(try await api.socialPost("1", "Great help").json["id"].string)
+            let post = try require(try await api.socialPost("1", "Great help").json["id"].string)
             let attaching = try await admin.open("/console/dispatch/posts").form()
             try await admin.send(attaching, ["order" + post: "7"]).shows("There is no order")
             try await admin.send(attaching, ["order" + post: "https://example.org" + page]).shows("There are no posts")
             try await rita.open(page).shows("Great help")
 
-            let second = try #require(try await api.socialPost("2", "So quick").json["id"].string)
+            let second = try require(try await api.socialPost("2", "So quick").json["id"].string)
             let naming = try await admin.open("/console/dispatch/posts").form()
             let choosing = try await admin.send(naming, ["order" + second: "Rita"])
             choosing.shows("Choose one of this client’s orders")
-            #expect(choosing.html.contains(#"<option value="\#(page)">"#))
+            expectContains(choosing.html, #"<option value="\#(page)">"#)
             try await admin.send(choosing.form(), ["order" + second: page]).shows("There are no posts")
             try await rita.open(page).shows("So quick")
 
             for number in 3...23 { _ = try await api.socialPost("\(number)", "Thank you") }
             let later = try await admin.follow("More", on: admin.open("/console/dispatch/posts"))
-            let cursor = try #require(later.address.firstMatch(of: /cursor=[^&]+/)).output
+            let cursor = try require(later.address.firstMatch(of: /cursor=[^&]+/)).output
             let row = try later.form("/console/dispatch/posts?send&\(cursor)")
-            let field = "order" + (try #require(row.fields["post"]))
+            let field = "order" + (try require(row.fields["post"]))
             expect(try await admin.send(row, [field: "rita"]).html.contains(#"<option value="\#(page)">"#))
             // He was this order's helper.
             try await admin.send(row, [field: "alan"]).shows("There is no order")

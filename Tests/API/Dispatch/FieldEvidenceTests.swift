@@ -27,7 +27,8 @@ extension DispatchAPI {
             let (alan, page) = try await api.visit(order, as: "alan")
             try await api.pass(seconds: 2)
             let typed = try await alan.take("position", on: page.address, ["place": "47, 8"])
-            #expect(typed.text.contains("typed, not measured") && !typed.text.contains("You are at the location"))
+            expectContains(typed.text, "typed, not measured")
+            expectNotContains(typed.text, "You are at the location")
             try await expectEqual(api.post(order + "/arrive", as: api.alan).json["code"].string, "too-far")
             try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
             try await api.pass(seconds: 301)
@@ -39,12 +40,13 @@ extension DispatchAPI {
     @Test func anInaccuratePositionIsShownAsUncertain() async throws {
         try await DispatchAPI.run { api in
             let order = try await api.order(api.service()).order
-            let (positions, place) = (api.server.platform.positions, try #require(GeoPoint(latitude: 47, longitude: 8)))
-            try positions.report(place, accuracyMeters: 5_000, at: positions.now, of: #require(UserID(api.alan.id)))
+            let (positions, place) = (api.server.platform.positions, try require(GeoPoint(latitude: 47, longitude: 8)))
+            try positions.report(place, accuracyMeters: 5_000, at: positions.now, of: require(UserID(api.alan.id)))
             for name in ["rita", "alan"] {
                 let html = try await api.visit(order, as: name).page.html
-                #expect(html.contains("only accurate to 5") && html.contains("We do not know where"))
-                #expect(!html.contains(": at the location"))
+                expectContains(html, "only accurate to 5")
+                expectContains(html, "We do not know where")
+                expectNotContains(html, ": at the location")
             }
         }
     }
@@ -135,8 +137,8 @@ extension DispatchAPI {
             let order = try await api.order(api.service()).order
             let (alan, page) = try await api.visit(order, as: "alan")
             let orders = api.server.platform.registry[Orders.self]
-            let id = try #require(OrderID(String(order.dropFirst("/v1/orders/".count))))
-            let actor = Actor(user: try #require(UserID(api.alan.id)), roles: [])
+            let id = try require(OrderID(String(order.dropFirst("/v1/orders/".count))))
+            let actor = Actor(user: try require(UserID(api.alan.id)), roles: [])
             let tracking = try await orders.tracking(of: id, for: actor)
             for (meters, isShared) in [(-6_000, false), (-150, true)] {
                 try api.move(api.rita, to: meters)
@@ -172,11 +174,11 @@ extension DispatchAPI {
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan).json
             expectNil(accepted["code"].string)
             expectEqual(accepted["requester"]["name"].string, "Mrs Zebra")
-            let order = "/v1/orders/" + (try #require(accepted["id"].string))
+            let order = "/v1/orders/" + (try require(accepted["id"].string))
             try await expectEqual(api.post(order + "/arrive", as: api.mia, #"{"code": "x"}"#).status, 422)
             try api.move(api.alan, to: 900)
             let (mia, page) = try await api.visit(order, as: "mia")
-            #expect(page.html.contains("secret-code"))
+            expectContains(page.html, "secret-code")
             try await mia.take("arrive", on: page.address).shows("has arrived")
             try await mia.take("start", on: page.address).shows("is at work")
         }

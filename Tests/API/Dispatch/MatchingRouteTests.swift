@@ -55,12 +55,12 @@ import Testing
             let other = try await api.service(#", "skills": ["juggling"]"#)
             try api.move(api.alan, to: 1_100)
             let path = "/v1/services?latitude=47&longitude=8&minutes=30"
-            let items = try #require(try await api.get(path, as: api.rita).json["items"].array)
+            let items = try require(try await api.get(path, as: api.rita).json["items"].array)
             expectEqual(items.map { $0["zone"].string }, ["Inner", "City"])
             expectEqual(items.map { $0["free"].int }, [1, 0])
             expectEqual(items.map { $0["arrivalMinutes"].int }, [4, nil])
             expectEqual(items.first?["estimate"]["total"].int, 500)
-            let cursor = try #require(try await api.get(path + "&limit=1", as: api.rita).json["nextCursor"].string)
+            let cursor = try require(try await api.get(path + "&limit=1", as: api.rita).json["nextCursor"].string)
             try await expectEqual(api.list("id", path + "&cursor=" + cursor, as: api.rita), [other])
             try await expectEqual(api.list("zone", "/v1/services?latitude=47.1&longitude=8", as: api.rita), ["City"])
             try await expectEqual(api.get("/v1/services?latitude=47", as: api.rita).status, 422)
@@ -76,11 +76,11 @@ import Testing
             expectEqual(made.status, 201)
             expectEqual(made.json["status"].string, "searching")
             try await expectEqual(api.post("/v1/dispatch/requests", as: api.rita, body, key: "once").bytes, made.bytes)
-            let request = try #require(made.headers[.location])
+            let request = try require(made.headers[.location])
 
             let status = try await api.get("/v1/associates/me", as: api.alan)
             expectEqual(status.json["offer"]["distanceMeters"].int, 100)
-            #expect(!status.text.contains("Zebra"))
+            expectNotContains(status.text, "Zebra")
             try await expectEqual(api.get(request, as: api.alan).status, 404)
             let offer = try await api.offer(to: api.alan)
             try await expectEqual(api.post(offer + "/accept", as: berta).status, 404)
@@ -203,7 +203,7 @@ import Testing
             let erased = try await api.get(request, as: api.mia)
             expectEqual(erased.json["status"].string, "cancelled")
             expectEqual(erased.json["place"], .null)
-            #expect(!erased.text.contains("Zebra"))
+            expectNotContains(erased.text, "Zebra")
             try await expectEqual(api.me(berta)["offer"], .null)
         }
     }

@@ -59,8 +59,8 @@ import Testing
             for amount in [7_650, 850] { _ = try await api.requestEarnings(amount) }
             if inDashboard {
                 let now = Int64(api.server.backend.estimatedNow.milliseconds)
-                let charge = try #require(sandbox.charges(at: now).first)
-                let refund = try #require(sandbox.refundInDashboard(charge.id, amount: 1_200, at: now))
+                let charge = try require(sandbox.charges(at: now).first)
+                let refund = try require(sandbox.refundInDashboard(charge.id, amount: 1_200, at: now))
                 try await api.server.platform.refunds.heard(ofRefund: refund)
             } else {
                 try await expectEqual(api.post(order + "/refunds", as: api.mia, Self.tenth).status, 201)
@@ -84,10 +84,10 @@ import Testing
             _ = try await api.requestEarnings()
             let refused = try await api.post(order + "/refunds", as: api.mia, Self.tenth)
             expectEqual(refused.code, "insufficient-funds")
-            #expect(refused.text.contains("cancel an open payout"))
+            expectContains(refused.text, "cancel an open payout")
             let admin = try await api.refundAsAdmin(order, Self.tenth)
             expectEqual(admin.status, 403)
-            #expect(admin.text.contains("dashboard"))
+            expectContains(admin.text, "dashboard")
         }
     }
 
@@ -122,7 +122,7 @@ import Testing
         try await DispatchAPI.run { api in
             try await api.request(api.service(), by: api.mia, #", "callerName": "Edith Marsh""#)
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
-            let order = "/v1/orders/" + (try #require(accepted.json["id"].string))
+            let order = "/v1/orders/" + (try require(accepted.json["id"].string))
             let code = #"{"code": "\#(try await api.get(order, as: api.mia).json["code"].string ?? "")"}"#
             for step in ["/arrive", "/start"] { try await api.post(order + step, as: api.mia, code) }
             try await api.post(order + "/stop", as: api.mia)
@@ -156,9 +156,9 @@ import Testing
 
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
             let (disputes, charge) = (
-                api.server.platform.registry[Disputes.self], try #require(sandbox.charges(at: now).first)
+                api.server.platform.registry[Disputes.self], try require(sandbox.charges(at: now).first)
             )
-            let dispute = try #require(sandbox.dispute(charge.id, amount: 10_800, at: now))
+            let dispute = try require(sandbox.dispute(charge.id, amount: 10_800, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await check("charged-back", earnings: 0)
             sandbox.win(dispute: dispute, at: now)
@@ -233,7 +233,7 @@ extension DispatchAPI {
     fileprivate func requestEarnings(_ amount: Int = 8_500) async throws -> String {
         let body = #"{"amount": \#(amount), "currency": "USD", "bankAccount": "DE02 1203"}"#
         let response = try await post("/v1/associates/me/payouts", as: alan, body)
-        return try #require(response.headers[.location], "\(response.text)")
+        return try require(response.headers[.location], "\(response.text)")
     }
 
     fileprivate func pay(payout: String) async throws {
@@ -248,7 +248,7 @@ extension DispatchAPI {
     }
 
     fileprivate func earnings(of user: TestUser) async throws -> Int {
-        let (id, snapshot) = (try #require(UserID(user.id)), try await server.platform.services.database.snapshot())
+        let (id, snapshot) = (try require(UserID(user.id)), try await server.platform.services.database.snapshot())
         return Int(try await snapshot.associateBalances(of: id).first?.amount ?? 0)
     }
 

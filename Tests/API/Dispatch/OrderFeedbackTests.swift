@@ -72,7 +72,7 @@ import Testing
 
     /// The vector is that of the Standard Webhooks libraries.
     @Test func aSignatureHoldsForItsBodyKeyAndTimeOnly() throws {
-        let key = try #require(Base64.decodePadded("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"))
+        let key = try require(Base64.decodePadded("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"))
         let (time, digest) = (Int64(1_614_265_330), "g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")
         func holds(_ signatures: String, _ body: String = #"{"test": 2432232314}"#, after seconds: Int64 = 0) -> Bool {
             WebhookSignature(id: "msg_p5jXN8AQM9LWM0D4loKWxJek", timestamp: "\(time)", signatures: signatures)

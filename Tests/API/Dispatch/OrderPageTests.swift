@@ -10,7 +10,7 @@ import Testing
 extension Browser {
     fileprivate func feed(of page: String) async throws -> String {
         String(
-            try #require(try await open(page).html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1, "\(page) is not live")
+            try require(try await open(page).html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1, "\(page) is not live")
         )
     }
 }

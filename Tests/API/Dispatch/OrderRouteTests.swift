@@ -132,7 +132,7 @@ import Testing
             expectEqual(receiver.messages.map { $0["data"]["status"].string }, statuses)
             expectEqual(receiver.messages.map { $0["data"]["invoiceId"] == .null }, [true, true, true, true, false])
             let text = String(decoding: receiver.bodies.withLockedValue { $0.joined() }, as: UTF8.self)
-            for secret in ["Zebra", "Name of", "latitude", #""code""#] { #expect(!text.contains(secret)) }
+            for secret in ["Zebra", "Name of", "latitude", #""code""#] { expectNotContains(text, secret) }
         }
     }
 
@@ -141,7 +141,7 @@ import Testing
             let listed = try await api.get(api.organization + "/webhooks", as: api.mia).json["items"].array?.first
             expectEqual(listed?["events"], .array([.string("event.updated"), .string("order.cancelled")]))
             let database = api.server.platform.services.database
-            let preferences = NotificationKeys.preferences(of: try #require(UserID(api.rita.id)))
+            let preferences = NotificationKeys.preferences(of: try require(UserID(api.rita.id)))
             try await api.pass()
             _ = try await database.transact { $0.put([0xFF], at: preferences.bytes) }
             try await api.post(api.order(api.service()).request + "/cancel", as: api.rita)
@@ -154,7 +154,7 @@ import Testing
             let dead = try await api.client.send(.get, "/v1/jobs?status=dead&kind=order-fact").json["items"].array
             expectEqual(dead?.count, 1)
             _ = try await database.transact { $0.delete(preferences) }
-            let job = try #require(dead?.first?["id"].string)
+            let job = try require(dead?.first?["id"].string)
             try await expectComparison(api.client.send(.post, "/v1/jobs/\(job)/replay").status, <, 300)
             try await expectEqual(api.notices(of: api.rita), ["order-accepted"])
         }
@@ -184,13 +184,14 @@ import Testing
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await api.pass(seconds: 700)
             let after = try await api.get(order, as: api.mia)
-            #expect(!after.text.contains("Zebra"))
-            #expect(!after.text.contains("of rita"))
+            expectNotContains(after.text, "Zebra")
+            expectNotContains(after.text, "of rita")
             expectEqual(after.json["place"], .null)
             for member in ["bill", "invoiceId", "associate"] { expectEqual(after.json[member], before[member]) }
             let feedback = try await api.get(order + "/feedback", as: api.mia)
             expectEqual(feedback.json["items"].array?.map { $0["rating"].int }, [5, 4, nil])
-            #expect(!feedback.text.contains("Zebra") && !feedback.text.contains("Okapi"))
+            expectNotContains(feedback.text, "Zebra")
+            expectNotContains(feedback.text, "Okapi")
         }
     }
 }

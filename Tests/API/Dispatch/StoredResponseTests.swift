@@ -23,8 +23,8 @@ private struct Sent {
         let first = try await api.post(path, as: user, body, key: "once")
         try #require(first.status < 300, "\(first.text)")
         (self.api, self.path, self.user, self.body, response) = (api, path, user, body, first.text)
-        key = RequestKey(caller: try #require(UserID(user.id)), route: "POST " + path, key: "once", fingerprint: [])
-        for text in try await replays() { #expect(text.contains(first.text), "\(path)") }
+        key = RequestKey(caller: try require(UserID(user.id)), route: "POST " + path, key: "once", fingerprint: [])
+        for text in try await replays() { expectContains(text, first.text, "\(path)") }
         let outcome = try await api.server.platform.requests.outcome(caller: key.caller, route: key.route, key: "once")
         guard case .concluded(.answered(let stored)) = outcome else { throw DomainError.notFound }
         let text = String(decoding: stored.content, as: UTF8.self)
@@ -34,7 +34,7 @@ private struct Sent {
     func replays() async throws -> [String] {
         let replay = try await api.post(path, as: user, body, key: "once")
         let outcome = try await api.get(OutcomeURL.path(key), as: user)
-        #expect(replay.status < 300, "\(path)")
+        expectComparison(replay.status, <, 300, "\(path)")
         expectEqual(outcome.status, 200, "\(path)")
         return [replay.text, outcome.text]
     }
@@ -51,7 +51,7 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
         try await DispatchAPI.run { api in
             try await api.request(api.service(), Self.details)
             var sent = [try await Sent(api, api.offer(to: api.alan) + "/accept", as: api.alan)]
-            let order = "/v1/orders/" + (try #require(try await api.me(api.alan)["order"]["id"].string))
+            let order = "/v1/orders/" + (try require(try await api.me(api.alan)["order"]["id"].string))
             let code = try await api.code(of: order)
             for (step, body) in [("arrive", code), ("start", code), ("stop", "{}"), ("cash", #"{"received": false}"#)] {
                 sent.append(try await Sent(api, "\(order)/\(step)", as: api.alan, body))

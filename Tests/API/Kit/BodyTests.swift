@@ -41,8 +41,8 @@ import Testing
         let (pledge, errors) = try read(
             #"{"amount": 5, "eventId": "7", "note": null, "days": ["2028-02-29"], "role": "owner", "public": true}"#
         )
-        #expect(errors.isEmpty)
-        let day = try #require(CalendarDate("2028-02-29"))
+        expectEmpty(errors)
+        let day = try require(CalendarDate("2028-02-29"))
         expectEqual(
             pledge,
             Pledge(event: EventID(7), amount: 5, note: nil, days: [day], role: .owner, isPublic: true)
@@ -97,11 +97,11 @@ import Testing
             }
         }
         var note: String? = "old"
-        try #require(try read("{}")).note.apply(to: &note)
+        try require(try read("{}")).note.apply(to: &note)
         expectEqual(note, "old")
-        try #require(try read(#"{"note": "new"}"#)).note.apply(to: &note)
+        try require(try read(#"{"note": "new"}"#)).note.apply(to: &note)
         expectEqual(note, "new")
-        try #require(try read(#"{"note": null}"#)).note.apply(to: &note)
+        try require(try read(#"{"note": null}"#)).note.apply(to: &note)
         expectNil(note)
         try expectNil(read(#"{"name": null}"#))
     }

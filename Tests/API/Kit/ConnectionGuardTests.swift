@@ -1,5 +1,6 @@
 import NIOCore
 import NIOEmbedded
+import TestAssertions
 import Testing
 
 @testable import API
@@ -25,23 +26,23 @@ import Testing
 
     @Test func idleConnectionsTimeOut() {
         pass(seconds: 59)
-        #expect(channel.isActive)
+        expect(channel.isActive)
         pass(seconds: 1)
-        #expect(!channel.isActive)
+        expect(!channel.isActive)
     }
 
     /// A fast-path request keeps its connection open while it runs, and restarts the idle timeout.
     @Test func fastPathResponsesKeepTheirConnectionAlive() {
         pass(seconds: 50)
         connection.beginDirectResponse()
-        #expect(!connection.isFree)
+        expect(!connection.isFree)
         pass(seconds: 200)
-        #expect(channel.isActive)
+        expect(channel.isActive)
         connection.endDirectResponse()
-        #expect(connection.isFree)
+        expect(connection.isFree)
         pass(seconds: 59)
-        #expect(channel.isActive)
+        expect(channel.isActive)
         pass(seconds: 1)
-        #expect(!channel.isActive)
+        expect(!channel.isActive)
     }
 }

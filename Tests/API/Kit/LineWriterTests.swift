@@ -31,13 +31,13 @@ struct LineWriterTests {
         // A pipe holds 64 KiB, so a blocking writer would hang here.
         for _ in 0..<200 { write(line) }
         let taken = try read()
-        #expect(taken.count < 200)
+        expectComparison(taken.count, <, 200)
         #expect(taken.dropLast().allSatisfy { $0 == line })
         write("again")
         let later = try read()
         let whole = taken.filter { $0 == line }.count
         try #require(later.count == 2)
-        #expect(later[0].contains("\"lines\":\(200 - whole)"))
+        expectContains(later[0], "\"lines\":\(200 - whole)")
         expectEqual(later.last, "again")
     }
 
@@ -46,7 +46,7 @@ struct LineWriterTests {
         write(String(repeating: "y", count: 100_000))
         let taken = try read()
         try #require(taken.count == 1)
-        #expect(taken[0].count < 100_000)
+        expectComparison(taken[0].count, <, 100_000)
         write("next")
         try expectEqual(read().last, "next")
     }

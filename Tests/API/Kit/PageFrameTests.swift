@@ -43,7 +43,7 @@ import Testing
             let count: Int? = 2
             let isOpen = false
         }
-        let view = try #require(PageTemplates.read(View()) as? [String: Any])
+        let view = try require(PageTemplates.read(View()) as? [String: Any])
         expectEqual(Set(view.keys), ["parts", "first", "field", "count", "isOpen"])
         expectEqual(view["parts"] as? [[String: String]], [["name": "a"], ["name": "b", "note": "c"]])
         expectEqual(view["first"] as? [String: String], ["name": "d"])
@@ -83,7 +83,7 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let page = try await browser.open("/nowhere")
-            let style = try #require(page.html.firstMatch(of: #/href="([^"]*style.css)"/#)?.1)
+            let style = try require(page.html.firstMatch(of: #/href="([^"]*style.css)"/#)?.1)
             let found = try await browser.open(String(style))
             expectEqual(found.status, 200)
             expectEqual(found.headers[.cacheControl], "public, max-age=31536000, immutable")
@@ -105,10 +105,10 @@ import Testing
             for address in ["/sign-in", "/sign-up", "/forgot-password", "/new-password", "/nowhere"] {
                 let page = try await browser.open(address)
                 expectEqual(page.headers[.pagePolicy]?.contains("script-src 'self'"), true)
-                #expect(!page.html.contains("<style"))
-                #expect(!page.html.contains(" style="))
+                expectNotContains(page.html, "<style")
+                expectNotContains(page.html, " style=")
                 for source in page.html.matches(of: #/ (?:src|href|action)="([^"]*)"/#) {
-                    #expect(["/", "#", "?"].contains(source.1.prefix(1)), "\(source.1)")
+                    expectContains(["/", "#", "?"], source.1.prefix(1), "\(source.1)")
                 }
             }
         }
@@ -120,7 +120,7 @@ import Testing
             let browser = Browser(client.client)
             let lost = try await browser.open("/causes")
             expectEqual(lost.status, 404)
-            #expect(lost.text.contains("Page not found"))
+            expectContains(lost.text, "Page not found")
             try await expectEqual(browser.open("/sign-out").status, 405)
             try await expectEqual(client.send(.get, "/causes").code, "not-found")
             try await expectEqual(client.send(.get, "/v1/nothing", [.accept: "text/html"]).code, "not-found")
@@ -139,12 +139,12 @@ import Testing
         ] as [(String, String, Int64?)]
     )
     func commonAmountFormatsAreParsed(text: String, code: String, expected: Int64?) throws {
-        expectEqual(MoneyText.amount(text, in: try #require(Currency(code))), expected)
+        expectEqual(MoneyText.amount(text, in: try require(Currency(code))), expected)
     }
 
     @Test func moneyIsFormattedForDisplay() throws {
         let (dollar, yen, franc) = (
-            try #require(Currency("USD")), try #require(Currency("JPY")), try #require(Currency("CHF"))
+            try require(Currency("USD")), try require(Currency("JPY")), try require(Currency("CHF"))
         )
         expectEqual(MoneyText.short(Money(1_248_000, dollar)), "$12,480")
         expectEqual(MoneyText.short(Money(1_248_005, dollar)), "$12,480.05")
@@ -154,14 +154,14 @@ import Testing
     }
 
     @Test func timesAreFormattedInTheirZone() throws {
-        let start = try #require(Instant(rfc3339: "2027-06-12T17:00:00Z"))
-        let end = try #require(Instant(rfc3339: "2027-06-12T21:30:00Z"))
-        let now = try #require(Instant(rfc3339: "2027-01-01T00:00:00Z"))
+        let start = try require(Instant(rfc3339: "2027-06-12T17:00:00Z"))
+        let end = try require(Instant(rfc3339: "2027-06-12T21:30:00Z"))
+        let now = try require(Instant(rfc3339: "2027-01-01T00:00:00Z"))
         expectEqual(TimeText.span(start, end, in: "Europe/Berlin", now: now), "Saturday 12 June, 7 pm to 11.30 pm")
         expectEqual(TimeText.span(start, nil, in: nil, now: now), "Saturday 12 June, 5 pm")
-        let midnight = try #require(Instant(rfc3339: "2027-06-13T00:00:00+02:00"))
+        let midnight = try require(Instant(rfc3339: "2027-06-13T00:00:00+02:00"))
         expectEqual(TimeText.span(start, midnight, in: "Europe/Berlin", now: now), "Saturday 12 June, 7 pm to midnight")
-        let later = try #require(Instant(rfc3339: "2027-06-14T00:00:00+02:00"))
+        let later = try require(Instant(rfc3339: "2027-06-14T00:00:00+02:00"))
         expectEqual(
             TimeText.span(start, later, in: "Europe/Berlin", now: Instant(milliseconds: 0)),
             "Saturday 12 June 2027, 7 pm to Monday 14 June 2027, midnight"

@@ -35,7 +35,7 @@ import Testing
             let answer = try await client.send(.get, "/v1/kv")
             expectEqual(answer.status, 200)
             expectEqual(answer.headers[.contentType], "application/json")
-            let items = try #require(answer.json["items"].array)
+            let items = try require(answer.json["items"].array)
             expectEqual(items.count, 2)
             expectEqual(items[0]["key"], .string("ä\"\\\n"))
             expectEqual(items[0]["value"], .string(Data([0, 255, 16]).base64EncodedString()))

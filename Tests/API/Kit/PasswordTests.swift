@@ -9,7 +9,7 @@ import Testing
 @Suite struct PasswordTests {
     /// The vectors of RFC 7914, section 12, that fit into the limits.
     @Test func derivedKeysMatchTheRFCVectors() throws {
-        let first = try #require(
+        let first = try require(
             Scrypt.derive(
                 Array("password".utf8),
                 salt: Array("NaCl".utf8),
@@ -19,7 +19,7 @@ import Testing
         )
         expectEqual(first.prefix(8), [0xFD, 0xBA, 0xBE, 0x1C, 0x9D, 0x34, 0x72, 0x00])
         expectEqual(first.suffix(4), [0xA2, 0xCC, 0x06, 0x40])
-        let second = try #require(
+        let second = try require(
             Scrypt.derive(
                 Array("pleaseletmein".utf8),
                 salt: Array("SodiumChloride".utf8),
@@ -31,8 +31,8 @@ import Testing
     }
 
     @Test func hashesMatchTheirPasswordOnly() throws {
-        let hash = try #require(PasswordHash.of("secret", cost: TestServer.cost))
-        let read = try #require(PasswordHash(hash.text))
+        let hash = try require(PasswordHash.of("secret", cost: TestServer.cost))
+        let read = try require(PasswordHash(hash.text))
         expectEqual(read, hash)
         expectEqual(read.matches("secret"), true)
         expectEqual(read.matches(""), false)
@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test func theStandardCostIsAffordable() throws {
-        let hash = try #require(PasswordHash.of("secret"))
+        let hash = try require(PasswordHash.of("secret"))
         #expect(hash.text.hasPrefix("$scrypt$ln=17,r=8,p=1$"))
         expectEqual(hash.matches("secret"), true)
     }
@@ -78,7 +78,7 @@ import Testing
         for number in 0..<50_000 {
             backoff.attemptBegins(.init(username: "\(number)", address: ""), now: Int64(number / 100))
         }
-        #expect(backoff.sources <= 10_000)
+        expectComparison(backoff.sources, <=, 10_000)
     }
 
     @Test func hashingRunsAtThePriorityOfOtherRequests() async throws {

@@ -21,8 +21,8 @@ import Testing
         let head = try head(Self.put + "abcGET ")
         let bytes = Array(Self.put.utf8)
         expectEqual(head.method, .put)
-        #expect(head.isSimple)
-        #expect(!head.isCallerKnown)
+        expect(head.isSimple)
+        expect(!head.isCallerKnown)
         expectEqual(String(decoding: bytes[head.target], as: UTF8.self), "/v1/kv/a%2Fb")
         expectEqual(String(decoding: bytes[head.authorization], as: UTF8.self), "Bearer x")
         expectEqual(head.end, bytes.count)
@@ -42,7 +42,7 @@ import Testing
     @Test func everyPrefixIsIncomplete() {
         for count in 0..<Self.put.utf8.count {
             let beginning = String(decoding: Array(Self.put.utf8.prefix(count)), as: UTF8.self)
-            #expect(throws: PlainHead.Obstacle.incomplete) { try head(beginning) }
+            expectThrows(PlainHead.Obstacle.incomplete) { try head(beginning) }
         }
     }
 
@@ -56,7 +56,7 @@ import Testing
     ])
     func ambiguousHeadersFallBackToTheFullParser(line: String) {
         let text = Self.put.replacing("\r\n\r\n", with: "\r\n\(line)\r\n\r\n")
-        #expect(throws: PlainHead.Obstacle.unclear) { try head(text) }
+        expectThrows(PlainHead.Obstacle.unclear) { try head(text) }
     }
 
     @Test(arguments: [
@@ -66,11 +66,11 @@ import Testing
         "GET /\(String(repeating: "a", count: 20_000))",
     ])
     func unusualRequestLinesFallBackToTheFullParser(text: String) {
-        #expect(throws: PlainHead.Obstacle.unclear) { try head(text) }
+        expectThrows(PlainHead.Obstacle.unclear) { try head(text) }
     }
 
     @Test(arguments: ["+3", "03", "3,3", "0x3", "3 3", "1234567890"]) func contentLengthMustBeNumeric(length: String) {
-        #expect(throws: PlainHead.Obstacle.unclear) {
+        expectThrows(PlainHead.Obstacle.unclear) {
             try head("PUT /a HTTP/1.1\r\nContent-Length: \(length)\r\n\r\n")
         }
     }
@@ -126,7 +126,7 @@ import Testing
             }
             expectEqual([read.uri], value(head.target), "\(text)")
             expectEqual(next.uri, "/next", "\(text)")
-            #expect(read.isKeepAlive, "\(text)")
+            expect(read.isKeepAlive, "\(text)")
             #expect(text.hasPrefix("\(read.method) "))
             if hasBody, case .body(let body) = parts[1] {
                 expectEqual(Array(body.readableBytesView), Array(bytes[head.end...]))
@@ -136,7 +136,7 @@ import Testing
             expectEqual(read.headers["content-type"], value(head.contentType), "\(text)")
             expectEqual(read.headers["idempotency-key"], value(head.idempotencyKey), "\(text)")
         }
-        #expect(taken > 500)
+        expectComparison(taken, >, 500)
     }
 
     @Test(arguments: 0..<4 as Range<UInt64>) func randomBytesNeverTrap(seed: UInt64) {
@@ -145,7 +145,7 @@ import Testing
             var bytes = (0..<requests.number(upTo: 60)).map { _ in UInt8(requests.number(upTo: 255)) }
             if requests.happens(oneIn: 2) { bytes = Array(Self.put.utf8.prefix(requests.number(upTo: 100))) + bytes }
             if let head = try? PlainHead(of: bytes.span, knowing: Array("Bearer x\r\n".utf8)) {
-                #expect(head.end <= bytes.count)
+                expectComparison(head.end, <=, bytes.count)
             }
         }
     }

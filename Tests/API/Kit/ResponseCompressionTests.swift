@@ -49,9 +49,9 @@ import Testing
                 expectEqual(plain.headers[.vary], "Accept-Encoding")
                 expectEqual(small.headers[.vary], "Accept-Encoding")
                 expectEqual(small.headers[.contentLength], "\(small.bytes.count)")
-                #expect(small.bytes.count < plain.bytes.count / 2)
+                expectComparison(small.bytes.count, <, plain.bytes.count / 2)
                 let isSame = Self.gunzip(small.bytes) == plain.bytes
-                #expect(isSame, "\(path)")
+                expect(isSame, "\(path)")
                 guard let tag = small.headers[.eTag] else { continue }
                 expectEqual(tag, plain.headers[.eTag].map { "W/" + $0 })
                 try await expectEqual(Self.get(path, [.ifNoneMatch: tag], client).status, 304)

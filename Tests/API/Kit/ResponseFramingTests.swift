@@ -44,8 +44,8 @@ import Testing
             expectEqual(export.headers[.contentLength], "\(export.bytes.count)")
             // The first export may appear in the second one's history.
             let head = try await client.send(.head, "/v1/users/me/export", as: ada)
-            #expect(head.bytes.isEmpty)
-            #expect(Int(head.headers[.contentLength] ?? "") ?? 0 >= export.bytes.count)
+            expectEmpty(head.bytes)
+            expectComparison(Int(head.headers[.contentLength] ?? "") ?? 0, >=, export.bytes.count)
         }
     }
 
@@ -67,22 +67,22 @@ import Testing
         expectEqual(body.contentLength, 20 * Self.pageBytes)
         #expect(pages.count == 1 ? budget.held >= 20 * Self.pageBytes : budget.held == 0)
         let isSame = try await Self.content(of: body) == Self.content(of: Self.body(pages: [20]))
-        #expect(isSame)
+        expect(isSame)
     }
 
     @Test(arguments: [2, 4]) func aBodyThatChangesNeverReachesItsLength(pages: Int) async throws {
         let body = try await BodySpool.measure(Self.body(pages: [3, pages]), within: .init(limitBytes: 0)) { false }
         let receiver = Receiver()
-        await #expect(throws: ExactLengthWriter.LengthMismatch.self) { try await body.write(receiver) }
-        #expect(receiver.bytes.withLockedValue { $0.readableBytes } < 3 * Self.pageBytes)
+        await expectThrows(ExactLengthWriter.LengthMismatch.self) { try await body.write(receiver) }
+        expectComparison(receiver.bytes.withLockedValue { $0.readableBytes }, <, 3 * Self.pageBytes)
     }
 
     @Test func anErrorOrALostClientEndsTheWorkBeforeTheHead() async {
         let budget = MemoryBudget(limitBytes: 16 << 20)
-        await #expect(throws: StoreFailure.self) {
+        await expectThrows(StoreFailure.self) {
             try await BodySpool.measure(Self.body(pages: []), within: budget) { false }
         }
-        await #expect(throws: CancellationError.self) {
+        await expectThrows(CancellationError.self) {
             try await BodySpool.measure(Self.body(pages: [200]), within: budget) { true }
         }
         expectEqual(budget.held, 0)

@@ -82,7 +82,7 @@ import Testing
         ("10.0.0.1/8", "after its prefix"), ("10.64.0.0/9", "after its prefix"),
     ])
     func invalidNetworksAreRefused(entry: String, rule: String) {
-        let error = #expect(throws: TrustedProxies.InvalidNetwork.self) { try TrustedProxies([entry]) }
+        let error = expectThrows(TrustedProxies.InvalidNetwork.self) { try TrustedProxies([entry]) }
         expectEqual(error?.entry, entry)
         expectEqual(error?.rule.contains(rule), true)
     }
@@ -98,8 +98,8 @@ import Testing
             expectEqual(client(forwarded: forwarded), address, "\(forwarded)")
             expectEqual(client(forwardedFor: forwardedFor), address, "\(forwardedFor)")
             expectEqual(client(forwarded: forwarded, forwardedFor: forwardedFor), address)
-            #expect([address, Self.peer].contains(client(forwarded: forwarded, forwardedFor: noise)), "\(noise)")
-            #expect([address, Self.peer].contains(client(forwarded: noise, forwardedFor: forwardedFor)), "\(noise)")
+            expectContains([address, Self.peer], client(forwarded: forwarded, forwardedFor: noise), "\(noise)")
+            expectContains([address, Self.peer], client(forwarded: noise, forwardedFor: forwardedFor), "\(noise)")
         }
     }
 }

@@ -2,6 +2,7 @@ import Dispatch
 import HTTPTypes
 import HummingbirdTesting
 import Synchronization
+import TestAssertions
 import Testing
 
 @testable import API
@@ -26,7 +27,7 @@ import Testing
             }
             defer { gate.signal() }
             for await _ in starts {}
-            let received = try await RawConnection.with(port: try #require(client.port)) { connection in
+            let received = try await RawConnection.with(port: try require(client.port)) { connection in
                 try await connection.send(Self.signUp("amelie"))
                 if !waits { connection.finish() }
                 while checks.waiting.load(ordering: .relaxed) < 2 { try await Task.sleep(for: .milliseconds(1)) }

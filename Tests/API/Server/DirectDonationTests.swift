@@ -75,7 +75,7 @@ import Testing
             let given = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 300))
             expectEqual(given.status, 201)
             expectEqual(given.json["amount"].int, 300)
-            let id = try #require(given.json["id"].string)
+            let id = try require(given.json["id"].string)
             expectEqual(given.headers[.location], "/v1/donations/\(id)")
             expectEqual(given.headers[.server], "gala")
             expectEqual(given.headers[.date]?.hasSuffix(" GMT"), true)
@@ -179,7 +179,7 @@ import Testing
             let (donor, organizer) = (try await client.user("ada"), try await client.user("grace"))
             let draft = #"{"name": "A", "currency": "USD"}"#
             let event = try await client.send(.post, "/v1/events", as: organizer, body: draft)
-            let body = Self.body(try #require(event.json["id"].string), 1)
+            let body = Self.body(try require(event.json["id"].string), 1)
             func send(_ path: String, _ key: String, _ body: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: donor.authorization, .idempotencyKey: key]
                 return try await client.send(.post, path, headers, body: body)

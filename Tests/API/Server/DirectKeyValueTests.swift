@@ -99,8 +99,8 @@ import Testing
                     "/v1/kv/a",
                     body: method == .put ? [1] : nil
                 )
-                #expect(answer.status >= 400)
-                #expect(answer.code != nil)
+                expectComparison(answer.status, >=, 400)
+                expect(answer.code != nil)
             }
         }
     }
@@ -122,14 +122,14 @@ import Testing
         try await withServer { _, client async throws in
             for _ in 0..<3 { _ = try await client.send(.put, "/v1/kv/a", body: [1]) }
             let text = try await client.send(.get, "/metrics").text
-            #expect(text.contains(#"gala_http_requests_total{route="/v1/kv/{key}",method="PUT",status="204"} 3"#))
+            expectContains(text, #"gala_http_requests_total{route="/v1/kv/{key}",method="PUT",status="204"} 3"#)
         }
     }
 
     @Test func responsesKeepTheOrderOfRequests() async throws {
         try await withServer { server, client async throws in
             server.store.hold()
-            let port = try #require(client.port)
+            let port = try require(client.port)
             let received = try await RawConnection.with(port: port) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(client.token)\r\n"
                 try await connection.send(
@@ -144,7 +144,7 @@ import Testing
             }
             let statuses = received.matches(of: /HTTP\/1.1 (\d+)/).map { String($0.1) }
             expectEqual(statuses, ["204", "200", "200", "404"])
-            #expect(received.contains("ok\n"))
+            expectContains(received, "ok\n")
         }
     }
 
@@ -172,7 +172,7 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let port = try #require(await arrived.next())
+            let port = try require(await arrived.next())
             let received = try await RawConnection.with(port: port) { connection in
                 let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\n\r\n"
                 try await connection.send("GET /v1/kv/a\(head)")
@@ -211,7 +211,7 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let port = try #require(await arrived.next())
+            let port = try require(await arrived.next())
             // First the client half-closes, then the server shuts down during a response.
             for isEnding in [false, true] {
                 let received = try await RawConnection.with(port: port) { connection in

@@ -25,7 +25,7 @@ extension RawConnection.Conversation {
     @Test func theFeedSendsTheStateAtOnceAndAfterEachChange() async throws {
         try await DispatchAPI.run(.live) { api in
             let service = try await api.service()
-            try await RawConnection.with(port: try #require(api.client.port)) { connection in
+            try await RawConnection.with(port: try require(api.client.port)) { connection in
                 let headers = "Host: a\r\nAuthorization: \(api.alan.authorization)"
                 try await connection.send("GET /v1/associates/me/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
                 try await connection.receive(containing: #""offer":null,"order":null"#)
@@ -45,9 +45,9 @@ extension RawConnection.Conversation {
             let (order, alan) = (try await api.closedOrder(service), Browser(api.client.client))
             _ = try await alan.send(alan.open("/sign-in").form(), ["username": "alan", "password": "password of alan"])
             let page = try await alan.open(String(order.dropFirst("/v1".count)))
-            let feed = try #require(page.html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1)
-            let headers = "Host: a\r\nAccept-Language: de\r\nCookie: gala=\(try #require(alan.session))"
-            try await RawConnection.with(port: try #require(api.client.port)) { connection in
+            let feed = try require(page.html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1)
+            let headers = "Host: a\r\nAccept-Language: de\r\nCookie: gala=\(try require(alan.session))"
+            try await RawConnection.with(port: try require(api.client.port)) { connection in
                 try await connection.send("GET \(feed) HTTP/1.1\r\n\(headers)\r\n\r\n")
                 try await connection.receive(containing: "Rechnung")
                 try await api.request(service)
@@ -92,7 +92,7 @@ extension RawConnection.Conversation {
             }
             try await expectEqual(isReachable(), false)
 
-            let order = try #require(try await api.post(api.offer(to: zelda) + "/accept", as: zelda).json["id"].string)
+            let order = try require(try await api.post(api.offer(to: zelda) + "/accept", as: zelda).json["id"].string)
             try await expectEqual(isReachable(), true)
             try await OrderFeed.with("/v1/orders/" + order, as: api.mia, api) { feed in
                 _ = try await feed.next("order")

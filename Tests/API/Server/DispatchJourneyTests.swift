@@ -63,7 +63,7 @@ import Testing
         expectEqual(accepted["associate"]["userId"].string, bea.id, "step 4")
 
         // Step 5: it is stored among the organization's orders.
-        let id = try #require(accepted["id"].string)
+        let id = try require(accepted["id"].string)
         try await expectEqual(api.list("id", api.organization + "/orders?list=ongoing", as: api.mia), [id], "step 5")
         return "/v1/orders/" + id
     }

@@ -22,7 +22,7 @@ import Testing
             let list = client.start("KV/Range", .key("a", "z"))
             let swap = client.start("KV/Put", .key("large", "2").with(4, "prev_kv", flag: true))
             while view.load.queuedRequests < 2 { try await client.ping() }
-            #expect(view.load.heldBytes < 1_000)
+            expectComparison(view.load.heldBytes, <, 1_000)
             expectEqual(view.load.bytesInFlight, 0)
             try await expectEqual(client.call("KV/Range", .key("small")).list(2)[0].text(5), "1")
             held.shrink(to: 0)
@@ -113,7 +113,7 @@ import Testing
             let waiter = Task { try await turns.take([1], of: namespace) {} }
             await Task.yield()
             waiter.cancel()
-            _ = await #expect(throws: CancellationError.self) { try await waiter.value }
+            _ = await expectThrows(CancellationError.self) { try await waiter.value }
         }
         try await turns.take([1], of: namespace) {}
     }
@@ -130,7 +130,7 @@ import Testing
         for attempt in 0...Database.lockingAfter + 1 {
             try limit.beginAttempt(at: start + .milliseconds(700 * attempt))
         }
-        #expect(throws: TransactionError.self) { try limit.beginAttempt(at: start + .seconds(3)) }
+        expectThrows(TransactionError.self) { try limit.beginAttempt(at: start + .seconds(3)) }
     }
 
     /// The transaction of the Go client's `Mutex`.

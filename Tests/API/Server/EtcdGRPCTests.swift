@@ -141,7 +141,7 @@ import Testing
             let modified = try await update(from: created).revision
             for stale in [0, created, -1, .max] {
                 let failed = try await update(from: stale)
-                let record = try #require(failed.list(3).first?.list(1).first?.list(2).first)
+                let record = try require(failed.list(3).first?.list(1).first?.list(2).first)
                 #expect(failed[2] == 0)
                 #expect(failed.revision == modified)
                 #expect([record[2], record[3], record[4]] == [created, modified, 2])
@@ -205,7 +205,7 @@ import Testing
             #expect(events.map { $0.list(2)[0][3] } == revisions)
             #expect(responses.last?.revision == revisions.last)
             #expect(events.flatMap { $0.list(3) }.map { $0[3] } == revisions.dropLast())
-            #expect(responses.count < 10)
+            expectComparison(responses.count, <, 10)
         }
     }
 
@@ -247,7 +247,7 @@ import Testing
             let stream = client.open("Lease/LeaseKeepAlive")
             let ids = (0..<4_500).map { $0 % 3 == 0 ? lease + 1 : lease }
             let bytes = ids.flatMap { Array(buffer: GRPC.message(Answer().with(1, "ID", integer: $0))) }
-            #expect(bytes.count > GRPCLimits.initialWindowBytes)
+            expectComparison(bytes.count, >, GRPCLimits.initialWindowBytes)
             client.send(bytes: bytes, on: stream, isLast: true)
             for id in ids {
                 let response = try await client.next(on: stream)

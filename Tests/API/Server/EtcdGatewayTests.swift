@@ -78,14 +78,14 @@ import Testing
 
     @Test func aRecoveryCompactsAllEarlierRevisions() async throws {
         try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            let revision = try #require(await gateway.send(.put, Self.inside).json["header"]["revision"].string)
+            let revision = try require(await gateway.send(.put, Self.inside).json["header"]["revision"].string)
             scene.server.backend.recoveredAt = try await gateway.service.database.snapshot().timestamp
             await expectEqual(gateway.send(.range, #"{"key": "YS8x", "revision": \#(revision)}"#).error, .compacted)
             let watch = await gateway.send(
                 .watch,
                 #"{"create_request": {"key": "YS8x", "start_revision": \#(revision)}}"#
             )
-            #expect(watch.json["result"]["compact_revision"].string != nil)
+            expect(watch.json["result"]["compact_revision"].string != nil)
             await expectEqual(gateway.send(.range, Self.inside).json["count"].string, "1")
         }
     }
@@ -108,7 +108,9 @@ import Testing
                     return try await connection.receive(until: "\r\n0\r\n\r\n")
                 }
             }
-            #expect(stream.contains("YS8x") && !stream.contains("Yg==") && stream.contains(#""grpc_code":16"#))
+            expectContains(stream, "YS8x")
+            expectNotContains(stream, "Yg==")
+            expectContains(stream, #""grpc_code":16"#)
         }
     }
 

@@ -13,7 +13,7 @@ import Testing
         expectEqual(Answer().with(2, "b", text: "testing").encoded, [0x12, 0x07] + Array("testing".utf8))
         expectEqual(Answer().with(3, "c", message: number).encoded, [0x1A, 0x03, 0x08, 0x96, 0x01])
         expectEqual(Answer().with(1, "a", integer: -2).encoded, [8, 254, 255, 255, 255, 255, 255, 255, 255, 255, 1])
-        #expect(Answer().with(1, "a", integer: 0).with(2, "b", flag: false).encoded.isEmpty)
+        expectEmpty(Answer().with(1, "a", integer: 0).with(2, "b", flag: false).encoded)
     }
 
     @Test func integersOfEveryLengthSurvive() throws {
@@ -46,7 +46,7 @@ import Testing
             (Answer.transaction(Array(repeating: Answer(), count: Message.maxFields + 1)).encoded, "too many"),
         ]
         for (bytes, text) in cases {
-            let error = #expect(throws: EtcdError.self) { try Self.body(bytes).read { try Conditional(&$0) } }
+            let error = expectThrows(EtcdError.self) { try Self.body(bytes).read { try Conditional(&$0) } }
             expectEqual(error?.message.contains(text), true, "\(text)")
         }
     }
@@ -82,7 +82,7 @@ import Testing
     @Test func readsTimeoutsAndEscapesErrors() throws {
         try expectEqual(GRPC.timeout("4999871u"), .microseconds(4_999_871))
         try expectEqual(GRPC.timeout("99999999H"), .hours(24 * 365))
-        for text in ["", "S", "5", "-5S", "123456789S"] { #expect(throws: EtcdError.self) { try GRPC.timeout(text) } }
+        for text in ["", "S", "5", "-5S", "123456789S"] { expectThrows(EtcdError.self) { try GRPC.timeout(text) } }
         expectEqual(GRPC.trailers(EtcdError(.internal, "5 % é\n"))["grpc-message"], ["5 %25 %C3%A9%0A"])
     }
 

@@ -19,7 +19,7 @@ import Testing
         func receive(_ pieces: [[UInt8]]) async throws -> [String] {
             var received: [String] = []
             for client in clients {
-                let port = try #require(client.port)
+                let port = try require(client.port)
                 let text = try await RawConnection.with(port: port) { connection in
                     for piece in pieces { try await connection.send(Self.filled(piece, client.token)) }
                     connection.finish()
@@ -109,7 +109,7 @@ import Testing
                 let received = try await both.receive(pieces)
                 expectEqual(received[0], received[1], "\(String(decoding: bytes, as: UTF8.self))")
             }
-            #expect(both.direct.store.directRequests > 50)
+            expectComparison(both.direct.store.directRequests, >, 50)
         }
     }
 }

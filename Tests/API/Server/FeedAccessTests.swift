@@ -19,10 +19,10 @@ import Testing
         try await TestServer().test(.live) { client async throws in
             let (olga, max) = (try await client.user("olga"), try await client.user("max"))
             let made = try await client.send(.post, "/v1/organizations", as: olga, body: #"{"name": "Water"}"#)
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(max.id)"
             _ = try await client.send(.put, member, as: olga, body: #"{"role": "manager"}"#)
-            try await RawConnection.with(port: try #require(client.port)) { connection in
+            try await RawConnection.with(port: try require(client.port)) { connection in
                 func receive(_ text: String) async throws -> String {
                     while true {
                         let received = try await connection.receive(until: "")
@@ -32,10 +32,10 @@ import Testing
                 }
                 let headers = "Host: a\r\nAuthorization: \(max.authorization)\r\n\r\n"
                 try await connection.send("GET /v1/organizations/\(id)/dashboard/feed HTTP/1.1\r\n" + headers)
-                #expect(try await receive(#""events":[]}"#).contains("event: dashboard"))
+                expectContains(try await receive(#""events":[]}"#), "event: dashboard")
                 let draft = #"{"name": "A", "currency": "USD", "capacity": 7, "organizationId": "\#(id)"}"#
                 _ = try await client.send(.post, "/v1/events", as: olga, body: draft)
-                #expect(try await receive(#""openRefunds":0}"#).contains(#""available":7"#))
+                expectContains(try await receive(#""openRefunds":0}"#), #""available":7"#)
                 _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
                 #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
             }
@@ -50,12 +50,12 @@ import Testing
             let (max, browser) = (try await client.user("max"), Browser(client.client))
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "max", "password": max.password])
             let made = try await client.send(.post, "/v1/organizations", body: #"{"name": "Water"}"#)
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(max.id)"
             _ = try await client.send(.put, member, body: #"{"role": "manager"}"#)
             let draft = #"{"name": "A", "currency": "USD", "organizationId": "\#(id)"}"#
             let event = try await client.send(.post, "/v1/events", as: max, body: draft).json["id"].string ?? ""
-            try await RawConnection.with(port: try #require(client.port)) { connection in
+            try await RawConnection.with(port: try require(client.port)) { connection in
                 let headers = "Host: a\r\nCookie: gala=\(browser.session ?? "")\r\n\r\n"
                 try await connection.send("GET /organize/\(event)/live HTTP/1.1\r\n" + headers)
                 try await connection.receiveSome()
@@ -101,7 +101,7 @@ import Testing
             )
             let event = try await client.send(.post, "/v1/events", as: olga, body: #"{"name": "A", "currency": "USD"}"#)
             let path = pattern.replacing("%", with: event.json["id"].string ?? "")
-            try await RawConnection.with(port: try #require(client.port)) { connection in
+            try await RawConnection.with(port: try require(client.port)) { connection in
                 let credentials = "Authorization: \(olga.authorization)\r\nCookie: gala=\(browser.session ?? "")"
                 try await connection.send("GET \(path) HTTP/1.1\r\nHost: a\r\n\(credentials)\r\n\r\n")
                 try await connection.receiveSome()
@@ -123,7 +123,7 @@ import Testing
                 after id: String,
                 _ act: @escaping @Sendable () async throws -> Void = {}
             ) async throws -> [(id: String, text: String)] {
-                let received = try await RawConnection.with(port: try #require(scene.client.port)) { connection in
+                let received = try await RawConnection.with(port: try require(scene.client.port)) { connection in
                     let headers = "Host: a\r\nAuthorization: \(user.authorization)\r\nLast-Event-ID: \(id)"
                     try await connection.send("GET \(source)/feed HTTP/1.1\r\n\(headers)\r\n\r\n")
                     var received = ""
@@ -146,7 +146,7 @@ import Testing
                 try await scene.say("two", in: target, as: scene.gil)
             }
             expectEqual(live.map(\.text), ["one", "two"])
-            let id = try #require(live.first?.id)
+            let id = try require(live.first?.id)
             let resumed = try await events(scene.jo, after: id)
             expectEqual(resumed.map(\.id), [live.last?.id])
             let internalToo = try await events(scene.gil, after: id)

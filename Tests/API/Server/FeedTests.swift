@@ -61,7 +61,7 @@ import Testing
         let received = try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+            let received = try await RawConnection.with(port: try require(await arrived.next())) { connection in
                 try await connection.send("GET /feed HTTP/1.1\r\nHost: a\r\n\r\n")
                 _ = try await connection.receive(until: "data: 3\n\n\r\n")
                 await group.triggerGracefulShutdown()
@@ -80,12 +80,12 @@ import Testing
         try await client.pace { ends.append($0) }
         client.comment()
         try await client.pace { ends.append($0) }
-        #expect(ends.isEmpty)
+        expectEmpty(ends)
         let before = ContinuousClock.now
         try client.send("an update", as: .text, id: "2")
         try await client.pace { ends.append($0) }
-        let end = try #require(ends.first)
-        #expect(end >= before + .seconds(1))
+        let end = try require(ends.first)
+        expectComparison(end, >=, before + .seconds(1))
     }
 
     @Test func aClientThatDoesNotReadIsClosed() throws {
@@ -94,7 +94,7 @@ import Testing
         let client = FeedClient(budget) { isClosed.withLockedValue { $0 = true } }
         let text = String(repeating: "a", count: 1_000)
         var sent = 0
-        #expect(throws: FeedClient.Gone.self) {
+        expectThrows(FeedClient.Gone.self) {
             while true {
                 try client.send(text, as: .text, id: "1")
                 sent += 1

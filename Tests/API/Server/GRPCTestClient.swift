@@ -2,6 +2,7 @@ import NIOCore
 import NIOHPACK
 import NIOHTTP2
 import NIOPosix
+import TestAssertions
 import Testing
 
 @testable import EtcdGateway
@@ -120,7 +121,7 @@ final class GRPCTestClient {
     /// Returns nil after a success.
     func end(of id: HTTP2StreamID) async throws -> EtcdError? {
         while trailers[id] == nil { try await read() }
-        let status = try #require(trailers[id]?.first(name: "grpc-status").flatMap { Int($0) })
+        let status = try require(trailers[id]?.first(name: "grpc-status").flatMap { Int($0) })
         return EtcdError.Code(rawValue: status).map { EtcdError($0, trailers[id]?.first(name: "grpc-message") ?? "") }
     }
 

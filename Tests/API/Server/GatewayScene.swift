@@ -48,7 +48,7 @@ enum GatewayScene {
         }
         let group = ServiceGroup(services: [listener], logger: logger)
         async let running: Void = group.run()
-        let value = try await script(try #require(await ports.first { _ in true }), group)
+        let value = try await script(try require(await ports.first { _ in true }), group)
         await group.triggerGracefulShutdown()
         try await running
         return value

@@ -22,7 +22,7 @@ import Testing
         options.idleSeconds = idleSeconds
         options.connectionsLimit = connectionsLimit
         try await TestServer(options).test(.live) { client async throws in
-            try await script(try #require(client.port), client.token)
+            try await script(try require(client.port), client.token)
         }
     }
 
@@ -53,7 +53,7 @@ import Testing
         let received = try await withThrowingTaskGroup(of: Void.self) { tasks in
             tasks.addTask { try await group.run() }
             var arrived = ports.makeAsyncIterator()
-            let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+            let received = try await RawConnection.with(port: try require(await arrived.next())) { connection in
                 try await connection.send(
                     "PUT /v1/kv/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(token)\r\nContent-Length: 10\r\n"
                         + "Expect: 100-continue\r\n\r\n"
@@ -78,7 +78,7 @@ import Testing
         }
         let serving = Task { try await server.service.run() }
         var arrived = ports.makeAsyncIterator()
-        let received = try await RawConnection.with(port: try #require(await arrived.next())) { connection in
+        let received = try await RawConnection.with(port: try require(await arrived.next())) { connection in
             try await connection.send(
                 "POST /v1/users HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\nExpect: 100-continue\r\n\r\n"
             )
@@ -158,8 +158,8 @@ import Testing
                 try await connection.send("GET /livez HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nbad header\r\n\r\n")
                 return try await connection.receive()
             }
-            #expect(received.contains("ok\nHTTP/1.1 400 "))
-            #expect(received.lowercased().contains("content-type: application/problem+json\r\n"))
+            expectContains(received, "ok\nHTTP/1.1 400 ")
+            expectContains(received.lowercased(), "content-type: application/problem+json\r\n")
             #expect(received.hasSuffix(#""status":400,"code":"malformed"}"#))
         }
     }
@@ -174,7 +174,7 @@ import Testing
                 return try await connection.receive()
             }
             #expect(received.hasPrefix("HTTP/1.1 400 "))
-            #expect(received.contains(#""code":"malformed""#))
+            expectContains(received, #""code":"malformed""#)
         }
     }
 

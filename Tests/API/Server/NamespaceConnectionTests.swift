@@ -64,7 +64,7 @@ import Testing
                 GET /v1/namespaces/shop/watch?cursor=\(ignored) HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r
                 Authorization: Bearer \(key.secret)\r\nLast-Event-ID: \(cursor)\r\n\r\n
                 """
-            let stream = try await RawConnection.with(port: try #require(scene.client.port), sending: request) {
+            let stream = try await RawConnection.with(port: try require(scene.client.port), sending: request) {
                 connection in
                 _ = try await connection.receive(until: "event: progress\ndata: {}\n\n\r\n")
                 for name in ["b/outside", "a/seen"] { try await scene.send("PUT /kv/\(name) 1") }
@@ -73,9 +73,10 @@ import Testing
                 try await scene.send("PUT /kv/a/after 1")
                 return try await connection.receive(until: "\r\n0\r\n\r\n")
             }
-            #expect(stream.contains("id: \(cursor)\n") && stream.contains("event: error\ndata: "))
+            expectContains(stream, "id: \(cursor)\n")
+            expectContains(stream, "event: error\ndata: ")
             expectEqual(stream.matches(of: /"key":"([^"]*)"/).map(\.1), ["a/seen"])
-            #expect(stream.contains("unauthenticated"))
+            expectContains(stream, "unauthenticated")
         }
     }
 
@@ -83,7 +84,7 @@ import Testing
         try await Self.withStalledWatcher(transferSeconds: 600) { scene, view, cursor, written, _ in
             let seen = try await Self.commits(after: cursor, count: written.count, scene)
             expectEqual(seen, written)
-            #expect(view.load.waiters > 0)
+            expectComparison(view.load.waiters, >, 0)
         }
     }
 
@@ -109,7 +110,7 @@ import Testing
             let seen = Self.timestamps(of: events)
             let last = events.last?.firstMatch(of: /id: (\S+)/).map { String($0.1) } ?? cursor
             let rest = try await Self.commits(after: last, count: written.count - seen.count, scene)
-            #expect(!rest.isEmpty)
+            expect(!rest.isEmpty)
             expectEqual(seen + rest, written)
         }
     }
@@ -142,7 +143,7 @@ import Testing
                 GET /v1/namespaces/shop/watch?cursor=\(cursor) HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r
                 Authorization: Bearer \(client.token)\r\n\r\n
                 """
-            try await RawConnection.with(port: try #require(client.port), sending: request) { connection in
+            try await RawConnection.with(port: try require(client.port), sending: request) { connection in
                 try await connection.receiveSome()
                 var written: [String] = []
                 for _ in 0..<values {
@@ -165,7 +166,7 @@ import Testing
         while found.count < count {
             let page = try await scene.send("GET /watch?cursor=\(cursor)").json
             found += page["items"].array?.compactMap { $0["timestamp"].string } ?? []
-            cursor = try #require(page["nextCursor"].string)
+            cursor = try require(page["nextCursor"].string)
         }
         return found
     }

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -22,7 +23,7 @@ struct OrderFeed {
     ) async throws {
         let resume = id.map { "Last-Event-ID: \($0)\r\n" } ?? ""
         let head = "GET \(order)/feed HTTP/1.1\r\nHost: a\r\nAuthorization: \(user.authorization)\r\n\(resume)\r\n"
-        try await RawConnection.with(port: try #require(api.client.port), sending: head) { connection in
+        try await RawConnection.with(port: try require(api.client.port), sending: head) { connection in
             var feed = OrderFeed(connection: connection)
             try await script(&feed)
         }

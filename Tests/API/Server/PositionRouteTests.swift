@@ -26,7 +26,7 @@ import Testing
         let server = try await TestServer()
         try await server.test(isLive ? .live : .router) { client async throws in
             let ada = try await client.user("ada")
-            let id = try #require(UserID(ada.id))
+            let id = try require(UserID(ada.id))
             let before = server.backend.contents
             func report(_ latitude: String = "47.37688666", ago: Int = 0) async throws -> APIResponse {
                 try await client.send(.put, Self.path, as: ada, body: Self.body(server, latitude: latitude, ago: ago))
@@ -45,7 +45,7 @@ import Testing
             expectEqual(limited.headers[.retryAfter], "1")
             server.advance(seconds: 1)
             try await expectEqual(report("2", ago: 30).status, 204)
-            let position = try #require(server.platform.positions.position(of: id))
+            let position = try require(server.platform.positions.position(of: id))
             expectEqual(position.point.description, "47.376887, -180")
             expectEqual(position.accuracyMeters, 13)
             expectEqual(server.backend.contents, before)
@@ -58,10 +58,10 @@ import Testing
             let ada = try await client.user("ada")
             try await expectEqual(client.send(.put, Self.path, as: ada, body: Self.body(server)).status, 204)
             let export = try await client.send(.get, "/v1/users/\(ada.id)/export").text
-            #expect(export.contains(#"{"place":{"latitude":47.376887,"longitude":-180},"accuracyMeters":13,"#))
-            #expect([202, 204].contains(try await client.send(.delete, "/v1/users/\(ada.id)").status))
+            expectContains(export, #"{"place":{"latitude":47.376887,"longitude":-180},"accuracyMeters":13,"#)
+            expectContains([202, 204], try await client.send(.delete, "/v1/users/\(ada.id)").status)
             try await server.platform.work.workers.drain()
-            expectNil(server.platform.positions.position(of: try #require(UserID(ada.id))))
+            expectNil(server.platform.positions.position(of: try require(UserID(ada.id))))
         }
     }
 }

@@ -50,9 +50,9 @@ import Testing
     @Test func invalidFilesPreventStartup() async throws {
         try await Files.with { files in
             let (first, second) = (try files.issue(1), try files.issue(2))
-            #expect(throws: (any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }
+            expectThrows((any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }
             try files.put(second.certificate, first.key)
-            #expect(throws: (any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }
+            expectThrows((any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }
         }
     }
 
@@ -68,7 +68,7 @@ import Testing
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await server.service.run() }
             var arrived = ports.makeAsyncIterator()
-            try await script(try #require(await arrived.next()))
+            try await script(try require(await arrived.next()))
             group.cancelAll()
             try? await group.waitForAll()
         }

@@ -87,7 +87,7 @@ import Testing
         }
         let leaving = Task { try await result.value }
         leaving.cancel()
-        await #expect(throws: CancellationError.self) { try await leaving.value }
+        await expectThrows(CancellationError.self) { try await leaving.value }
         open.finish()
         try await expectEqual(result.value, 7)
     }

@@ -35,7 +35,7 @@ import Testing
             ClusterReport.Node(id: $0, address: "", state: $1, level: nil)
         }
         let checks = try await node().checks(on: 1, among: nodes)
-        let check = try #require(checks.first)
+        let check = try require(checks.first)
         return check.status == .ok ? nil : check.detail
     }
 
@@ -56,8 +56,8 @@ import Testing
         policy.refusesProxiedOperators = true
         let tokens = await AccessTokens(keys: try TokenKeys.generate(), cluster: "test")
         let text = try await warning(third: node(tokens: tokens, policy: policy)) ?? ""
-        for name in ["token keys", "staffLogins", "secondFactor", "operatorLogin"] { #expect(text.contains(name)) }
-        #expect(!text.contains("accounts"))
+        for name in ["token keys", "staffLogins", "secondFactor", "operatorLogin"] { expectContains(text, name) }
+        expectNotContains(text, "accounts")
     }
 
     @Test func aNodeThatHasNoRecordOrDoesNotRunIsNotCompared() async throws {

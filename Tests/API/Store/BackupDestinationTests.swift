@@ -25,9 +25,9 @@ import Testing
             try await server.test { client async throws in
                 let user = try await client.user("adam")
                 let path = "/v1/users/\(user.id)"
-                let tag = try #require(try await client.send(.get, path).headers[.eTag])
+                let tag = try require(try await client.send(.get, path).headers[.eTag])
                 _ = try await client.send(.put, path + "/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
-                try await script(Scene(server: server, client: client, admin: try #require(UserID(user.id))))
+                try await script(Scene(server: server, client: client, admin: try require(UserID(user.id))))
             }
         }
 
@@ -43,7 +43,7 @@ import Testing
             _ id: String,
             _ members: String = #", "restorable": "NOW", "verified": "NOW""#
         ) async throws -> APIResponse {
-            let now = try #require(try await status()["timestamp"].string)
+            let now = try require(try await status()["timestamp"].string)
             let known = try await destinations().first { $0["id"].string == id && $0["continues"] == .bool(true) }
             let previous = known?["checkpoint"].string.map { #", "previous": "\#($0)""# } ?? ""
             let body = """
@@ -138,8 +138,8 @@ import Testing
             await expectEqual(scene.incidents(), [Self.late])
             try await expectEqual(scene.notifications(), 1)
             let metrics = try await scene.client.send(.get, "/metrics").text
-            #expect(metrics.contains("\ngala_backup_lag_seconds 780\n"))
-            #expect(metrics.contains("\ngala_backup_destinations{state=\"late\"} 1\n"))
+            expectContains(metrics, "\ngala_backup_lag_seconds 780\n")
+            expectContains(metrics, "\ngala_backup_destinations{state=\"late\"} 1\n")
             try await scene.report("a")
             try await scene.pass(0)
             await expectEqual(scene.incidents(), [])
@@ -235,7 +235,7 @@ import Testing
             let (path, body) = ("/v1/backup/full-requests", #"{"id": "b"}"#)
             try await expectEqual(scene.client.send(.post, path, body: body).code, "no-destination")
             for id in ["a", "b"] { try await scene.report(id) }
-            let requested = try #require(try await scene.client.send(.post, path, body: body).json["timestamp"].string)
+            let requested = try require(try await scene.client.send(.post, path, body: body).json["timestamp"].string)
             try await expectEqual(scene.report("b").status, 204)
             try await expectEqual(scene.destinations().map { $0["fullRequested"].string }, [nil, requested])
         }
@@ -255,7 +255,7 @@ import Testing
     @Test func anOldOrdinaryBackupIsAnIncidentUnlessAFollowerIsExpected() async throws {
         try await Scene.run { scene async throws in
             try await scene.pass(3 * 86_400)
-            let body = #"{"timestamp": "\#(try #require(try await scene.status()["timestamp"].string))"}"#
+            let body = #"{"timestamp": "\#(try require(try await scene.status()["timestamp"].string))"}"#
             try await expectEqual(scene.client.send(.put, "/v1/backup/latest", body: body).status, 204)
             try await scene.pass(47 * 3_600)
             try await expectEqual(scene.notifications(), 0)

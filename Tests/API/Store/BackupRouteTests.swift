@@ -25,7 +25,7 @@ import Testing
             let user = try await client.user("amelie")
             let event = #"{"name": "Clean Water", "currency": "USD"}"#
             try await expectEqual(client.send(.post, "/v1/events", as: user, body: event).status, 201)
-            let timestamp = try #require(try await client.send(.get, "/v1/backup").json["timestamp"].string)
+            let timestamp = try require(try await client.send(.get, "/v1/backup").json["timestamp"].string)
             _ = try await client.user("berta")
             var page = try BackupPage(try await client.send(.get, "/v1/backup/rows?at=\(timestamp)&from=01").bytes)
             expectNil(page.next)
@@ -103,7 +103,7 @@ import Testing
         }
         let same = ClusterRestore(try await TestServer.restoring().platform.services, cluster: "old")
         let source = RestoreState.Source(cluster: "old", timestamp: Timestamp(5), keys: 0)
-        let refusal = await #expect(throws: DomainError.self) { try await same.begin(source, level: 3) }
+        let refusal = await expectThrows(DomainError.self) { try await same.begin(source, level: 3) }
         expectEqual(refusal?.detail.contains("another cluster.id"), true)
     }
 
@@ -126,10 +126,10 @@ import Testing
             if hasData { _ = try await client.user("carla") }
             gate.close(expectsRestore: false)
             try await gate.refresh()
-            #expect(gate.isOpen)
+            expect(gate.isOpen)
             expect(try await Self.begin(backup, client).text.contains("in use"))
             gate.close(expectsRestore: true)
-            await #expect(throws: RestoreGate.ClusterInUse.self) { try await gate.refresh() }
+            await expectThrows(RestoreGate.ClusterInUse.self) { try await gate.refresh() }
         }
     }
 
@@ -217,7 +217,7 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
-            var caller = try #require(await server.tokens.caller(user.accessToken))
+            var caller = try require(await server.tokens.caller(user.accessToken))
             caller = Caller(id: caller.id, roles: .admin, session: caller.session, epoch: caller.epoch)
             let headers: HTTPFields = [
                 .authorization: "Bearer \(try await server.tokens.issue(to: caller, seconds: 60))"

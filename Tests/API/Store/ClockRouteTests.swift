@@ -19,25 +19,25 @@ import Testing
     @Test func doctorFailsUntilAJumpIsConfirmed() {
         let found = check([7 * Self.day, 7 * Self.day, 0])
         expectEqual(found.status, .failed)
-        #expect(found.detail.contains("cluster time is at 2027-01-15"))
+        expectContains(found.detail, "cluster time is at 2027-01-15")
         #expect(found.detail.hasSuffix("galactl clock confirm 2027-01-22"))
     }
 
     @Test func doctorWarnsOfOtherSkew() {
         expectEqual(check([-3_000, 100, 20_000]).status, .ok)
-        #expect(check([0, -600_000, 0]).detail.contains("node 2 is 10 min behind"))
+        expectContains(check([0, -600_000, 0]).detail, "node 2 is 10 min behind")
         #expect(check([3_600_000, 3_600_000, 3_600_000]).detail.hasPrefix("cluster time is 60 min behind"))
         let ahead = check([-700 * Self.day, -700 * Self.day, -700 * Self.day])
         expectEqual(ahead.status, .warning)
-        #expect(ahead.detail.contains("cannot go back"))
+        expectContains(ahead.detail, "cannot go back")
     }
 
     @Test func aDateHoldsInEveryTimeZone() throws {
-        let span = ClockRoutes.span(of: try #require(CalendarDate("2027-01-15")))
+        let span = ClockRoutes.span(of: try require(CalendarDate("2027-01-15")))
         let noon: UInt64 = 1_800_014_400_000
         let hour: UInt64 = 3_600_000
         expectEqual(span.lowerBound, noon - 26 * hour)
         expectEqual(span.upperBound, noon + 24 * hour)
-        expectEqual(ClockRoutes.span(of: try #require(CalendarDate("0001-01-01"))), 0...0)
+        expectEqual(ClockRoutes.span(of: try require(CalendarDate("0001-01-01"))), 0...0)
     }
 }

@@ -27,11 +27,11 @@ import Testing
             let server = try await TestServer(hasMail: true, outside: outside)
             try await server.test { client async throws in
                 let id = try await client.user("adam").id
-                let admin = try #require(UserID(id))
+                let admin = try require(UserID(id))
                 // An unconfirmed address gets only ten mails a day.
                 try await server.users.accounts.confirm(server.users.accounts.user(admin).record.address, of: admin)
                 let path = "/v1/users/\(admin)"
-                let tag = try #require(try await client.send(.get, path).headers[.eTag])
+                let tag = try require(try await client.send(.get, path).headers[.eTag])
                 _ = try await client.send(.put, path + "/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
                 let scene = Scene(server: server, outside: outside)
                 try await script(scene, [scene.monitor(on: 1), scene.monitor(on: 2)])

@@ -15,7 +15,7 @@ import Testing
 
 @Suite struct FollowerRouteTests {
     private static func timestamp(_ client: TestServer.Client) async throws -> String {
-        try #require(try await client.send(.get, "/v1/backup").json["timestamp"].string)
+        try require(try await client.send(.get, "/v1/backup").json["timestamp"].string)
     }
 
     private static func record(
@@ -96,7 +96,7 @@ import Testing
         let server = try await TestServer()
         server.platform.backupMonitor.setDataDirectory("/")
         try await server.test { client async throws in
-            for (disk, expected) in [(try #require(DiskIdentity.of("/")), "warning"), ("other/1", "ok")] {
+            for (disk, expected) in [(try require(DiskIdentity.of("/")), "warning"), ("other/1", "ok")] {
                 let body = #"{"timestamp": "\#(try await Self.timestamp(client))", "disk": "\#(disk)"}"#
                 try await expectEqual(client.send(.put, "/v1/backup/latest", body: body).status, 204)
                 try await expectEqual(Self.status(of: "backup", client), expected)

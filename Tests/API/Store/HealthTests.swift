@@ -30,7 +30,7 @@ import Testing
             server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
             let unready = try await client.send(.get, "/readyz?verbose")
             expectEqual(unready.status, 503)
-            #expect(unready.text.contains("[-] partition-2-leader: none known\nnot ready\n"))
+            expectContains(unready.text, "[-] partition-2-leader: none known\nnot ready\n")
             server.cluster.state.withLockedValue { $0.leaders = [] }
             try await expectEqual(client.send(.get, "/readyz").status, 503)
             server.cluster.state.withLockedValue { state in

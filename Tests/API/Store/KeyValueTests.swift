@@ -23,7 +23,7 @@ import Testing
             expectEqual(get.headers[.contentType], "application/octet-stream")
             let head = try await client.send(.head, "/v1/kv/a")
             expectEqual(head.status, 200)
-            #expect(head.bytes.isEmpty)
+            expectEmpty(head.bytes)
             expectEqual(head.headers[.contentLength], "256")
             try await expectEqual(client.send(.delete, "/v1/kv/a").status, 204)
             let gone = try await client.send(.get, "/v1/kv/a")
@@ -58,7 +58,7 @@ import Testing
             expectEqual(put.status, 201)
             let head = try await client.send(.head, uri)
             expectEqual(head.status, 200)
-            #expect(head.bytes.isEmpty)
+            expectEmpty(head.bytes)
             expectEqual(head.headers[.eTag], put.headers[.eTag])
             expectEqual(head.headers[.contentLength], "5")
             // A POST to the same path still runs a transaction.
@@ -86,7 +86,7 @@ import Testing
             try await expectEqual(client.send(.put, "/v1/kv/a", body: "").status, 204)
             let get = try await client.send(.get, "/v1/kv/a")
             expectEqual(get.status, 200)
-            #expect(get.bytes.isEmpty)
+            expectEmpty(get.bytes)
         }
     }
 
@@ -147,7 +147,7 @@ import Testing
             for tag in ["\"1\"", "W/\"1\"", "*", "\"7\", \"1\""] {
                 let answer = try await client.send(.get, "/v1/kv/a", [.ifNoneMatch: tag])
                 expectEqual(answer.status, 304)
-                #expect(answer.bytes.isEmpty)
+                expectEmpty(answer.bytes)
                 expectEqual(answer.headers[.eTag], "\"1\"")
             }
             try await expectEqual(client.send(.get, "/v1/kv/a", [.ifNoneMatch: "\"2\""]).status, 200)

@@ -29,7 +29,7 @@ import Testing
             expectEqual(first.status, 200)
             expectEqual(first.json["outcome"].string, "committed")
             expectEqual(first.json["id"], .null)
-            #expect(first.json["timestamp"].string.flatMap { UInt64($0) } != nil)
+            expect(first.json["timestamp"].string.flatMap { UInt64($0) } != nil)
             // Reads do not see the transaction's own writes.
             expectEqual(first.json["reads"].array?.map { $0["value"] }, [.null, .null])
             let second = try await client.send(
@@ -42,10 +42,10 @@ import Testing
                     """
             )
             expectEqual(second.status, 200)
-            let reads = try #require(second.json["reads"].array)
+            let reads = try require(second.json["reads"].array)
             expectEqual(reads.map { $0["value"].string }, [Self.base64("one"), "", Self.base64("5")])
             expectEqual(reads.map { $0["key"].string }, ["a", "b", "n"])
-            let version = try #require(reads[0]["version"].string)
+            let version = try require(reads[0]["version"].string)
             let third = try await client.send(
                 .post,
                 Self.uri,
@@ -150,7 +150,7 @@ import Testing
             expectEqual(answer.status, 422)
             expectEqual(answer.code, "invalid")
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
-            #expect(server.backend.contents.isEmpty)
+            expectEmpty(server.backend.contents)
         }
     }
 
@@ -171,7 +171,7 @@ import Testing
                 Self.uri,
                 body: #"{"reads": ["a"], "checks": [{"key": "a", "exists": true, "version": null}]}"#
             )
-            let version = try #require(look.json["reads"].array?.first?["version"].string)
+            let version = try require(look.json["reads"].array?.first?["version"].string)
             let deletion = try await client.send(
                 .post,
                 Self.uri,
@@ -207,7 +207,7 @@ import Testing
             let whole = try await client.send(.post, Self.uri, body: body)
             expectEqual(whole.status, 413)
             expectEqual(whole.code, "body-too-large")
-            #expect(server.backend.contents.isEmpty)
+            expectEmpty(server.backend.contents)
             let most = (0..<1_000).map { #"{"key": "n\#($0)", "delta": 1}"# }.joined(separator: ",")
             try await expectEqual(client.send(.post, Self.uri, body: #"{"adds": [\#(most)]}"#).status, 200)
             // The id's record does not count towards the limit.
@@ -293,7 +293,7 @@ import Testing
             expectEqual(lost.status, 504)
             expectEqual(lost.code, "outcome-unknown")
             expectEqual(lost.json["outcome"].string, "unknown")
-            let location = try #require(lost.headers[.location])
+            let location = try require(lost.headers[.location])
             server.backend.failures = .none
             try await expectEqual(client.send(.get, location).json["outcome"].string, "committed")
             try await expectEqual(client.send(.post, Self.uri, body: body).json["outcome"].string, "committed")
@@ -312,7 +312,7 @@ import Testing
                 server.backend.failures = odds
                 let lost = try await client.send(.post, Self.uri, body: body)
                 server.backend.failures = .none
-                let location = try #require(lost.headers[.location])
+                let location = try require(lost.headers[.location])
                 expectEqual(lost.status, 504)
                 #expect(location.hasPrefix("/v1/kv-transactions/"))
                 try await expectEqual(client.send(.get, location).status, status)

@@ -84,7 +84,7 @@ import Testing
     @Test func anUnavailableHomeBlocksNoOthers() async throws {
         let server = try await MoneyServer()
         let (donor, stranger) = (MoneyServer.Person.donor, MoneyServer.Person.stranger)
-        #expect(Home(of: donor.id) < Home(of: stranger.id))
+        expectComparison(Home(of: donor.id), <, Home(of: stranger.id))
         try await server.test { client async throws in
             for person in [donor, stranger] {
                 try await expectEqual(client.topUp(5, "tok_late", as: person, key: "a").status, 202)
@@ -143,8 +143,8 @@ import Testing
                 fingerprint: []
             )
             let failing = TopUps(server.services, gateway: StoreFailingGateway(model: server.model))
-            let currency = try #require(Currency("USD"))
-            await #expect(throws: TransactionError.unknown) {
+            let currency = try require(Currency("USD"))
+            await expectThrows(TransactionError.unknown) {
                 try await failing.take(Money(5, currency), from: source, once: key, answer: WalletSchemas.answer)
             }
             server.model.failures = .none

@@ -14,7 +14,7 @@ import Testing
             for key in ["a", "b", "c"] { _ = try await client.send(.get, "/v1/kv/\(key)") }
             _ = try await client.send(.put, "/v1/kv/a", body: "1")
             _ = try await client.send(.get, "/nowhere")
-            _ = try await client.send(try #require(HTTPRequest.Method("BREW")), "/nowhere")
+            _ = try await client.send(try require(HTTPRequest.Method("BREW")), "/nowhere")
             let answer = try await client.send(.get, "/metrics")
             expectEqual(answer.headers[.contentType], "text/plain; version=0.0.4; charset=utf-8")
             let families = try Exposition(answer.text)
@@ -27,7 +27,7 @@ import Testing
             let labels = ["route": "/v1/kv/{key}", "method": "GET"]
             expectEqual(families.value(seconds + "_count", labels), 3)
             expectEqual(families.value(seconds + "_bucket", labels.merging(["le": "+Inf"]) { $1 }), 3)
-            try expectComparison(#require(families.value(seconds + "_sum", labels)), >, 0)
+            try expectComparison(require(families.value(seconds + "_sum", labels)), >, 0)
         }
     }
 

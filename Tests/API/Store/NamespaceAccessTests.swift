@@ -65,7 +65,7 @@ import Testing
             var covered: Set<String?> = []
             for words in try await Self.cases(scene).map({ ($0.line + " ").split(separator: " ") }) {
                 let path = "/v1/namespaces/shop" + (words.dropFirst().first { $0.hasPrefix("/") } ?? "")
-                let method = try #require(HTTPRequest.Method(String(words[0])))
+                let method = try require(HTTPRequest.Method(String(words[0])))
                 covered.insert(scene.client.contract?.operation(method, path)?["operationId"].string)
             }
             let all = scene.server.service.chapters.flatMap(\.operations).filter {
@@ -100,7 +100,8 @@ import Testing
             for request in cases {
                 let response = try await scene.send(request.line, as: key)
                 expectEqual(response.status, request.outside, "\(request.line): \(response.text)")
-                #expect(!response.text.contains("secret") && !response.text.contains(lease), "\(request.line)")
+                expectNotContains(response.text, "secret", "\(request.line)")
+                expectNotContains(response.text, lease, "\(request.line)")
             }
             #expect(before.allSatisfy(scene.server.backend.contents.contains))
         }
@@ -134,7 +135,7 @@ import Testing
             for (key, statuses) in keys {
                 for request in cases {
                     let response = try await scene.send(request.line, as: key)
-                    #expect(statuses.contains(response.status), "\(request.line): \(response.text)")
+                    expectContains(statuses, response.status, "\(request.line): \(response.text)")
                 }
             }
             for path in ["/v1/namespaces", "/v1/namespaces/none", "/v1/kv", "/v1/kv/a", "/v1/cluster", "/v1/api-keys"] {

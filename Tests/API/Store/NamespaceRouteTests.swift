@@ -15,7 +15,7 @@ import Testing
     @Test func keysHaveConditionsPastValuesAndAnyBytes() async throws {
         try await NamespaceScene.run { scene in
             let created = try await scene.send("PUT /kv/a//b%FF/ old", [.ifNoneMatch: "*"])
-            let tag = try #require(created.headers[.eTag])
+            let tag = try require(created.headers[.eTag])
             expectEqual(created.status, 201)
             let exists = try await scene.send("PUT /kv/a//b%FF/ x", [.ifNoneMatch: "*"])
             expectEqual(exists.status, 412)
@@ -41,7 +41,7 @@ import Testing
             }
             func get(_ query: String) async throws -> APIResponse { try await scene.client.send(.get, list + query) }
             let writes = ["a", "b", "c", "d"].map { #"{"key": "\#($0)", "value": "MQ=="}"# }.joined(separator: ",")
-            let at = try #require(try await send(#""writes": [\#(writes)]"#)["timestamp"].string)
+            let at = try require(try await send(#""writes": [\#(writes)]"#)["timestamp"].string)
             let first = try await get("?start=b&reverse&keysOnly=true&limit=2")
             expectEqual(Self.keys(first), ["d", "c"])
             #expect((first.json["items"][0]["value"] == .null) == (list != "/v1/kv"))
@@ -88,7 +88,7 @@ import Testing
             let token = try await scene.text("token", #"POST /locks/a {"lease": "\#(first)"}"#)
             func waiters() async throws -> Int64 {
                 try Task.checkCancellation()
-                return Int64(try #require(try await scene.send("GET /locks/a").json["waiters"].int))
+                return Int64(try require(try await scene.send("GET /locks/a").json["waiters"].int))
             }
             let request = #"POST /locks/a {"lease": "\#(second)", "waitSeconds": 60, "stayQueued": true}"#
             async let response = scene.send(request, as: key)

@@ -17,7 +17,7 @@ import Testing
             try await browser.signUp("ada")
             _ = try await browser.send(browser.open("/events/\(scene.event)").form())
             let page = try await browser.open("/me/tickets")
-            let code = try #require(page.html.firstMatch(of: #/<code>([^<]+)</code>/#)?.1)
+            let code = try require(page.html.firstMatch(of: #/<code>([^<]+)</code>/#)?.1)
             let staff = Browser(scene.client.client)
             let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await staff.send(staff.open("/sign-in").form(), gate)
@@ -32,30 +32,29 @@ import Testing
             // A repeated scan has the same result.
             for _ in 0..<2 {
                 let verdict = try await staff.send(form, typed)
-                #expect(
-                    verdict.text.contains("Come in") && verdict.text.contains("Ada, Runner Next"),
-                    "\(verdict.text)"
-                )
+                expectContains(verdict.text, "Come in")
+                expectContains(verdict.text, "Ada, Runner Next")
             }
             let next = try await staff.open("/events/\(scene.event)/door?gate=North%20gate")
             try expectEqual(next.form().fields["gate"], "North gate")
             let again = try await staff.send(next.form(), typed)
-            #expect(again.text.contains("Already in Scanned at") && again.text.contains("“North gate”"))
+            expectContains(again.text, "Already in Scanned at")
+            expectContains(again.text, "“North gate”")
             let other = try await staff.send(staff.open("/events/\(scene.event)/door").form(), ["code": "rubbish"])
-            #expect(other.text.contains("No ticket"))
+            expectContains(other.text, "No ticket")
         }
     }
 
     @Test func aGenuineTicketThatIsMissingWasSoldAfterTheBackup() async throws {
         try await Self.open { scene, staff, code in
-            let signed = try #require(TicketCode.read(code)).code
+            let signed = try require(TicketCode.read(code)).code
             scene.server.backend.damage(TicketKeys.ticket(signed.ticket, of: signed.event).bytes, nil)
             let verdict = try await staff.send(staff.open("/events/\(scene.event)/door").form(), ["code": code])
-            #expect(verdict.text.contains("Sold after the backup"), "\(verdict.text)")
+            expectContains(verdict.text, "Sold after the backup")
             let body = #"{"code": "\#(code)", "gate": "North", "nonce": "1"}"#
             let scan = try await scene.client.send(.post, "/v1/check-ins", as: scene.organizer, body: body)
             expectEqual(scan.json["result"].string, "unknown")
-            #expect(scan.text.contains(#""soldAfterBackup":true"#))
+            expectContains(scan.text, #""soldAfterBackup":true"#)
         }
     }
 
@@ -65,7 +64,7 @@ import Testing
             let list = ReadJSON(Array(try await staff.open("/events/\(scene.event)/door/list").html.utf8))
             expectEqual(list["publicKey"].string?.utf8.count, 43)
             expectEqual(list["next"], .null)
-            let ticket = try #require(list["items"].array?.first?.array)
+            let ticket = try require(list["items"].array?.first?.array)
             expectEqual(ticket[1], .int(1))
             expectEqual(ticket[2], .string("valid"))
             var scans = form
@@ -83,7 +82,7 @@ import Testing
             expectEqual(second["result"], .string("already-redeemed"))
             expectEqual(second["gate"], .string("North"))
             let flagged = try await staff.open("/events/\(scene.event)/door/flagged")
-            #expect(flagged.text.contains("Did the guest step out for a moment?"), "\(flagged.text)")
+            expectContains(flagged.text, "Did the guest step out for a moment?")
             scans.fields["token"] = "forged"
             try await expectEqual(staff.send(scans.sent(to: address)).status, 403)
         }
@@ -92,9 +91,9 @@ import Testing
     @Test func theServiceWorkerIsScopedToItsDoor() async throws {
         try await Self.open { scene, staff, _ in
             let worker = try await staff.open("/events/\(scene.event)/door/worker.js")
-            let scope = try #require(HTTPField.Name("Service-Worker-Allowed"))
+            let scope = try require(HTTPField.Name("Service-Worker-Allowed"))
             expectEqual(worker.headers[scope], "/events/\(scene.event)/door")
-            #expect(worker.html.contains("respondWith"))
+            expectContains(worker.html, "respondWith")
         }
     }
 }

@@ -15,7 +15,8 @@ import Testing
             try await world.create("/v1/reservations", #"{"eventId": "\#(world.event)", "items": [\#(item)]}"#)
             try await world.create(uri + "/waitlist", item, as: world.client.user("berta"))
             let text = try await browser.open(path + "/waitlist").text
-            #expect(text.contains("Name of berta") && text.contains("2 × Box"), "\(text)")
+            expectContains(text, "Name of berta")
+            expectContains(text, "2 × Box")
         }
     }
 }

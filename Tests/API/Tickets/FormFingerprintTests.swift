@@ -20,7 +20,7 @@ import Testing
     ) async throws -> Bool {
         let browser = try await world.browser(world.owner)
         let form = try await browser.open("/organize/\(world.event)/\(page)").form()
-        let attempt = try #require(form.fields["attempt"])
+        let attempt = try require(form.fields["attempt"])
         let sent = try await browser.send(form, typed)
         try #require(sent.status == 200, "\(sent.text)")
         let digest = BodyDigest.of(try JSONParser.parse(ByteBuffer(string: fingerprint)))

@@ -33,8 +33,8 @@ import Testing
         }
 
         func ticket() async throws -> (id: String, shortCode: String) {
-            let ticket = try #require(try await reserve(1)["tickets"].array?.first)
-            return (try #require(ticket["id"].string), try #require(ticket["shortCode"].string))
+            let ticket = try require(try await reserve(1)["tickets"].array?.first)
+            return (try require(ticket["id"].string), try require(ticket["shortCode"].string))
         }
 
         func scan(_ code: String, nonce: String, as user: TestUser? = nil) async throws -> ReadJSON {
@@ -49,7 +49,7 @@ import Testing
 
         func move(to place: String) async throws {
             let uri = "/v1/events/\(event)"
-            let version = try #require(try await world.get(uri).headers[.eTag])
+            let version = try require(try await world.get(uri).headers[.eTag])
             let body = #"{"location": "\#(place)"}"#
             try await expectEqual(
                 world.client.send(.patch, uri, as: world.owner, ifMatch: version, body: body).status,
@@ -101,15 +101,16 @@ import Testing
     @Test func theMailHoldsACalendarFileAndAPDFWhoseCodeAdmits() async throws {
         try await Self.run { evening in
             let ticket = try await evening.ticket()
-            let mail = try #require(try await evening.world.mails("tickets", to: "ada").first)
+            let mail = try require(try await evening.world.mails("tickets", to: "ada").first)
             for text in ["Saturday 20 September 2031, 18:00 (Europe/Berlin)", "Old Mill", "/reservations/"] {
-                #expect(mail.firstText.contains(text), "\(mail.firstText)")
+                expectContains(mail.firstText, text)
             }
-            let calendar = try #require(mail.attachedFiles.first { $0.type.name == "text/calendar" })
+            let calendar = try require(mail.attachedFiles.first { $0.type.name == "text/calendar" })
             let entry = try await Self.output(of: "cat", for: calendar)
-            #expect(entry.contains("DTSTART:20310920T160000Z") && entry.contains(#"SUMMARY:Soup\, bread"#))
+            expectContains(entry, "DTSTART:20310920T160000Z")
+            expectContains(entry, #"SUMMARY:Soup\, bread"#)
 
-            let pdf = try #require(mail.attachedFiles.first { $0.isPDF })
+            let pdf = try require(mail.attachedFiles.first { $0.isPDF })
             expect(try await Self.output(of: "pdftotext - -", for: pdf).contains(ticket.shortCode))
             let image = try await Self.output(
                 of: "pdftoppm -r 80 -gray -jpeg -jpegopt quality=50 - | base64 -w0",
@@ -117,7 +118,7 @@ import Testing
             )
             let frames = "/v1/events/\(evening.event)/door/frames"
             let found = try await evening.send(.post, frames, #"{"image": "\#(image)"}"#)
-            let code = try #require(found.json["codes"].array?.first?.string, "\(found.text)")
+            let code = try require(found.json["codes"].array?.first?.string, "\(found.text)")
             try await expectEqual(evening.scan(code, nonce: "1")["result"], .string("valid"))
             for rubbish in ["no picture", String(image.prefix(40))] {
                 try await expectEqual(evening.send(.post, frames, #"{"image": "\#(rubbish)"}"#).status, 422)
@@ -138,7 +139,7 @@ import Testing
             }
             let held = try await evening.reserve(2)
             expectEqual(held["status"], .string("held"))
-            let reservation = "/v1/reservations/\(try #require(held["id"].string))"
+            let reservation = "/v1/reservations/\(try require(held["id"].string))"
             func pay(_ key: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: evening.ada.authorization, .idempotencyKey: key]
                 return try await evening.world.client.send(.post, reservation + "/payment", headers, body: "{}")
@@ -153,7 +154,7 @@ import Testing
             try await expectEqual(pay("early").code, "attendees-missing")
             let wrong = try await answer("Beef")
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("/attendees/0/answers/0/answer"))
+            expectContains(wrong.text, "/attendees/0/answers/0/answer")
             try await expectEqual(answer("vegan").status, 204)
             try await expectEqual(pay("late").json["tickets"].array?.first?["attendee"]["name"], .string("Zoë O’Neil"))
 
@@ -192,7 +193,7 @@ import Testing
             try await expectEqual(evening.scan(code, nonce: "4")["result"], .string("already-redeemed"))
 
             let checkIn = "/v1/tickets/\(id)/check-in"
-            let undo = checkIn + "?usedAt=\(try #require(first["at"].string))"
+            let undo = checkIn + "?usedAt=\(try require(first["at"].string))"
             try await expectEqual(evening.world.client.send(.delete, undo, as: evening.world.owner).status, 204)
             try await evening.world.runJobs(after: .seconds(5))
             let byName = try await evening.send(.put, checkIn, #"{"gate": "South", "nonce": "5"}"#)
@@ -214,8 +215,8 @@ import Testing
             let body = #"{"email": " Cleo@Example.org ", "name": "Cleo"}"#
             let passed = try await evening.world.post(transfer, body, as: evening.ada)
             expectEqual(passed.status, 200, "\(passed.text)")
-            #expect(!passed.text.contains("Code"), "\(passed.text)")
-            let mail = try #require(try await evening.world.mails("ticket-received", to: "cleo").first)
+            expectNotContains(passed.text, "Code")
+            let mail = try require(try await evening.world.mails("ticket-received", to: "cleo").first)
             #expect(mail.attachedFiles.contains { $0.isPDF })
             try await expectEqual(evening.world.notifications("ticket-passed-on", of: evening.ada).count, 1)
             try await expectEqual(evening.scan(code, nonce: "1")["reason"], .string("transferred"))
@@ -279,20 +280,21 @@ import Testing
             let held = try await guest.send(guest.open("/events/\(evening.event)").form())
             let refused = try await guest.send(held.form(), ["guest1-name": "Zoë"])
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("Please choose one of the answers."))
+            expectContains(refused.text, "Please choose one of the answers.")
             let done = try await guest.send(refused.form(), ["guest1-answer1": "Vegan"])
-            #expect(done.text.contains("You have one ticket") && done.text.contains("Zoë"), "\(done.text)")
+            expectContains(done.text, "You have one ticket")
+            expectContains(done.text, "Zoë")
             expect(try await staff.open("/organize/\(evening.event)/guests?q=zoe").text.contains("Vegan"))
 
-            let number = try #require(done.html.firstMatch(of: #/\/tickets\/([0-9]+)\//#)?.1)
+            let number = try require(done.html.firstMatch(of: #/\/tickets\/([0-9]+)\//#)?.1)
             let address = "/events/\(evening.event)/door"
             let door = try await staff.open(address)
-            #expect(door.text.contains("The event is not today."))
+            expectContains(door.text, "The event is not today.")
             let found = try await staff.send(door.form(), ["code": "\(number.prefix(1)) \(number.dropFirst())"])
-            #expect(found.text.contains("This is the ticket’s number, not its code."), "\(found.text)")
+            expectContains(found.text, "This is the ticket’s number, not its code.")
             let admitted = try await staff.send(found.form(), ["admit": String(number)])
-            #expect(admitted.text.contains("Come in: Zoë."), "\(admitted.text)")
-            let undo = try #require(admitted.html.firstMatch(of: #/name="undo" value="([^"]*)"/#)?.1)
+            expectContains(admitted.text, "Come in: Zoë.")
+            let undo = try require(admitted.html.firstMatch(of: #/name="undo" value="([^"]*)"/#)?.1)
             expect(try await staff.send(admitted.form(), ["undo": String(undo)]).text.contains("Undone."))
         }
     }

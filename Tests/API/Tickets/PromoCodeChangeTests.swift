@@ -51,7 +51,7 @@ import Testing
     @Test func changesApplyToLaterReservationsAndKeepTheUsage() async throws {
         try await CharityWorld.run { world in
             let sale = try await Sale(world, code: #"{"code": "VIP", "percentOff": 50}"#)
-            let held = try #require(try await sale.reserve("VIP").json["id"].string)
+            let held = try require(try await sale.reserve("VIP").json["id"].string)
             let changed = try await world.post(
                 sale.uri + "/replace",
                 #"{"code": "vip", "amountOff": 100, "maxTickets": 2}"#
@@ -64,7 +64,7 @@ import Testing
             let (end, code) = (sale.uri + "/end", #"{"code": "vip"}"#)
             try await expectEqual(world.post(end, code, as: world.client.user("berta")).status, 404)
             try await expectEqual(world.post(end, #"{"code": "other"}"#).status, 404)
-            let ended = try #require(try await world.post(end, code).json["endsAt"].string)
+            let ended = try require(try await world.post(end, code).json["endsAt"].string)
             try await expectEqual(sale.price("VIP"), "invalid")
             try await world.runJobs(after: .seconds(5))
             try await expectEqual(world.post(end, code).json["endsAt"].string, ended)

@@ -19,7 +19,7 @@ import Testing
             let made = try await client.send(.post, event + "/promo-codes", as: scene.organizer, body: code)
             try #require(made.status == 201)
             let types = try await client.send(.get, event + "/ticket-types", as: scene.organizer)
-            type = try #require(types.json["items"].array?.first?["id"].string)
+            type = try require(types.json["items"].array?.first?["id"].string)
         }
 
         func reserve(code: String?, key: String, as user: TestUser) async throws -> APIResponse {
@@ -87,8 +87,8 @@ import Testing
             for number in 0..<10 { try await expectEqual(browser.send(form, ["code": "WRONG\(number)"]).status, 422) }
             let limited = try await browser.send(form, ["code": "WRONG"])
             expectEqual(limited.status, 429)
-            #expect(limited.headers[.retryAfter] != nil)
-            #expect(limited.text.contains("Too many attempts"))
+            expect(limited.headers[.retryAfter] != nil)
+            expectContains(limited.text, "Too many attempts")
             try await expectEqual(sale.reserve(code: "WRONG", key: "a", as: eva).status, 429)
             expect(try await browser.send(form).text.contains("held for you"))
         }

@@ -19,7 +19,7 @@ import Testing
     @Test func noPaymentBeginsBeforeTheWholeAmountIsShown() async throws {
         try await Self.run { scene, browser, held in
             let review = try await browser.send(held.form(), ["gift": "50"])
-            #expect(review.text.contains("Your gift $50.00 To pay $86.00"), "\(review.text)")
+            expectContains(review.text, "Your gift $50.00 To pay $86.00")
             #expect(review.text.contains("Pay $86") && scene.world.sessions(at: scene.now).isEmpty)
             expect(try await browser.send(review.form()).text.contains("$86 for A well"))
             expectEqual(
@@ -33,7 +33,7 @@ import Testing
         try await Self.run { scene, browser, held in
             _ = try await browser.send(held.form(), ["gift": "50", "total": "8600"])
             let paid = try await scene.payByCard(browser)
-            #expect(paid.text.contains("You paid $86 in total, including your gift of $50."), "\(paid.text)")
+            expectContains(paid.text, "You paid $86 in total, including your gift of $50.")
             let mails = try await scene.mails()
             #expect(
                 mails.contains { $0.contains("Your gift: $50") && $0.contains("Total: $86") },
@@ -57,11 +57,12 @@ import Testing
         try await Self.run { scene, browser, held in
             _ = try await browser.send(held.form(), ["gift": "50", "total": "8600"])
             let review = try await browser.send(held.form())
-            #expect(review.text.contains("The total is $36"), "\(review.text)")
+            expectContains(review.text, "The total is $36")
             _ = try await browser.send(review.form())
             expectEqual(scene.world.sessions(at: scene.now).map(\.status), [.expired, .open])
             let paid = try await scene.payByCard(browser)
-            #expect(paid.text.contains("You have three tickets") && !paid.text.contains("including your gift"))
+            expectContains(paid.text, "You have three tickets")
+            expectNotContains(paid.text, "including your gift")
         }
     }
 }

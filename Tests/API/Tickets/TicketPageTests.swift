@@ -16,8 +16,8 @@ import Testing
             let form = try await browser.open("/events/\(scene.event)?places1=2").form()
             expectEqual(form.fields["places1"], "2")
             let held = try await browser.send(form)
-            #expect(held.text.contains("Two tickets are held for you"), "\(held.text)")
-            #expect(held.text.contains("$24.00"))
+            expectContains(held.text, "Two tickets are held for you")
+            expectContains(held.text, "$24.00")
             try await expectEqual(browser.send(form).address, held.address)
             try await expectEqual(scene.places().held, 2)
             let more = try await browser.send(form, ["places1": "3"])
@@ -30,7 +30,7 @@ import Testing
             for _ in 0..<3 {
                 let paid = try await browser.send(pay)
                 expectEqual(paid.address, held.address, "\(paid.text)")
-                #expect(paid.text.contains("You have two tickets"), "\(paid.text)")
+                expectContains(paid.text, "You have two tickets")
             }
             let tickets = try await browser.open("/me/tickets")
             expectEqual(tickets.html.matches(of: #/aria-label="Ticket code"/#).count, 2)
@@ -42,7 +42,8 @@ import Testing
         try await TicketScene.browse(price: 0) { scene, browser in
             try await browser.signUp("ada")
             let page = try await browser.open("/events/\(scene.event)")
-            #expect(page.text.contains("Runner , free") && page.text.contains("Register"))
+            expectContains(page.text, "Runner , free")
+            expectContains(page.text, "Register")
             expect(try await browser.send(page.form()).text.contains("You have one ticket"))
         }
     }
@@ -53,21 +54,21 @@ import Testing
             let address = "/events/\(scene.event)"
             let none = try await browser.send(browser.open(address).form(), ["places1": "0"])
             expectEqual(none.status, 422)
-            #expect(none.text.contains("Please choose at least one ticket."))
+            expectContains(none.text, "Please choose at least one ticket.")
             let code = try await browser.send(none.form(), ["places1": "2", "code": "WINTER"])
             expectEqual(code.status, 422)
-            #expect(code.text.contains("This code is not valid for these tickets."))
+            expectContains(code.text, "This code is not valid for these tickets.")
             let form = try code.form()
             expectEqual(form.fields["places1"], "2")
             expectEqual(form.fields["code"], "WINTER")
             let held = try await browser.send(form, ["code": ""])
-            #expect(held.text.contains("You have $1.00. Add at least $23"), "\(held.text)")
+            expectContains(held.text, "You have $1.00. Add at least $23")
             expect(try await browser.send(held.form()).text.contains("Your wallet balance is too low"))
             try await expectEqual(scene.places().held, 2)
             scene.server.advance(seconds: 700)
             let over = try await browser.open(held.address)
-            #expect(over.text.contains("Your tickets are no longer held"))
-            #expect(over.html.contains("places1=2"))
+            expectContains(over.text, "Your tickets are no longer held")
+            expectContains(over.html, "places1=2")
         }
     }
 
@@ -78,16 +79,16 @@ import Testing
             let eve = Browser(scene.client.client)
             try await eve.signUp("eva")
             let page = try await eve.open("/events/\(scene.event)")
-            #expect(page.text.contains("Sold out. More tickets may become available."))
-            let link = try #require(page.html.firstMatch(of: #/href="([^"]*waitlist[^"]*)"/#)?.1)
+            expectContains(page.text, "Sold out. More tickets may become available.")
+            let link = try require(page.html.firstMatch(of: #/href="([^"]*waitlist[^"]*)"/#)?.1)
             let waiting = try await eve.send(eve.open(String(link)).form(), ["places": "3"])
-            #expect(waiting.text.contains("You are on the waitlist For three tickets: Runner"), "\(waiting.text)")
+            expectContains(waiting.text, "You are on the waitlist For three tickets: Runner")
             expect(
                 try await eve.open("/events/\(scene.event)").text.contains("You are on the waitlist for three tickets.")
             )
-            let form = try #require(waiting.html.firstMatch(of: #/action="(/waitlist/[0-9]+/leave)"/#)?.1)
+            let form = try require(waiting.html.firstMatch(of: #/action="(/waitlist/[0-9]+/leave)"/#)?.1)
             try await expectEqual(eve.send(waiting.form(String(form))).address, "/events/\(scene.event)")
-            #expect(held.text.contains("Ten tickets are held for you"))
+            expectContains(held.text, "Ten tickets are held for you")
         }
     }
 
@@ -100,18 +101,18 @@ import Testing
             func link(_ what: String) async throws -> String {
                 let page = try await browser.open("/me/tickets")
                 let found = page.html.matches(of: #/href="(/tickets/[0-9]+/[a-z-]+)"/#).map { String($0.1) }
-                return try #require(found.first { $0.hasSuffix(what) }, "\(page.text)")
+                return try require(found.first { $0.hasSuffix(what) }, "\(page.text)")
             }
             let form = try await browser.open(link("pass-on")).form()
             expect(
                 try await browser.send(form, ["username": "nobody"]).text.contains("There is no user named “nobody”.")
             )
             let passed = try await browser.send(form, ["username": "friend"])
-            #expect(passed.text.contains("The ticket has been transferred"), "\(passed.text)")
+            expectContains(passed.text, "The ticket has been transferred")
             let back = try await browser.open(link("give-back"))
-            #expect(back.text.contains("You will be refunded $12.00."))
+            expectContains(back.text, "You will be refunded $12.00.")
             let returned = try await browser.send(back.form())
-            #expect(returned.text.contains("The ticket has been returned"), "\(returned.text)")
+            expectContains(returned.text, "The ticket has been returned")
             expect(try await browser.open("/me/tickets").text.contains("You have no upcoming tickets."))
             try await expectEqual(scene.places().sold, 1)
         }
@@ -137,10 +138,10 @@ import Testing
         try await TicketScene.browse(event) { scene, browser in
             let file = try await browser.open("/events/\(scene.event)/calendar.ics")
             expectEqual(file.headers[.contentType], "text/calendar; charset=utf-8")
-            #expect(file.html.contains("DTSTART:20310920T160000Z\r\n"))
-            #expect(file.html.contains(#"SUMMARY:Soup\, bread\; and \\ more"#))
+            expectContains(file.html, "DTSTART:20310920T160000Z\r\n")
+            expectContains(file.html, #"SUMMARY:Soup\, bread\; and \\ more"#)
             #expect(file.html.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 75 })
-            #expect(file.html.replacing("\r\n ", with: "").contains("Grüße Grüße"))
+            expectContains(file.html.replacing("\r\n ", with: ""), "Grüße Grüße")
         }
     }
 }

@@ -18,12 +18,12 @@ import Testing
         _ type: String = #"{"name": "Runner", "price": 1200}"#
     ) async throws -> (event: String, type: String) {
         let body = #"{"name": "Run for the well", "currency": "USD", "capacity": 10}"#
-        let event = try #require(
+        let event = try require(
             try await client.send(.post, "/v1/events", as: .organizer, body: body).json["id"].string
         )
         let made = try await client.send(.post, "/v1/events/\(event)/ticket-types", as: .organizer, body: type)
         expectEqual(made.status, 201, "\(made.text)")
-        let id = try #require(made.json["id"].string)
+        let id = try require(made.json["id"].string)
         expectEqual(made.headers[.location], "/v1/events/\(event)/ticket-types/\(id)")
         return (event, id)
     }
@@ -42,7 +42,7 @@ import Testing
             expectEqual(reserved.status, 201)
             expectEqual(reserved.json["status"].string, "held")
             expectEqual(reserved.json["total"]["amount"].int, 2_400)
-            let id = try #require(reserved.json["id"].string)
+            let id = try require(reserved.json["id"].string)
             expectEqual(reserved.headers[.location], "/v1/reservations/\(id)")
             let places = try await client.send(.get, "/v1/events/\(event)/availability", as: nil).json
             expectEqual(places["capacity"]["held"].int, 2)
@@ -58,7 +58,7 @@ import Testing
             let paid = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: Self.wallet)
             expectEqual(paid.status, 200)
             expectEqual(paid.json["status"].string, "paid")
-            let tickets = try #require(paid.json["tickets"].array)
+            let tickets = try require(paid.json["tickets"].array)
             try #require(tickets.count == 2)
             expectEqual(tickets[0]["price"]["amount"].int, 1_200)
             let again = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: Self.wallet)
@@ -69,8 +69,8 @@ import Testing
             expectEqual(entry?["kind"].string, "ticket-sale")
             expectEqual(entry?["reservationId"].string, id)
 
-            let ticket = try #require(tickets[0]["id"].string)
-            let code = try #require(tickets[0]["code"].string)
+            let ticket = try require(tickets[0]["id"].string)
+            let code = try require(tickets[0]["code"].string)
             let picture = try await client.send(.get, "/v1/tickets/\(ticket)/qr")
             expectEqual(picture.headers[.contentType], "image/svg+xml")
             #expect(picture.text.hasPrefix("<svg "))
@@ -133,7 +133,7 @@ import Testing
             expectEqual(many.status, 409)
             expectEqual(many.code, "sold-out")
             let held = try await reserve(3, "b", more: #", "holdSeconds": 30"#)
-            let id = try #require(held.json["id"].string)
+            let id = try require(held.json["id"].string)
             try await expectEqual(
                 client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: Self.wallet).code,
                 "insufficient-funds"
@@ -187,7 +187,7 @@ import Testing
             let paid = try await client.send(.post, first + "/payment", key: "p", body: Self.card("tok_ok"))
             expectEqual(paid.status, 200, "\(paid.text)")
             expectEqual(paid.json["status"].string, "paid", "\(paid.text)")
-            #expect(paid.json["tickets"].array?.first?["code"].string != nil)
+            expect(paid.json["tickets"].array?.first?["code"].string != nil)
             expectEqual(paid.json["payment"]["status"].string, "succeeded")
             let payment = try await client.send(.get, "/v1/payments/\(paid.json["payment"]["id"].string ?? "")").json
             expectEqual(payment["purpose"]["type"].string, "reservation")
@@ -216,7 +216,7 @@ import Testing
                 body: Self.card("tok_action", more: back)
             )
             expectEqual(asked.status, 202)
-            #expect(asked.json["payment"]["nextAction"]["url"].string != nil)
+            expect(asked.json["payment"]["nextAction"]["url"].string != nil)
             let foreign = try await client.send(.get, third, as: .organizer).json["payment"]
             expectEqual(foreign["status"].string, "processing")
             expectEqual(foreign["nextAction"], .null)
@@ -257,7 +257,7 @@ import Testing
             let (event, type) = try await Self.sale(client)
             let uri = "/v1/events/\(event)/ticket-types/\(type)"
             let read = try await client.send(.get, uri, as: nil)
-            let tag = try #require(read.headers[.eTag])
+            let tag = try require(read.headers[.eTag])
             expectEqual(read.json["quantity"], .null)
             expectEqual(read.json["maxPerUser"].int, 10)
             let body = #"{"price": 900, "quantity": 5, "saleEndsAt": "2090-01-01T00:00:00Z"}"#
@@ -265,7 +265,7 @@ import Testing
             expectEqual(changed.status, 200)
             expectEqual(changed.json["price"]["amount"].int, 900)
             expectEqual(changed.json["name"].string, "Runner")
-            #expect(changed.json["saleEndsAt"].string != nil)
+            expect(changed.json["saleEndsAt"].string != nil)
             try await expectEqual(client.send(.patch, uri, as: .organizer, [.ifMatch: tag], body: body).status, 412)
             let foreign = #"{"price": {"amount": 9, "currency": "EUR"}}"#
             let new = changed.headers[.eTag] ?? ""
@@ -289,7 +289,7 @@ import Testing
         try await server.test { client async throws in
             let body = #"{"name": "Run for the well", "currency": "USD", "capacity": 1}"#
             let made = try await client.send(.post, "/v1/events", as: .organizer, body: body).json
-            let event = try #require(made["id"].string)
+            let event = try require(made["id"].string)
             let type =
                 try await client.send(
                     .post,
@@ -322,7 +322,7 @@ import Testing
                 #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}], "promoCode": "sommer-gru\u0308n"}"#
             let reserved = try await client.send(.post, "/v1/reservations", key: "r", body: draft)
             expectEqual(reserved.json["total"]["amount"].int, 750, "\(reserved.text)")
-            let id = try #require(reserved.json["id"].string)
+            let id = try require(reserved.json["id"].string)
             let source = #"{"source": {"type": "wallet"}}"#
             try await expectEqual(
                 client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: source).status,
@@ -346,7 +346,7 @@ import Testing
             let places = try await client.send(.get, "/v1/events/\(event)/availability", as: nil).json["capacity"]
             expectEqual(places["returned"].int, 1)
             expectEqual(places["available"].int, 0)
-            let entry = try #require(waiting.json["id"].string)
+            let entry = try require(waiting.json["id"].string)
             try await expectEqual(client.send(.delete, "/v1/waitlist/\(entry)").status, 404)
             try await expectEqual(client.send(.delete, "/v1/waitlist/\(entry)", as: .stranger).status, 204)
             let own = try await client.send(.get, "/v1/users/me/waitlist", as: .stranger).json
@@ -360,14 +360,14 @@ import Testing
     /// Scanners need three finder patterns and a quiet zone.
     @Test func aCodeHasFinderPatterns() {
         let code = QRCode(String(repeating: "x", count: 111))
-        #expect(code.width >= 21)
+        expectComparison(code.width, >=, 21)
         expectEqual((code.width - 17) % 4, 0)
         expectEqual(code.modules.count, code.width * code.width)
         for (row, column) in [(0, 0), (0, code.width - 7), (code.width - 7, 0)] {
             #expect((0..<7).allSatisfy { code.modules[row * code.width + column + $0] })
             #expect(!code.modules[(row + 1) * code.width + column + 1])
         }
-        #expect(code.svg.contains("viewBox=\"0 0 \(code.width + 8) \(code.width + 8)\""))
+        expectContains(code.svg, "viewBox=\"0 0 \(code.width + 8) \(code.width + 8)\"")
     }
 }
 

@@ -17,7 +17,7 @@ import Testing
 
     private func signUp(_ name: String, as roles: Roles = .donor) async throws -> UserID {
         let profile = Profile(name: name, email: "\(name)@example.org")
-        let username = try #require(Username(name))
+        let username = try require(Username(name))
         return try await jobs.accounts.signUp(
             .init(username: username, passwordHash: "hash", profile: profile, roles: roles)
         ).record.id
@@ -78,7 +78,7 @@ import Testing
         jobs.model.level = .realMoney
         let snapshot = try await database.snapshot()
         let rows = try await snapshot.allEntries(under: .user(id)).collect()
-        let version = try #require(rows.first).entry.version
+        let version = try require(rows.first).entry.version
         _ = try await jobs.accounts.setRoles(
             .donor,
             of: id,

@@ -26,7 +26,7 @@ private struct Client {
                 // The version shows whether an earlier attempt took effect.
                 let seen = try await again { try await accounts.user(user) }
                 let changed = try? await accounts.update(user, ifVersion: seen.version) { $0.location = "step \(step)" }
-                if let changed { #expect(changed.version > seen.version) }
+                if let changed { expectComparison(changed.version, >, seen.version) }
             case 1:
                 let other = try await again { try await fixture.session(name) }
                 _ = try await again { try await accounts.endSession(other.session, of: user) }
@@ -34,14 +34,14 @@ private struct Client {
                 let (token, epoch) = (grant.refreshToken, grant.epoch)
                 let admin = Actor(user: UserID(1), roles: .admin)
                 _ = try await again { try await accounts.endSessions(of: user, admin) }
-                await #expect(throws: DomainError.self) { try await again { try await accounts.refresh(token) } }
+                await expectThrows(DomainError.self) { try await again { try await accounts.refresh(token) } }
                 grant = try await again { try await fixture.session(name) }
-                #expect(grant.epoch > epoch)
+                expectComparison(grant.epoch, >, epoch)
             default:
                 let (token, epoch) = (grant.refreshToken, grant.epoch)
                 grant = try await again { try await accounts.refresh(token) }
                 #expect(grant.refreshToken != token)
-                #expect(grant.epoch >= epoch)
+                expectComparison(grant.epoch, >=, epoch)
                 prolonged += 1
             }
         }
@@ -51,7 +51,7 @@ private struct Client {
     /// After repeated unknown outcomes, the name may already belong to this client.
     private func signUp() async throws -> Stored<User> {
         do { return try await fixture.user(name) } catch is DomainError {
-            return try #require(try await fixture.find(name))
+            return try require(try await fixture.find(name))
         }
     }
 
@@ -77,7 +77,7 @@ func retryingClientsKeepTheirSessions(_ seed: UInt64) async throws {
         }
         return try await group.reduce(0, +)
     }
-    #expect(prolonged > 80)
+    expectComparison(prolonged, >, 80)
     fixture.backend.failures = .none
     fixture.backend.settle()
     let admin = Actor(user: UserID(1), roles: .admin)

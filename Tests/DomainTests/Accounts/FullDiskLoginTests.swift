@@ -19,7 +19,7 @@ import Testing
 
         let grant = try await accounts.openSession(accounts.loginCandidate(admin))
         try await expectEqual(accounts.refresh(grant.refreshToken).session, grant.session)
-        await #expect(throws: TransactionError.diskFull) {
+        await expectThrows(TransactionError.diskFull) {
             try await accounts.openSession(accounts.loginCandidate(donor))
         }
         try await accounts.endSession(earlier.session, of: donor)

@@ -39,7 +39,7 @@ import Testing
         _ = try await organizations.setRole(.member, of: owner.user, in: id, manager)
         await expect("forbidden") { _ = try await organizations.setRole(.owner, of: owner.user, in: id, owner) }
         try await organizations.remove(owner.user, from: id, owner)
-        #expect(try await organizations.memberships(of: owner.user, PageRequest()).items.isEmpty)
+        expectEmpty(try await organizations.memberships(of: owner.user, PageRequest()).items)
     }
 
     @Test func theLastOwnerCannotLeave() async throws {

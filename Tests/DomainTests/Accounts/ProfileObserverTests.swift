@@ -27,7 +27,7 @@ import Testing
         user = try await accounts.update(id, ifVersion: user.version) { $0.location = "Leeds" }
         user = try await accounts.update(id, ifVersion: user.version) { $0.name = "Ada" }
         user = try await accounts.update(id, ifVersion: user.version) { $0.email = "new@example.org" }
-        let change = try #require(try await FormerAddresses.read(of: id, database.snapshot()).entries.first)
+        let change = try require(try await FormerAddresses.read(of: id, database.snapshot()).entries.first)
         _ = try await accounts.undoAddressChange(change.id, of: id)
 
         let log = try await database.transact { try await $0.bytes(Recorder.key) ?? [] }.value

@@ -145,8 +145,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         expect(try await holds(accounts.refresh(one.refreshToken), view()))
         expect(try await holds(fixture.session("amelie"), view()))
         // The password has changed since it was checked.
-        await #expect(throws: DomainError.self) { try await accounts.openSession(candidate) }
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) { try await accounts.openSession(candidate) }
+        await expectThrows(DomainError.self) {
             try await accounts.changePassword(candidate, to: "newer", keeping: nil)
         }
     }
@@ -205,11 +205,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let session = try await fixture.session("amelie")
         let before = fixture.backend.contents
         for actor in [user, UserID(5)] {
-            await #expect(throws: DomainError.forbidden) {
+            await expectThrows(DomainError.forbidden) {
                 try await accounts.endSessions(of: user, Actor(user: actor, roles: [.donor, .agent, .organizer]))
             }
         }
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await accounts.endSessions(of: UserID(5), Actor(user: UserID(1), roles: .admin))
         }
         expectEqual(fixture.backend.contents, before)
@@ -220,11 +220,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let user = try await fixture.user("amelie", roles: .admin)
         for roles in [Roles.donor, .agent, .organizer, .associate] {
             let actor = Actor(user: UserID(5), roles: roles)
-            await #expect(throws: DomainError.forbidden) {
+            await expectThrows(DomainError.forbidden) {
                 try await accounts.setRoles(.admin, of: user.record.id, ifVersion: user.version, actor)
             }
         }
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await accounts.setRoles(.donor, of: user.record.id, ifVersion: user.version, user.actor)
         }
     }
@@ -279,9 +279,9 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             view.take(read.revocations, upTo: read.upTo)
         }
         for grant in ended { #expect(!holds(grant, view)) }
-        while try await log.sweep(before: try #require(view.readUpTo)) {}
+        while try await log.sweep(before: try require(view.readUpTo)) {}
         expect(try await log.entries(since: nil).revocations.isEmpty)
-        view.forget(before: try #require(view.readUpTo).advanced(by: .seconds(1)))
+        view.forget(before: try require(view.readUpTo).advanced(by: .seconds(1)))
         for grant in ended { #expect(holds(grant, view)) }
     }
 
@@ -296,8 +296,8 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             _ = try await database.transact { txn in for key in ended { txn.delete(key) } }
         }
         let late = try await fixture.session("amelie")
-        let username = try #require(Username("amelie"))
-        let candidate = try #require(try await accounts.loginCandidate(named: username))
+        let username = try require(Username("amelie"))
+        let candidate = try require(try await accounts.loginCandidate(named: username))
         _ = try await accounts.changePassword(candidate, to: "another hash", keeping: nil)
         await expectOver(early.refreshToken)
         await expectOver(late.refreshToken)

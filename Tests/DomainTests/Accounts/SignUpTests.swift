@@ -11,11 +11,11 @@ import Testing
         let new = try await fixture.user("Amelie")
         expectEqual(new.record.roles, .donor)
         try await expectEqual(fixture.accounts.user(new.record.id).record, new.record)
-        let found = try #require(try await fixture.find("aMELIE"))
+        let found = try require(try await fixture.find("aMELIE"))
         expectEqual(found.record, new.record)
         expectEqual(found.version, new.version)
         try await expectNil(fixture.find("amelia"))
-        await #expect(throws: DomainError.notFound) { try await fixture.accounts.user(UserID(1)) }
+        await expectThrows(DomainError.notFound) { try await fixture.accounts.user(UserID(1)) }
     }
 
     @Test func oneConcurrentSignUpWinsTheUsername() async throws {
@@ -53,8 +53,8 @@ import Testing
         }
         fixture.backend.failures = .none
         fixture.backend.settle()
-        let holder = try #require(try await fixture.find("amelie"))
-        #expect(told.count <= 1)
+        let holder = try require(try await fixture.find("amelie"))
+        expectComparison(told.count, <=, 1)
         if let winner = told.first { expectEqual(holder.record.id, winner) }
     }
 
@@ -70,7 +70,7 @@ import Testing
         } catch {}
         fixture.backend.failures = .none
         fixture.backend.settle()
-        if try await fixture.find("amelie") != nil { #expect(isInDoubt) }
+        if try await fixture.find("amelie") != nil { expect(isInDoubt) }
     }
 
     @Test(arguments: ["", "a b", "a/b", "a\0", "é", String(repeating: "a", count: 65)])
@@ -78,9 +78,9 @@ import Testing
 
     @Test func newUsernamesCannotBeNumeric() {
         for text in ["7", "007", "1152921504606846976", "", "a b"] { expectNil(Username(new: text)) }
-        for text in ["a7", "7a", "7.", "+7"] { #expect(Username(new: text) != nil) }
+        for text in ["a7", "7a", "7.", "+7"] { expect(Username(new: text) != nil) }
         // Existing numeric names stay valid.
-        #expect(Username("007") != nil)
+        expect(Username("007") != nil)
     }
 
     @Test func allValidationErrorsAreReportedTogether() async throws {
@@ -90,7 +90,7 @@ import Testing
             dateOfBirth: CalendarDate("2999-01-01"),
             location: "a\u{7}b"
         )
-        let name = try #require(Username("amelie"))
+        let name = try require(Username("amelie"))
         do {
             _ = try await fixture.accounts.signUp(.init(username: name, passwordHash: "", profile: profile))
             Issue.record("it was accepted")
@@ -99,7 +99,7 @@ import Testing
             expectEqual(error.faults.map(\.pointer), ["/name", "/email", "/location", "/dateOfBirth"])
             expectEqual(error.faults.map(\.code), ["blank-at-end", "no-address", "control-character", "out-of-range"])
         }
-        #expect(fixture.backend.contents.isEmpty)
+        expectEmpty(fixture.backend.contents)
     }
 
     @Test(arguments: [
@@ -108,12 +108,12 @@ import Testing
         ("a@b.c\n", false), ("a@b_c.d", false),
     ])
     func emailAddressesAreValidated(_ email: String, _ isAddress: Bool) async throws {
-        let name = try #require(Username("amelie"))
+        let name = try require(Username("amelie"))
         let profile = Profile(name: "A", email: email)
         do {
             _ = try await fixture.accounts.signUp(.init(username: name, passwordHash: "", profile: profile))
-            #expect(isAddress)
-        } catch is DomainError { #expect(!isAddress) }
+            expect(isAddress)
+        } catch is DomainError { expect(!isAddress) }
     }
 
     @Test(arguments: [1, 2, 7])
@@ -129,14 +129,14 @@ import Testing
             _ = try await fixture.user("late\(seen.count)")
         } while place != nil
         expectEqual(seen, (0..<25).reversed().map { "user\($0)" })
-        await #expect(throws: DomainError.forbidden) {
+        await expectThrows(DomainError.forbidden) {
             try await fixture.accounts.users(PageRequest(), Actor(user: UserID(1), roles: .agent))
         }
     }
 
     @Test func anEmptyStoreListsNoUsers() async throws {
         let page = try await Fixture().accounts.users(PageRequest(), Actor(user: UserID(1), roles: .admin))
-        #expect(page.items.isEmpty)
+        expectEmpty(page.items)
         expectNil(page.next)
     }
 }
@@ -150,9 +150,9 @@ import Testing
         let second = try await fixture.accounts.update(first.record.id, ifVersion: first.version) {
             $0.location = "Reno"
         }
-        #expect(second.version > first.version)
-        #expect(second.record.updatedAt > first.record.updatedAt)
-        await #expect(throws: DomainError.stale) {
+        expectComparison(second.version, >, first.version)
+        expectComparison(second.record.updatedAt, >, first.record.updatedAt)
+        await expectThrows(DomainError.stale) {
             try await fixture.accounts.update(first.record.id, ifVersion: first.version) { $0.location = nil }
         }
         let now = try await fixture.accounts.user(first.record.id)

@@ -8,7 +8,7 @@ import Testing
     }
 
     @Test func aGroupBeginsOnTheBirthday() throws {
-        let today = try #require(CalendarDate("2027-02-28"))
+        let today = try require(CalendarDate("2027-02-28"))
         let groups: [(String, AgeGroup)] = [
             ("2009-03-01", .minors), ("2009-02-28", .from18), ("1997-03-01", .from18), ("1997-02-28", .from30),
             ("1982-03-01", .from30), ("1982-02-28", .from45), ("1967-03-01", .from45), ("1967-02-28", .from60),

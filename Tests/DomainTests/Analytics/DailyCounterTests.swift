@@ -60,7 +60,7 @@ import Testing
             allocations: [.init(event: event, amount: 7)],
             currency: TestPlatform.usd
         )
-        let late = try #require(
+        let late = try require(
             platform.donations.begin(gift, once: TestPlatform.key("late")) { _ in
                 RecordedResponse(status: 201, content: [])
             }
@@ -81,7 +81,7 @@ import Testing
             allocations: [.init(event: event, amount: 7)],
             currency: TestPlatform.usd
         )
-        let late = try #require(
+        let late = try require(
             platform.donations.begin(gift, once: TestPlatform.key("late")) { _ in
                 RecordedResponse(status: 201, content: [])
             }
@@ -171,7 +171,7 @@ import Testing
         try await check([[0, 0, 2, 400], [0, 0, 2, 0]], sold: 4, used: 3)
 
         model.damage(TicketCounts.key(.used, event).bytes, .counter(2))
-        model.damage(try #require(storedKeys(.accountCounters, model).last), nil)
+        model.damage(try require(storedKeys(.accountCounters, model).last), nil)
         try await expectEqual(
             platform.breaches().map { $0.prefix { $0 != ":" } }.sorted(),
             [

@@ -57,7 +57,7 @@ import Testing
             try await expectEqual(listed(), own)
             try await expectEqual(platform.breaches(), [])
         }
-        #expect(steps >= 3)
+        expectComparison(steps, >=, 3)
         try await expectEqual(starting(from: UInt64(steps) * 100), [own[1], own[0]])
         try await expectEqual(starting(from: UInt64(steps) * 100 + 1), [own[0]])
         try await move(own[0], to: nil)

@@ -29,7 +29,7 @@ import Testing
             id = event.id
             return RecordedResponse(status: 201, content: [])
         }
-        return try #require(id)
+        return try require(id)
     }
 
     private func describe(_ id: EventID, as description: String) async throws {
@@ -52,7 +52,7 @@ import Testing
         var next: [UInt8]?
         repeat {
             let page = try await platform.events.list(PageRequest(limit: limit, after: next), filter)
-            #expect(page.items.count <= limit)
+            expectComparison(page.items.count, <=, limit)
             ids += page.items.map(\.record.id)
             next = page.next
         } while next != nil
@@ -136,7 +136,7 @@ import Testing
     @Test func verificationFindsAMissingWord() async throws {
         let event = try await platform.events.event(make("Well")).record
         try await completeIndex()
-        platform.model.damage(try #require(Event.byWord.entries(event).first).key.bytes, nil)
+        platform.model.damage(try require(Event.byWord.entries(event).first).key.bytes, nil)
         try await expectEqual(platform.breaches().map { $0.prefix(27) }, ["index: event-words: missing"])
     }
 

@@ -14,7 +14,7 @@ import Testing
             organization: OrganizationID(1),
             creator: UserID(1),
             name: "Board",
-            start: try #require(LocalDateTime(start)),
+            start: try require(LocalDateTime(start)),
             timeZone: zone,
             createdAt: now
         )
@@ -106,7 +106,7 @@ import Testing
     @Test(arguments: [";TZID=W. Europe Standard Time:20270328T033000", ":20270328T003000Z", ";VALUE=DATE:20270328"])
     func aReplyFindsItsOccurrence(recurrenceID: String) throws {
         let text = Self.reply.replacing(";TZID=W. Europe Standard Time:20270328T033000", with: recurrenceID)
-        let reply = try #require(CalendarReply.parse(text).first)
+        let reply = try require(CalendarReply.parse(text).first)
         let series = MeetingTimetable(try Self.meeting("2027-03-27T02:30", "FREQ=DAILY")).series
         expectEqual(reply.uid, "meeting-7@gala")
         expectEqual(reply.sequence, 2)
@@ -140,7 +140,11 @@ import Testing
         for _ in 0..<300 {
             var bytes = Array(Self.reply.utf8)
             for _ in 0..<3 { bytes[Int(random.next() % UInt64(bytes.count))] = noise[Int(random.next() % 11)] }
-            #expect(CalendarReply.parse(String(decoding: bytes, as: UTF8.self)).flatMap(\.answers).count <= 1)
+            expectComparison(
+                CalendarReply.parse(String(decoding: bytes, as: UTF8.self)).flatMap(\.answers).count,
+                <=,
+                1
+            )
         }
     }
 }

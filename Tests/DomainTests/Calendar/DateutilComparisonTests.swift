@@ -16,13 +16,13 @@ import Testing
 
     @Test func randomRulesHaveTheSameOccurrences() throws {
         let lines = try String(contentsOf: Self.file, encoding: .utf8).split(separator: "\n").dropFirst()
-        #expect(lines.count >= 1_000)
+        expectComparison(lines.count, >=, 1_000)
         for line in lines {
             let fields = line.split(separator: " ").map(String.init)
-            let (start, zone) = (try #require(LocalDateTime(fields[0])), try #require(NamedTimeZone(fields[1])))
+            let (start, zone) = (try require(LocalDateTime(fields[0])), try require(NamedTimeZone(fields[1])))
             let rule = try RecurrenceRule(parsing: fields[2])
             try expectEqual(RecurrenceRule(parsing: rule.description), rule, "\(line)")
-            let series = try #require(try? OccurrenceSeries(start: start, zone: zone, rule: rule), "\(line)")
+            let series = try require(try? OccurrenceSeries(start: start, zone: zone, rule: rule), "\(line)")
             let found = Array(series.occurrences().prefix(Self.maxOccurrences))
             let digest = found.reduce(0) { ($0 * 1_000_003 + $1.instant.milliseconds / 1_000) % 4_294_967_291 }
             let last = series.last?.local.date.description ?? "endless"

@@ -33,12 +33,12 @@ import Testing
         ("America/Santiago", "2027-09-05T00:00", "2027-09-05T04:00"),
     ])
     func aSkippedTimeUsesTheEarlierOffsetAndARepeatedOneIsTheFirst(zone: String, local: String, utc: String) throws {
-        let instant = try #require(NamedTimeZone(zone)).instant(of: #require(LocalDateTime(local)))
+        let instant = try require(NamedTimeZone(zone)).instant(of: require(LocalDateTime(local)))
         expectEqual(instant.description, utc + ":00.000Z")
     }
 
     @Test func periodsFollowTheCalendar() throws {
-        let date = try #require(CalendarDate("2027-01-31"))
+        let date = try require(CalendarDate("2027-01-31"))
         expectEqual(date.adding(1, .month).description, "2027-02-28")
         expectEqual(date.adding(13, .month).description, "2028-02-29")
         expectEqual(

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct RecurrenceTests {
     private static func series(_ start: String, _ rule: String) throws -> OccurrenceSeries {
-        let (start, zone) = (try #require(LocalDateTime(start)), try #require(NamedTimeZone("Europe/Berlin")))
+        let (start, zone) = (try require(LocalDateTime(start)), try require(NamedTimeZone("Europe/Berlin")))
         return try OccurrenceSeries(start: start, zone: zone, rule: RecurrenceRule(parsing: rule))
     }
 
@@ -53,7 +53,7 @@ import Testing
         ("FREQ=YEARLY;BYDAY=FR;BYSETPOS=1;BYMONTH=1", "FREQ=YEARLY;BYMONTH=1;BYDAY=FR;BYSETPOS=1", true),
     ])
     func rulesOfCalendarProgramsAreNormalized(written: String, stored: String, isExtended: Bool) throws {
-        let rule = try #require(try Self.series("2027-01-01T10:00", written).rule)
+        let rule = try require(try Self.series("2027-01-01T10:00", written).rule)
         expectEqual(rule.description, stored)
         expectEqual(rule.isExtended, isExtended)
     }
@@ -62,7 +62,7 @@ import Testing
     func theLastWeeksOfAYearFollowISO8601(start: String, week: Int) throws {
         let series = try Self.series(start + "T10:00", "FREQ=YEARLY;BYWEEKNO=\(week);BYDAY=SA")
         let expected = (0..<2_000).map { series.start.adding(days: 7 * $0) }.filter { $0.date.isoWeek.week == week }
-        #expect(expected.count > 5)
+        expectComparison(expected.count, >, 5)
         expectEqual(series.occurrences().prefix(expected.count).map(\.local), expected)
     }
 
@@ -85,14 +85,14 @@ import Testing
         ("FREQ=WEEKLY;BYDAY=MO", "Friday, 1 January 2027"),
     ])
     func aRefusalNamesTheRule(rule: String, words: String) {
-        let error = #expect(throws: RecurrenceError.self) { try Self.series("2027-01-01T10:00", rule) }
+        let error = expectThrows(RecurrenceError.self) { try Self.series("2027-01-01T10:00", rule) }
         expectEqual(error?.reason.contains(words), true, "\(error?.reason ?? "")")
     }
 
     @Test func jumpingAgreesWithCountingDays() throws {
         var random = SeededGenerator(seed: 57)
         func below(_ limit: Int) -> Int { Int(random.next() % UInt64(limit)) }
-        let zone = try #require(NamedTimeZone("America/Santiago"))
+        let zone = try require(NamedTimeZone("America/Santiago"))
         for _ in 0..<40 {
             let start = LocalDateTime(
                 CalendarDate(daysSince1970: 20_800 + below(800)),
@@ -150,6 +150,6 @@ import Testing
             accepted += 1
             try expectEqual(RecurrenceRule(parsing: rule.description), rule)
         }
-        #expect(accepted > 20)
+        expectComparison(accepted, >, 20)
     }
 }

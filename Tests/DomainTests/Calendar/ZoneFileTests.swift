@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test func everyZoneEqualsPythonsZoneinfoOnTheSameFiles() throws {
-        let database = try #require(ZoneDatabase(read: Self.read))
+        let database = try require(ZoneDatabase(read: Self.read))
         expectEqual(database.malformed, [])
         let (python, pipe) = (Process(), Pipe())
         python.executableURL = URL(fileURLWithPath: "/usr/bin/env")
@@ -40,10 +40,10 @@ import Testing
         python.standardOutput = pipe
         try python.run()
         let lines = [UInt8](pipe.fileHandleForReading.readDataToEndOfFile()).split(separator: 10)
-        #expect(lines.count > 400)
+        expectComparison(lines.count, >, 400)
         for line in lines {
             let words = line.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
-            let zone = try #require(database.zones[words[0]])
+            let zone = try require(database.zones[words[0]])
             let wrong = stride(from: 1, to: words.count, by: 2).first {
                 Int(words[$0]).map(zone.offsetSeconds) != Int(words[$0 + 1])
             }
@@ -52,12 +52,12 @@ import Testing
     }
 
     @Test func anAliasWithoutAFileUsesItsTarget() throws {
-        let database = try #require(ZoneDatabase { $0.hasPrefix("US/") ? nil : Self.read($0) })
+        let database = try require(ZoneDatabase { $0.hasPrefix("US/") ? nil : Self.read($0) })
         expectEqual(database.zones["US/Hawaii"]?.offsetSeconds(at: 1_800_000_000), -36_000)
     }
 
     @Test func aTruncatedFileIsReported() throws {
-        let file = try #require(Self.read("Europe/Berlin"))
+        let file = try require(Self.read("Europe/Berlin"))
         #expect(file.indices.allSatisfy { ZoneFile(Array(file[..<$0])) == nil })
         expectEqual(
             ZoneDatabase { $0 == "Europe/Berlin" ? file.dropLast() : Self.read($0) }?.malformed,
@@ -66,16 +66,16 @@ import Testing
     }
 
     @Test func anOlderReleaseIsNotInstalled() throws {
-        try #require(ZoneDatabase { $0 == "tzdata.zi" ? Array("# version 2019c\n".utf8) : nil }).installIfNewer()
+        try require(ZoneDatabase { $0 == "tzdata.zi" ? Array("# version 2019c\n".utf8) : nil }).installIfNewer()
         expectNil(ZoneDatabase.current)
     }
 
     /// No current zone counts the days of the year.
     @Test func julianDaysSkipTheLeapDay() throws {
-        let leapDayNoon = try #require(CalendarDate("2028-02-29")).daysSince1970 * 86_400 + 43_200
+        let leapDayNoon = try require(CalendarDate("2028-02-29")).daysSince1970 * 86_400 + 43_200
         expectEqual(POSIXZoneRule(ArraySlice("AAA0BBB,J60,J300".utf8))?.offsetSeconds(at: leapDayNoon), 0)
         expectEqual(POSIXZoneRule(ArraySlice("AAA0BBB,59,300".utf8))?.offsetSeconds(at: leapDayNoon), 3_600)
-        let permanent = try #require(POSIXZoneRule(ArraySlice("EST5EDT,0/0,J365/25".utf8)))
+        let permanent = try require(POSIXZoneRule(ArraySlice("EST5EDT,0/0,J365/25".utf8)))
         #expect((0..<9_000).allSatisfy { permanent.offsetSeconds(at: leapDayNoon + $0 * 3_600) == -14_400 })
     }
 }

@@ -85,7 +85,7 @@ import Testing
         let first = try await node.store.status(of: "log.level").tag
         try await node.set("log.level", "debug")
         try await node.set("log.level", nil)
-        await #expect(throws: DomainError.stale) {
+        await expectThrows(DomainError.stale) {
             try await node.store.set("log.level", to: "error", ifTag: first, by: ConfigurationAuthor(nil))
         }
     }
@@ -99,7 +99,7 @@ import Testing
         var generator = SeededGenerator(seed: 64)
         var model: [[String: SettingValue]] = [[:]]
         for _ in 0..<60 {
-            var next = try #require(model.last)
+            var next = try require(model.last)
             if generator.next() % 3 == 0 {
                 let version = Int(generator.next() % UInt64(model.count))
                 try await node.rollBack(version)
@@ -124,7 +124,7 @@ import Testing
         let node = Node(ModelBackend())
         let deep = (0..<9).reduce(SettingValue.integer(1)) { inner, _ in ["a": inner] }
         for value in [deep, ["a": .text(String(repeating: "x", count: 5_000))]] {
-            await #expect(throws: DomainError.invalid("/value", "too-long", "is too large")) {
+            await expectThrows(DomainError.invalid("/value", "too-long", "is too large")) {
                 try await node.set("test.hours", value)
             }
         }
@@ -151,8 +151,8 @@ import Testing
         backend.level = 2
         let node = Node(backend)
         try await node.set("effects", "hold")
-        await #expect(throws: DomainError.upgradeNotFinished) { try await node.set("log.level", "debug") }
-        await #expect(throws: DomainError.upgradeNotFinished) { try await node.rollBack(0) }
+        await expectThrows(DomainError.upgradeNotFinished) { try await node.set("log.level", "debug") }
+        await expectThrows(DomainError.upgradeNotFinished) { try await node.rollBack(0) }
         try await expectEqual(node.store.all().settings.map(\.value), ["hold"])
         expectEqual(backend.contents.map(\.key), [Effects.key.bytes])
         backend.level = 3

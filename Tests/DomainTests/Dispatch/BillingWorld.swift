@@ -140,13 +140,13 @@ struct BillingWorld: Sendable {
 
     func intent(of order: Order) async throws -> String {
         let payment = try await maker.registry[Payments.self].stored(order.billing.payment?.id, of: order.requester)
-        return try #require(payment?.intent)
+        return try require(payment?.intent)
     }
 
     /// Charges a card payment back, delivers the callback, and returns the dispute's id.
     func chargeBack(_ order: Order, _ amount: Int64? = nil) async throws -> String {
         let intent = try await intent(of: order)
-        let id = try #require(sandbox.dispute(intent, amount: amount, at: now))
+        let id = try require(sandbox.dispute(intent, amount: amount, at: now))
         try await maker.registry[Disputes.self].heard(ofDispute: id)
         return id
     }

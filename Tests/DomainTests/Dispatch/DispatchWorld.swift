@@ -78,7 +78,7 @@ struct DispatchWorld: Sendable {
             value = found
             return RecordedResponse(status: 200, content: [])
         }
-        return try #require(value)
+        return try require(value)
     }
 
     // MARK: People and places
@@ -87,14 +87,14 @@ struct DispatchWorld: Sendable {
 
     private static func signUp(_ name: String, _ registry: ServiceRegistry) async throws -> UserID {
         let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
-        let username = try #require(Username(name))
+        let username = try require(Username(name))
         let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
         return try await Accounts(registry.services, secrets: SeededSecrets()).signUp(request).record.id
     }
 
     /// Returns the point that is so far north of the place of requests.
     static func point(_ meters: Int = 0) throws -> GeoPoint {
-        try #require(GeoPoint(latitude: 47 + Double(meters) / 111_195, longitude: 8))
+        try require(GeoPoint(latitude: 47 + Double(meters) / 111_195, longitude: 8))
     }
 
     func move(_ user: UserID, to meters: Int) throws {
@@ -119,7 +119,7 @@ struct DispatchWorld: Sendable {
 
     /// Creates a service for 10.00 USD and 0.50 a minute in the zone "City", which has a radius of 20 km.
     func service(_ change: (inout DispatchService.Details) -> Void = { _ in }) async throws -> DispatchServiceID {
-        var terms = ServiceTerms(currency: try #require(Currency("USD")))
+        var terms = ServiceTerms(currency: try require(Currency("USD")))
         (terms.baseFee, terms.minuteFee, terms.cancelFee) = (1_000, 50, 500)
         let zone = ServiceZone(name: "City", center: try Self.point(), radiusMeters: 20_000)
         var details = DispatchService.Details(name: "Cheer", zones: [zone], terms: terms)
@@ -152,7 +152,7 @@ struct DispatchWorld: Sendable {
 
     func offer(to user: UserID) async throws -> DispatchOfferID {
         let status = try await associates.status(of: user)
-        return try #require(status.offer).id
+        return try require(status.offer).id
     }
 
     /// Accepts an offer, by default the associate's open one.

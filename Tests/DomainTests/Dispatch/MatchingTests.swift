@@ -79,7 +79,7 @@ import Testing
     @Test func aDebtAboveTheLimitStopsOffers() async throws {
         try await DispatchWorld.run { world in
             let (service, alan) = (try await world.service(), try await world.associate("alan"))
-            let balance = LedgerKeys.balance(of: .associate(alan), try #require(Currency("EUR"))).bytes
+            let balance = LedgerKeys.balance(of: .associate(alan), try require(Currency("EUR"))).bytes
             world.model.damage(balance, .counter(-10_001))
             let request = try await world.request(service)
             try await expectNil(world.asked(request))
@@ -107,7 +107,7 @@ import Testing
         let world = try await DispatchWorld()
         let service = try await world.service { $0.terms.searchMeters = 30_000 }
         let request = try await world.read(world.request(service))
-        let search = try #require(AssociateSearch(request))
+        let search = try require(AssociateSearch(request))
         let users = (0..<10_000).map { UserID(9_000_000 + $0) }
         for start in stride(from: 0, to: users.count, by: 250) {
             _ = try await world.database.transact { txn in
@@ -126,7 +126,7 @@ import Testing
         expectEqual(finder.readCount, 125)
         for user in users[..<1_000] { finder.take(user) }
         try await expectEqual(finder.best(for: search)?.user, users[1_000])
-        #expect(finder.readCount < 1_000)
+        expectComparison(finder.readCount, <, 1_000)
     }
 
     @Test func theOldestWaitingRequestGetsTheNextAssociate() async throws {
@@ -351,8 +351,8 @@ import Testing
     )
     func aServiceIsFoundFromTheEdgeOfItsZone(zone: (Double, Double, Double, Double, Int)) async throws {
         try await DispatchWorld.run { world in
-            let center = try #require(GeoPoint(latitude: zone.0, longitude: zone.1))
-            let place = try #require(GeoPoint(latitude: zone.2, longitude: zone.3))
+            let center = try require(GeoPoint(latitude: zone.0, longitude: zone.1))
+            let place = try require(GeoPoint(latitude: zone.2, longitude: zone.3))
             let id = try await world.service()
             func found(radius: Int) async throws -> [DispatchServiceID] {
                 let version = try await world.services.service(id, in: world.organization).version

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 /// Takes orders of a manager's personal organization through matching and the work, and pays and refunds them.
@@ -28,7 +29,7 @@ struct OrderMaker: Sendable {
 
     static func signUp(_ name: String, _ registry: ServiceRegistry) async throws -> UserID {
         let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
-        let username = try #require(Username(name))
+        let username = try require(Username(name))
         let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
         return try await Accounts(registry.services, secrets: SeededSecrets()).signUp(request).record.id
     }
@@ -53,7 +54,7 @@ struct OrderMaker: Sendable {
             return RecordedResponse(status: 200, content: [])
         }
         if case .refused(let error) = result.conclusion { throw error }
-        return try #require(value)
+        return try require(value)
     }
 
     // MARK: The work
@@ -108,7 +109,7 @@ struct OrderMaker: Sendable {
             )
         }
         let status = try await registry[Associates.self].status(of: associate)
-        let offer = try #require(status.offer).id
+        let offer = try require(status.offer).id
         let view: OrderView = try await result {
             try await registry[DispatchOffers.self].accept(offer, by: associate, once: nil, answer: $0)
         }

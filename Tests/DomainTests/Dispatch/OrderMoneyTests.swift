@@ -32,11 +32,11 @@ import Testing
         var bill = prices.bill(minutes: .max)
         bill.tip = fee
         expectEqual(bill.total, 2_885 * fee)
-        #expect(bill.total <= Money.greatestAmount)
+        expectComparison(bill.total, <=, Money.greatestAmount)
         expectEqual(bill.commission, 1_442 * fee / 10_000 * 9_999)
         let part = bill.portion(bill.total - 1)
         expectEqual(part.total, bill.total - 1)
-        #expect((bill - part).isConsistent)
+        expect((bill - part).isConsistent)
     }
 
     // MARK: Paying
@@ -196,7 +196,7 @@ import Testing
         // 2026-12-31 23:45 UTC.
         try await BillingWorld.run(start: 1_798_760_700_000) { world in
             for _ in 0..<2 { try await world.maker.confirmCash(world.unpaid().id) }
-            try await world.maker.refund(#require(try await world.invoices().first).order)
+            try await world.maker.refund(require(try await world.invoices().first).order)
             let invoices = try await world.invoices()
             expectEqual(
                 invoices.map { "\($0.number) \($0.kindName)" },
@@ -237,7 +237,7 @@ import Testing
             try await world.promo("FREE", .amount(9_000), max: 9_000, budget: 9_000)
             let order = try await world.unpaid(promo: "free")
             expectEqual(order.status, .closed)
-            #expect(order.releasedAt != nil)
+            expect(order.releasedAt != nil)
             try await expectEqual(world.invoices().map(\.paidBy), [.nothing])
             try await expectEqual(world.books(), [1_275, 0, 225, -1_500])
             try await expectEqual(world.refusal { try await world.maker.refund(order.id) }, "refund-too-large")
@@ -289,7 +289,7 @@ import Testing
         try await BillingWorld.run { world in
             let order = try await world.maker.pay(world.unpaid(), BillingWorld.card(.ok))
             let intent = try await world.intent(of: order)
-            let refund = try #require(world.sandbox.refundInDashboard(intent, amount: 551, at: world.now))
+            let refund = try require(world.sandbox.refundInDashboard(intent, amount: 551, at: world.now))
             let dispute = try await world.chargeBack(order, 1_650)
             try await world.registry[Refunds.self].heard(ofRefund: refund)
             try await world.pass()
@@ -367,8 +367,8 @@ import Testing
                     answer: $0
                 )
             }
-            let intent = try #require(world.sandbox.charges(at: world.now).first).id
-            let dispute = try #require(world.sandbox.dispute(intent, at: world.now))
+            let intent = try require(world.sandbox.charges(at: world.now).first).id
+            let dispute = try require(world.sandbox.dispute(intent, at: world.now))
             try await world.registry[Disputes.self].heard(ofDispute: dispute)
             let payouts = world.registry[Payouts.self]
             var approval = Payouts.Decision(.approve, by: UserID(1), isPrivileged: true)
@@ -389,7 +389,7 @@ import Testing
         let world = try await BillingWorld(start: 1_780_000_000_000)
         try await world.promo("TEN", .percent(10), max: 500, budget: 5_000)
         for _ in 0..<2 { try await world.maker.confirmCash(world.unpaid(promo: "ten").id) }
-        let invoice = try #require(try await world.invoices().first)
+        let invoice = try require(try await world.invoices().first)
         func rules(with record: (any Record)?, at key: DomainKey) async throws -> Set<String> {
             let original = try await world.services.database.snapshot().get(key.bytes)?.content
             world.model.damage(key.bytes, record.map { .bytes($0.encoded) })

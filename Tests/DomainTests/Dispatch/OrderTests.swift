@@ -26,7 +26,7 @@ private struct OrderScene {
         }
     }
 
-    func read() async throws -> Order { try #require(try await world.database.snapshot().order(accepted.id)).record }
+    func read() async throws -> Order { try require(try await world.database.snapshot().order(accepted.id)).record }
 
     @discardableResult
     func take(_ step: OrderStep, by user: UserID? = nil) async throws -> Order {
@@ -110,11 +110,11 @@ private struct OrderScene {
             for _ in 0..<2 { try await expectEqual(scene.refusal(.arrive(code: "x")), "wrong-code") }
             try await scene.take(.arrive(code: nil))
             for _ in 0..<3 { try await expectEqual(scene.refusal(wrong), "wrong-code") }
-            await #expect(throws: TooManyOrderCodes.self) { try await scene.take(right) }
+            await expectThrows(TooManyOrderCodes.self) { try await scene.take(right) }
             try await scene.world.pass(seconds: 60)
             try await expectEqual(scene.refusal(wrong), "wrong-code")
             try await scene.world.pass(seconds: 55)
-            await #expect(throws: TooManyOrderCodes.self) { try await scene.take(right) }
+            await expectThrows(TooManyOrderCodes.self) { try await scene.take(right) }
             try await scene.world.pass(seconds: 5)
             try await expectEqual(scene.take(right).status, .started)
         }
@@ -238,8 +238,8 @@ private struct OrderScene {
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)
             expectEqual(closed.status, .closed)
-            #expect(closed.billing.invoice != nil)
-            #expect(closed.releasedAt != nil)
+            expect(closed.billing.invoice != nil)
+            expect(closed.releasedAt != nil)
             try await expectEqual(scene.take(.stop, by: scene.world.rita), closed)
             // The associate is released, and no longer sees the place.
             var redacted = closed

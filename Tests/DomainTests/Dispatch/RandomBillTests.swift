@@ -234,7 +234,7 @@ import Testing
         repeat {
             let page = try await LedgerBooks(world.services).transfers(PageRequest(limit: 1_000, after: cursor))
             for transfer in page.items.map(\.record) where transfer.kind != .topUp && transfer.kind != .gatewayFee {
-                let order = try #require(expected.orders[transfer.reference])
+                let order = try require(expected.orders[transfer.reference])
                 expectEqual(transfer.state, .posted)
                 expectEqual(transfer.money.currency, expected.currencies[order])
                 sums[order, default: [:]][name(transfer.debit), default: 0] -= Int128(transfer.money.amount)

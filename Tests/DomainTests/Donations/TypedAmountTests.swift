@@ -11,7 +11,7 @@ import Testing
         _ code: String,
         _ notation: TypedAmount.Notation = .unknown
     ) throws -> TypedAmount {
-        TypedAmount.parse(text, in: try #require(Currency(code)), notation: notation)
+        TypedAmount.parse(text, in: try require(Currency(code)), notation: notation)
     }
 
     @Test func ordinaryFormsAreRead() throws {
@@ -78,11 +78,11 @@ import Testing
                 try expectEqual(parse(text, "USD", .known(mark)), .amount(amount), "\(text)")
             }
         }
-        #expect(accepted > 300)
+        expectComparison(accepted, >, 300)
     }
 
     @Test func aCoveredFeeLeavesExactlyTheGift() throws {
-        let dollars = try #require(Currency("USD"))
+        let dollars = try require(Currency("USD"))
         let fee = CardFee(basisPoints: 290, fixed: 30)
         expectEqual(fee.addition(to: Money(4_000, dollars)), 151)
         for amount in stride(from: Int64(50), to: 100_000, by: 997) {

@@ -18,8 +18,8 @@ import Testing
 
     /// Returns the gifts and errors, or else the questions. The bytes arrive in pieces of `size`.
     static func read(_ file: some Sequence<UInt8>, size: Int = 7) async throws -> [String] {
-        let (raw, currency) = (Array(file), try #require(Currency("EUR")))
-        let now = try #require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
+        let (raw, currency) = (Array(file), try require(Currency("EUR")))
+        let now = try require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
         var text = SpreadsheetText()
         var bytes = stride(from: 0, to: raw.count, by: size).flatMap {
             text.convert(Array(raw[$0...].prefix(size)), isLast: false)
@@ -61,7 +61,7 @@ import Testing
     func aWindowsEncodingIsRecognizedByItsSpelling(name: String, isCentral: Bool) async throws {
         let encoding = isCentral ? LegacyEncoding.centralEuropean : .western
         let bytes = try "Name;Amount;Date\n\(name);5;2025-03-04\n".unicodeScalars.map { scalar in
-            try #require((0...UInt8.max).first { encoding.character($0) == scalar })
+            try require((0...UInt8.max).first { encoding.character($0) == scalar })
         }
         try await expectEqual(Self.read(bytes), ["\(name) - 500 2025-03-04"])
     }

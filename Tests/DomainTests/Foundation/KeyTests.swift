@@ -42,16 +42,16 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     try expectEqual(reader.text(), "a\0b")
     try expectEqual(reader.newestFirst(), 5)
     try expectEqual(reader.byte(), 9)
-    #expect(reader.isAtEnd)
-    #expect(throws: RecordError.self) { try reader.number() }
+    expect(reader.isAtEnd)
+    expectThrows(RecordError.self) { try reader.number() }
 }
 
 @Test func malformedKeysAreRejected() {
     for bytes: [UInt8] in [[], [0x10], [0x11, 0, 0, 0], [0x10, 0, 0]] {
-        #expect(throws: RecordError.self) { try KeyReader(bytes) }
+        expectThrows(RecordError.self) { try KeyReader(bytes) }
     }
     for end: [UInt8] in [[0x61], [0x61, 0], [0x61, 0, 7], [0xC3, 0, 1]] {
-        #expect(throws: RecordError.self) {
+        expectThrows(RecordError.self) {
             var reader = try KeyReader([0x10, 0, 0, 1] + end)
             _ = try reader.text()
         }

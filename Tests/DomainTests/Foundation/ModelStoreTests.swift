@@ -23,8 +23,8 @@ import Testing
         let snapshot = try await database.snapshot()
         let keys = (0...TransactionLimits.operations).map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
         try await expectEqual(snapshot.get(Array(keys.dropLast())).count, TransactionLimits.operations)
-        await #expect(throws: TransactionError.self) { try await snapshot.get(keys) }
-        await #expect(throws: TransactionError.self) { try await snapshot.get([[UInt8]]()) }
+        await expectThrows(TransactionError.self) { try await snapshot.get(keys) }
+        await expectThrows(TransactionError.self) { try await snapshot.get([[UInt8]]()) }
     }
 
     @Test func concurrentIncrementsAreSerialized() async throws {
@@ -63,15 +63,15 @@ import Testing
         let part = try await database.changes(in: range, after: start, limit: 1)
         expectEqual(part.entries.map(\.key), [a, b])
         expectEqual(part.next, first)
-        #expect(!part.isComplete)
+        expect(!part.isComplete)
         let rest = try await database.changes(in: range, after: first)
         expectEqual(rest.entries, [.init(key: b, timestamp: second, entry: nil)])
-        #expect(rest.isComplete)
+        expect(rest.isComplete)
         let all = try await database.changes(in: range, after: start)
         expectEqual(all.entries.map(\.timestamp), [first, second])
-        #expect(all.next > second)
+        expectComparison(all.next, >, second)
         backend.forget(before: all.next)
-        await #expect(throws: TransactionError.snapshotTooOld) { try await database.changes(in: range, after: start) }
+        await expectThrows(TransactionError.snapshotTooOld) { try await database.changes(in: range, after: start) }
     }
 
     @Test func aWaitForChangesEndsOnAWriteOrATimeout() async throws {
@@ -102,19 +102,19 @@ import Testing
 
     @Test func boundsAndTypesAreEnforced() async throws {
         _ = try await database.transact { try $0.add(5, to: a, floor: 0) }
-        await #expect(throws: TransactionError.refused(.boundReached, key: a)) {
+        await expectThrows(TransactionError.refused(.boundReached, key: a)) {
             try await database.transact { try $0.add(-6, to: a, floor: 0) }
         }
-        await #expect(throws: TransactionError.refused(.boundReached, key: a)) {
+        await expectThrows(TransactionError.refused(.boundReached, key: a)) {
             try await database.transact { try $0.add(.max, to: a) }
         }
-        await #expect(throws: TransactionError.refused(.wrongType, key: a)) {
+        await expectThrows(TransactionError.refused(.wrongType, key: a)) {
             try await database.transact { $0.put([1], at: a) }
         }
-        await #expect(throws: TransactionError.refused(.checkFailed, key: a)) {
+        await expectThrows(TransactionError.refused(.checkFailed, key: a)) {
             try await database.transact { try $0.insert([1], at: a) }
         }
-        await #expect(throws: TransactionError.refused(.checkFailed, key: b)) {
+        await expectThrows(TransactionError.refused(.checkFailed, key: b)) {
             try await database.transact { $0.check(b, .exists) }
         }
         try await expectEqual(database.snapshot().get(a)?.content, .counter(5))
@@ -137,7 +137,7 @@ import Testing
     @Test func nothingCommitsAfterAFailedLock() async throws {
         let a = [KeySpace.domain, 1]
         var runs = 0
-        await #expect(throws: TransactionError.noLeader) {
+        await expectThrows(TransactionError.noLeader) {
             try await database.transact { transaction in
                 runs += 1
                 let isLocking = runs > Database.lockingAfter
@@ -154,7 +154,7 @@ import Testing
 
     @Test func anUnknownCommitMayTakeEffectLate() async throws {
         backend.failures = FailureOdds(unknownWithLateEffect: 1_000)
-        await #expect(throws: TransactionError.unknown) { try await database.transact { try $0.insert([1], at: a) } }
+        await expectThrows(TransactionError.unknown) { try await database.transact { try $0.insert([1], at: a) } }
         backend.failures = .none
         backend.settle()
         try await expectEqual(database.snapshot().get(a)?.content, .bytes([1]))
@@ -187,6 +187,6 @@ import Testing
     @Test func aGarbageCollectedSnapshotCannotBeRead() async throws {
         let first = try await database.transact { try $0.insert([1], at: a) }.timestamp
         backend.forget(before: first.next)
-        await #expect(throws: TransactionError.snapshotTooOld) { try await database.snapshot(at: first).get(a) }
+        await expectThrows(TransactionError.snapshotTooOld) { try await database.snapshot(at: first).get(a) }
     }
 }

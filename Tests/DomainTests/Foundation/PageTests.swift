@@ -53,7 +53,7 @@ func pagingReturnsEveryVisibleRow(limit: Int) async throws {
     let view = SparseView(rows: 1_000, visible: [999], rowsAtOnce: 1)
     let (keys, pages) = try await all(view, limit: 10)
     expectEqual(keys, [prefix.appending(999).bytes])
-    #expect(pages > 1_000 / PageRequest.maxScans)
+    expectComparison(pages, >, 1_000 / PageRequest.maxScans)
 }
 
 @Test func aCursorBeforeAKeyResumesAtThatKey() throws {

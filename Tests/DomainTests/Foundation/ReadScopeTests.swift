@@ -113,7 +113,7 @@ import Testing
             _ = try await read(a)
             let key = decision == .askTheTime ? b : a
             try await write(7, at: key)
-            let written = try #require(try await database.snapshot(at: model.timestamp(patience: .zero)).get(key))
+            let written = try require(try await database.snapshot(at: model.timestamp(patience: .zero)).get(key))
             ReadScope.renew()
             let isCurrent = try await database.transact { txn in
                 if try await txn.get(a) != nil { return true }
@@ -127,7 +127,7 @@ import Testing
                 }
                 return false
             }
-            #expect(isCurrent.value)
+            expect(isCurrent.value)
         }
     }
 

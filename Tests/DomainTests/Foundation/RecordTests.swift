@@ -85,7 +85,7 @@ private struct LaterSample: Record {
 
 @Test func recordsRoundTrip() throws {
     var sample = Sample()
-    sample.price = Money(-1_250, try #require(Currency("KWD")))
+    sample.price = Money(-1_250, try require(Currency("KWD")))
     try expectEqual(Sample(encoded: sample.encoded), sample)
     sample.signed = nil
     sample.parts = []
@@ -110,7 +110,7 @@ private struct LaterSample: Record {
 
 @Test func moneyIsEightBytesAndACode() throws {
     var sample = Sample()
-    sample.price = Money(-1_250, try #require(Currency("KWD")))
+    sample.price = Money(-1_250, try require(Currency("KWD")))
     let price: [UInt8] = [17, 11, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFB, 0x1E, 0x4B, 0x57, 0x44]
     expectEqual(sample.encoded.suffix(15), price + [18, 9])
 }
@@ -135,7 +135,7 @@ func nestedRecordsAreLengthPrefixed(letters: Int) throws {
 @Test func unknownFieldsArePreserved() throws {
     let later = LaterSample()
     var today = try Sample(encoded: later.encoded)
-    #expect(!today.unknownFields.isEmpty)
+    expect(!today.unknownFields.isEmpty)
     today.number = 1
     let again = try LaterSample(encoded: today.encoded)
     expectEqual(again.today.number, 1)
@@ -163,7 +163,7 @@ func nestedRecordsAreLengthPrefixed(letters: Int) throws {
             expectEqual(sample.encoded, bytes)
         } catch { refused += 1 }
     }
-    #expect(refused > 1_000)
+    expectComparison(refused, >, 1_000)
 }
 
 @Test(
@@ -176,5 +176,5 @@ func nestedRecordsAreLengthPrefixed(letters: Int) throws {
     ] as [([UInt8], String)]
 )
 func garbageIsAnError(_ bytes: [UInt8], _ what: String) {
-    #expect(throws: RecordError.self, "\(what)") { try Sample(encoded: bytes) }
+    expectThrows(RecordError.self, "\(what)") { try Sample(encoded: bytes) }
 }

@@ -31,7 +31,7 @@ func invalidInstantsAreRejected(_ text: String) {
 }
 
 @Test func fourHundredYearsOfDatesRoundTrip() throws {
-    var expected = try #require(CalendarDate("1899-12-31")).daysSince1970
+    var expected = try require(CalendarDate("1899-12-31")).daysSince1970
     for year in 1900..<2300 {
         for month in 1...12 {
             for day in 1...31 {

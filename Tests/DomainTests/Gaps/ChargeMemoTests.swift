@@ -40,7 +40,7 @@ import Testing
         let snapshot = try await new.services.database.snapshot()
         var (random, planned) = (SeededGenerator(seed: 1), 0)
         for charge in old.world.charges() {
-            let original = try #require(ChargeMemo(metadata: charge.metadata)).encoded
+            let original = try require(ChargeMemo(metadata: charge.metadata)).encoded
             for _ in 0..<2_000 {
                 var bytes = original
                 for _ in 0...random.next() % 3 {
@@ -65,6 +65,6 @@ import Testing
                 } catch is RebuildObstacle {}
             }
         }
-        #expect(planned > 0)
+        expectComparison(planned, >, 0)
     }
 }

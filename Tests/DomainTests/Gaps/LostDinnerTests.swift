@@ -39,7 +39,7 @@ import Testing
     }
 
     private func buyTable() async throws -> ReservationID {
-        let id = try #require(try await old.reserve(table, at: event, by: donor))
+        let id = try require(try await old.reserve(table, at: event, by: donor))
         try await old.pay(id, by: donor)
         return id
     }

@@ -39,10 +39,10 @@ import Testing
         let new = try await old.restore(backup)
         try await expectEqual(new.reconcile(), [])
         for charge in new.world.charges() { try await new.payments.heard(ofIntent: charge.id, payment: nil) }
-        let memo = try #require(
+        let memo = try require(
             new.world.charges().first?.metadata["gala_memo_0"].flatMap { Base64.decodeForAddresses($0) }
         )
-        #expect(!String(decoding: memo, as: UTF8.self).contains("Ada"))
+        expectNotContains(String(decoding: memo, as: UTF8.self), "Ada")
         let rebuilt = try await new.donations()
         try await expectEqual(rebuilt.map(\.id), old.donations().map(\.id))
         let (legs, lost) = (rebuilt.flatMap(\.legs), try await old.donations().flatMap(\.legs))
@@ -75,7 +75,7 @@ import Testing
         try await old.give(old.gift(5_000, to: event))
         old.world.refundInDashboard(try old.lastCharge(), amount: 1_000, at: old.now)
         try await old.give(old.gift(3_000, to: event))
-        old.world.lose(dispute: try #require(old.world.dispute(try old.lastCharge(), at: old.now)), at: old.now)
+        old.world.lose(dispute: try require(old.world.dispute(try old.lastCharge(), at: old.now)), at: old.now)
         let new = try await old.restore(backup)
         // The first read of a charge fails, so its refund is matched before it.
         new.behaviors.set([.healthy, .requestLost])
@@ -119,7 +119,7 @@ import Testing
     @Test(arguments: [false, true]) func lostTicketsAreSoldAgainToTheirBuyer(isHeldInBackup: Bool) async throws {
         let type = try await old.ticketType(of: event, quantity: 1)
         var backup = try await old.backUp()
-        let id = try #require(try await old.reserve(type, at: event, by: donor))
+        let id = try require(try await old.reserve(type, at: event, by: donor))
         if isHeldInBackup { backup = try await old.backUp() }
         try await old.pay(id, by: donor, gift: 500)
         let new = try await old.restore(backup)
@@ -134,15 +134,15 @@ import Testing
     @Test func theDoorTellsALostTicketFromAForgery() async throws {
         let type = try await old.ticketType(of: event, quantity: 1)
         let backup = try await old.backUp()
-        let code = try #require(try await old.pay(old.reserve(type, at: event, by: donor), by: donor).first)
+        let code = try require(try await old.pay(old.reserve(type, at: event, by: donor), by: donor).first)
         let new = try await old.restore(backup)
         func verdict(_ code: String, by user: UserID) async throws -> DoorVerdict {
             try await new.node.tickets.doors.verdict(on: Scan(code: code, gate: "North", nonce: "1"), by: user)
         }
         let genuine = try await verdict(code, by: TestPlatform.organizer)
         expectEqual(genuine.result, .unknown)
-        #expect(genuine.isSoldAfterBackup)
-        var bytes = try #require(Base64.decodeForAddresses(code))
+        expect(genuine.isSoldAfterBackup)
+        var bytes = try require(Base64.decodeForAddresses(code))
         bytes[bytes.count - 1] ^= 1
         expect(try await !verdict(Base64.encodeForAddresses(bytes), by: TestPlatform.organizer).isSoldAfterBackup)
         expect(try await !verdict(code, by: donor).isSoldAfterBackup)
@@ -163,7 +163,7 @@ import Testing
         expectEqual(listed.first?.detail.contains("the places are no longer available"), true)
         if isAccepted { try await new.reconciliation.accept(difference: charge) }
         new.behaviors.set([.healthy, .healthy, .healthy, .responseLost])
-        await #expect(throws: GatewayUnavailable.self) { try await new.reconciliation.refund(charge: charge) }
+        await expectThrows(GatewayUnavailable.self) { try await new.reconciliation.refund(charge: charge) }
         for _ in 0..<2 { try await expectEqual(new.reconciliation.refund(charge: charge).differences, []) }
         expectEqual(new.world.with { $0.refunds(of: charge, at: 0) }.map(\.amount), [2_000])
         let assignment = try await refusal {

@@ -16,7 +16,7 @@ import Testing
 
     @Test func adminsAreMailedEachErasureSoThatTheyCanRepeatIt() async throws {
         let platform = try await RestorablePlatform.make()
-        let (name, profile) = (try #require(Username("root")), Profile(name: "Root", email: "root@example.org"))
+        let (name, profile) = (try require(Username("root")), Profile(name: "Root", email: "root@example.org"))
         let admin = User(
             id: UserID(1),
             username: name,
@@ -36,18 +36,18 @@ import Testing
     @Test func aNodeWithoutAMailServerKeepsReceiptsForOneThatHasIt() async throws {
         let platform = try await RestorablePlatform.make()
         try await platform.node.registry[MailSetup.self].synchronize()
-        let gateway = try #require(platform.payments.gateway)
+        let gateway = try require(platform.payments.gateway)
         let joined = PaymentNode(platform.model, platform.services.ids, gateway: gateway) { _ in }
         let setup = joined.registry[MailSetup.self]
         try await setup.synchronize()
         try await platform.give(platform.gift(700, to: platform.event()))
         try await joined.workers.drain()
-        #expect(platform.outside.mails.isEmpty)
+        expectEmpty(platform.outside.mails)
         try await platform.pass(600)
         expectEqual(platform.outside.mails.map(\.recipient), ["7@example.org"])
         platform.model.advance(by: .seconds(3 * 3_600))
         try await setup.synchronize()
-        #expect(!setup.othersHaveMail)
+        expect(!setup.othersHaveMail)
     }
 
     @Test(arguments: [false, true]) func aMissingLinkKeyIsAnIncident(keepsOldKey: Bool) async throws {

@@ -80,7 +80,7 @@ final class RestorablePlatform: BooksPlatform {
         // The model cannot commit versions in the past.
         for row in backup.entries { platform.model.restore(row.key, row.entry) }
         platform.model.advance(by: ClusterRestore.idMargin + .seconds(1))
-        try #require(try await restore.finish().isOpen)
+        try require(try await restore.finish().isOpen)
         return platform
     }
 
@@ -145,7 +145,7 @@ final class RestorablePlatform: BooksPlatform {
     func giveWeekly(_ amount: Int64, to event: EventID) async throws -> RecurringGiftID {
         let draft = RecurringGiftDraft(gift(amount, to: event), .weekly, from: .init(source: "tok_ok"))
         let made = try await gifts.make(draft, once: key(TestPlatform.donor)) { FeePlatform.answer($0.id) }
-        return RecurringGiftID(try #require(made.ids.first))
+        return RecurringGiftID(try require(made.ids.first))
     }
 
     func change(_ id: RecurringGiftID, _ change: RecurringGifts.Change) async throws {
@@ -183,7 +183,7 @@ final class RestorablePlatform: BooksPlatform {
     /// whose creation's response was lost.
     func payOnPages() async throws {
         for session in world.sessions(at: now) where session.status == .open {
-            let id = try #require(session.parameters.metadata["payment"].flatMap { PaymentID($0) })
+            let id = try require(session.parameters.metadata["payment"].flatMap { PaymentID($0) })
             if try await payments.find(id)?.checkout?.session == session.id { world.pay(session: session.id, at: now) }
         }
         try await callBack()
@@ -205,7 +205,7 @@ final class RestorablePlatform: BooksPlatform {
 
     var charges: [Int64] { world.charges(at: now).map(\.amount) }
 
-    func lastCharge() throws -> String { try #require(world.charges(at: now).last).id }
+    func lastCharge() throws -> String { try require(world.charges(at: now).last).id }
 
     func raised(by event: EventID) async throws -> Int64 {
         try await node.registry[Causes.self].totals(of: event).raised.amount

@@ -61,16 +61,16 @@ import Testing
     private func audit(_ platform: RestorablePlatform, listed: Set<String>) async throws {
         var purchases: Set<String> = []
         for charge in platform.world.charges(at: platform.now) {
-            let memo = try #require(ChargeMemo(metadata: charge.metadata))
+            let memo = try require(ChargeMemo(metadata: charge.metadata))
             let purchase = memo.occurrence.map { "\($0.subject) on \($0.date)" } ?? "\(memo.purpose.id)"
-            #expect(purchases.insert(purchase).inserted, "\(purchase) was charged twice")
-            let named = try #require(charge.metadata["payment"].flatMap { PaymentID($0) })
+            expect(purchases.insert(purchase).inserted, "\(purchase) was charged twice")
+            let named = try require(charge.metadata["payment"].flatMap { PaymentID($0) })
             let payment = try await platform.payments.find(named, chargedBy: charge.id)
             if let payment, payment.intent == charge.id {
                 expectEqual(payment.status, .succeeded)
                 expectEqual(payment.money.amount, charge.amount)
                 expectEqual(payment.refunded, charge.refunded)
-                #expect(!listed.contains(charge.id))
+                expectNotContains(listed, charge.id)
             } else {
                 #expect(listed.contains(charge.id) || charge.refunded == charge.amount || charge.isDisputed)
             }

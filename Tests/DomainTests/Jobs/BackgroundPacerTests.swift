@@ -46,15 +46,15 @@ import Testing
     @Test func workSlowsWhileRequestsQueueAndThenRecovers() throws {
         let ends = try steps(workers: 4, slow: 1..<15).joined()
         let counts = [0.0..<1, 5..<15, 25..<26].map { period in ends.count { period.contains($0) } }
-        #expect(counts[0] > 350)
-        #expect(counts[2] > 350)
+        expectComparison(counts[0], >, 350)
+        expectComparison(counts[2], >, 350)
         #expect((35...45).contains(counts[1]))
     }
 
     @Test func noWorkerStarvesUnderLastingLoad() throws {
         for ends in try steps(workers: 50, slow: 1..<40) {
             let longest = zip(ends, ends.dropFirst()).map { $1 - $0 }.max()
-            #expect((1.9...2.2).contains(try #require(longest)))
+            #expect((1.9...2.2).contains(try require(longest)))
         }
     }
 
@@ -87,7 +87,7 @@ import Testing
                 return pauses
             }
         }
-        #expect(pauses[0] >= .milliseconds(100))
+        expectComparison(pauses[0], >=, .milliseconds(100))
         expectEqual(pauses[1], .zero)
     }
 

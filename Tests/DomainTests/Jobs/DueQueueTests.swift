@@ -40,7 +40,7 @@ import Testing
         let job = try Self.job(1, due: 10)
         dueQueue.add(job)
         dueQueue.end(job, retryAt: Instant(milliseconds: 50))
-        #expect(Self.due(dueQueue, at: 49).isEmpty)
+        expectEmpty(Self.due(dueQueue, at: 49))
         expectEqual(Self.due(dueQueue, at: 50), [1])
     }
 
@@ -50,7 +50,7 @@ import Testing
         dueQueue.add(old)
         dueQueue.end(old, retryAt: Instant(milliseconds: 99))
         dueQueue.add(old)
-        #expect(Self.due(dueQueue, at: 20).isEmpty)
+        expectEmpty(Self.due(dueQueue, at: 20))
         dueQueue.add(try Self.job(1, due: 10, version: 2))
         expectEqual(Self.due(dueQueue, at: 20), [1])
     }
@@ -78,7 +78,7 @@ import Testing
         expectEqual(dueQueue.count, DueQueue.capacity)
         let found = dueQueue.due(at: Instant(milliseconds: 100_000), limit: .max) { _ in true }
         expectEqual(found.map(\.due.milliseconds), Array(dues.sorted().prefix(DueQueue.capacity)))
-        let horizon = try #require(dueQueue.horizon)
+        let horizon = try require(dueQueue.horizon)
         for job in found { dueQueue.remove(job.position) }
         // Jobs after the horizon are not loaded until it is due.
         let before = Instant(milliseconds: horizon.due.milliseconds - 1)
@@ -114,7 +114,7 @@ import Testing
                     dueQueue.remove(job.position)
                 }
             }
-            #expect(dueQueue.count <= DueQueue.capacity)
+            expectComparison(dueQueue.count, <=, DueQueue.capacity)
         }
         expectEqual(done, [7_777])
         expectEqual(dueQueue.next(after: now), Instant(milliseconds: 500))

@@ -149,9 +149,9 @@ import Testing
         let first = try await effects.set(.hold, "Why", ifVersion: .zero, by: UserID(7))
         expectEqual(first.record.comment, "Why")
         expectEqual(first.record.changedBy, UserID(7))
-        await #expect(throws: DomainError.stale) { try await effects.set(.run, nil, ifVersion: .zero, by: nil) }
+        await expectThrows(DomainError.stale) { try await effects.set(.run, nil, ifVersion: .zero, by: nil) }
         jobs.model.level = FeatureLevel(1)
-        await #expect(throws: DomainError.self) { try await effects.set(.run, nil, ifVersion: first.version, by: nil) }
+        await expectThrows(DomainError.self) { try await effects.set(.run, nil, ifVersion: first.version, by: nil) }
         try await expectEqual(effects.setting().record.mode, .hold)
     }
 }

@@ -89,7 +89,7 @@ import Testing
         try await expectEqual(Self.count(jobs), 999)
         let counts = await jobs.workers.counts
         expectEqual(counts.done, 999)
-        #expect(counts.commits <= 64)
+        expectComparison(counts.commits, <=, 64)
     }
 
     @Test func oneFailingJobDoesNotPreventBatching() async throws {
@@ -101,7 +101,7 @@ import Testing
         let counts = await jobs.workers.counts
         expectEqual(counts.done, 39)
         expectEqual(counts.failed, 1)
-        #expect(counts.commits <= 6)
+        expectComparison(counts.commits, <=, 6)
     }
 
     @Test func jobsAppliedByAnUnknownCommitAreNotRetried() async throws {
@@ -139,7 +139,7 @@ import Testing
         let counts = await jobs.workers.counts
         expectEqual(counts.done, 180)
         expectEqual(counts.failed, 1)
-        #expect(counts.commits <= 10)
+        expectComparison(counts.commits, <=, 10)
     }
 
     @Test func aBacklogOfLargeJobsIsPlannedAboutOnce() async throws {
@@ -244,7 +244,7 @@ import Testing
         for _ in 0..<20 { try await jobs.drain(for: .seconds(6 * 3_600 + 4_400)) }
         let operators = Jobs(jobs.services, jobs.handlers)
         let dead = try await operators.list(.dead, PageRequest())
-        let job = try #require(dead.items.first)
+        let job = try require(dead.items.first)
         expectEqual(dead.items.count, 1)
         expectEqual(job.kind, "count")
         expectEqual(job.lastError?.contains("thirteen"), true)
@@ -252,9 +252,9 @@ import Testing
         try await operators.replay(job.id)
         expect(try await operators.list(.dead, PageRequest()).items.isEmpty)
         let waiting = try await operators.list(.waiting, kind: Count.kind, PageRequest())
-        try await operators.drop(try #require(waiting.items.first).id)
+        try await operators.drop(try require(waiting.items.first).id)
         expect(try await operators.list(.waiting, PageRequest()).items.isEmpty)
-        await #expect(throws: DomainError.notFound) { try await operators.replay(job.id) }
+        await expectThrows(DomainError.notFound) { try await operators.replay(job.id) }
     }
 
     @Test func jobsOfAQueueRunInCommitOrder() async throws {

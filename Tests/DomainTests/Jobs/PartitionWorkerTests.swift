@@ -126,7 +126,7 @@ import Testing
             try await Self.schedule((0..<800).map { JobTests.ExternalCall($0) }, services)
             let trips = try await time.model.trips { try await time.sleep(.seconds(2)) }
             await expectEqual(workers.counts.done, 800)
-            #expect(trips.count { if case .commit = $0 { true } else { false } } <= 220)
+            expectComparison(trips.count { if case .commit = $0 { true } else { false } }, <=, 220)
         }
     }
 }

@@ -44,7 +44,7 @@ import Testing
                     isTakingOver: !crashes.isEmpty
                 )
                 while !node.isDead, model.estimatedNow.instant < end {
-                    do { try await worker.drain() } catch { #expect(node.isDead, "\(error)") }
+                    do { try await worker.drain() } catch { expect(node.isDead, "\(error)") }
                     if !node.isDead { model.advance(by: .seconds(1)) }
                 }
                 guard node.isDead else { return }
@@ -98,7 +98,7 @@ import Testing
         expectEqual(dead.first?.lastError?.contains("node has ended"), true)
         // A replay succeeds with a fixed handler.
         let jobs = TestJobs(leaders.model, more: [mended])
-        try await Jobs(jobs.services, jobs.handlers).replay(try #require(dead.first).id)
+        try await Jobs(jobs.services, jobs.handlers).replay(try require(dead.first).id)
         try await jobs.drain()
         expectEqual(completions.all, [Self.poison])
     }

@@ -85,6 +85,6 @@ import Testing
         let prefixes = donors.map { IssuedReceipt.keys(of: $0).bytes }
         let receipts = time.model.contents.filter { row in prefixes.contains { row.key.starts(with: $0) } }
         expectEqual(receipts.count, 40)
-        #expect(Set(receipts.map(\.entry.version)).count <= 20)
+        expectComparison(Set(receipts.map(\.entry.version)).count, <=, 20)
     }
 }

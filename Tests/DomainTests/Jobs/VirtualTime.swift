@@ -1,6 +1,7 @@
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
+import TestAssertions
 import Testing
 
 /// Runs tasks in order on the calling thread, and advances a model store's clock whenever all of them wait.
@@ -42,7 +43,7 @@ final class VirtualTime: TaskExecutor {
             }
         }
         let result = outcome.withLockedValue { $0 }
-        return try #require(result, "the task did not end within \(limit) of virtual time").get()
+        return try require(result, "the task did not end within \(limit) of virtual time").get()
     }
 
     private func advance() {

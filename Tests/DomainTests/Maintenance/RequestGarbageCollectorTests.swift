@@ -35,7 +35,7 @@ import Testing
         platform.model.advance(by: RequestGarbageCollector.kept - .seconds(60))
         try await expectEqual(collect().removed, 0)
         let replay = try await platform.give([(cause, 7)], key: "g")
-        #expect(replay.isReplay)
+        expect(replay.isReplay)
         expectEqual(replay.conclusion, first.conclusion)
         platform.model.advance(by: .seconds(120))
         try await expectEqual(collect().removed, 2)
@@ -57,7 +57,7 @@ import Testing
         let others = platform.model.contents.filter { $0.key[3] != Table.requests.rawValue }
         let collected = try await collect()
         expectEqual(collected.removed, 601)
-        #expect(collected.steps > 10)
+        expectComparison(collected.steps, >, 10)
         expectEqual(records, 1)
         expectEqual(platform.model.contents.filter { $0.key[3] != Table.requests.rawValue }, others)
         try await expectEqual(collect().removed, 0)
@@ -90,7 +90,7 @@ import Testing
 
     @Test func anUnfinishedRequestKeepsItsRecord() async throws {
         let silent = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
-        await #expect(throws: TransactionError.unknown) { try await silent.take(500, key: "a") }
+        await expectThrows(TransactionError.unknown) { try await silent.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: RequestGarbageCollector.kept + RequestGarbageCollector.kept)
         try await expectEqual(collect().removed, 0)

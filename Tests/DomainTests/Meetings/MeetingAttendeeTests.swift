@@ -18,7 +18,7 @@ import Testing
             try await expectEqual(world.facts(), [.invited(ids), .answered(ids[0], .accepted, occurrence: nil)])
             let before = world.model.contents
             try await expectEqual(world.invite(["berta", "gus@example.org"], to: id), ids)
-            let error = await #expect(throws: DomainError.self) {
+            let error = await expectThrows(DomainError.self) {
                 try await world.invite(["carl", "nobody", "a@@b"], to: id)
             }
             expectEqual(error?.faults.map(\.pointer), ["/attendees/1/username", "/attendees/2/email"])
@@ -31,13 +31,13 @@ import Testing
             world.registry[ClusterSettings.self].set(.meetingGuestsPerDay, to: 102)
             let id = try await world.create()
             let guests = (1...103).map { "guest\($0)@example.org" }
-            await #expect(throws: GuestLimitReached.self) { try await world.invite(guests, to: id) }
+            await expectThrows(GuestLimitReached.self) { try await world.invite(guests, to: id) }
             try await expectEqual(world.attendees(of: id), [])
             let ids = try await world.invite(Array(guests.prefix(102)), to: id)
             try await expectEqual(world.facts(), [.invited(Array(ids.prefix(100))), .invited(Array(ids.suffix(2)))])
-            await #expect(throws: GuestLimitReached.self) { try await world.invite(guests, to: id) }
+            await expectThrows(GuestLimitReached.self) { try await world.invite(guests, to: id) }
             try await world.meetings.remove(ids[0], from: id, by: world.ada)
-            await #expect(throws: GuestLimitReached.self) { try await world.invite([guests[0]], to: id) }
+            await expectThrows(GuestLimitReached.self) { try await world.invite([guests[0]], to: id) }
             try await world.advance(to: "2027-03-02T00:01")
             try await expectEqual(world.invite(guests, to: id).count, 103)
         }
@@ -70,7 +70,7 @@ import Testing
 
             let berta = try await world.invite(["berta"], to: id)[0]
             try await world.answer(.maybe, id, as: world.berta)
-            let seated = try #require(try await world.attendees(of: id).first { $0.answer == .accepted }).id
+            let seated = try require(try await world.attendees(of: id).first { $0.answer == .accepted }).id
             for _ in 0..<2 { try await world.meetings.remove(seated, from: id, by: world.ada) }
             try await expectEqual(
                 world.refusal { try await world.meetings.view(as: .attendee(seated, of: id)) },

@@ -131,7 +131,7 @@ import Testing
             try await world.take(.archive, of: id)
             let archived = try await world.view(id).meeting
             expectEqual(archived.status, .archived)
-            #expect(archived.wasCancelled)
+            expect(archived.wasCancelled)
             expectEqual(archived.sequence, 1)
         }
     }
@@ -177,7 +177,7 @@ import Testing
             ]
             let before = world.model.contents
             for (pointer, edit) in cases {
-                let error = await #expect(throws: DomainError.self) {
+                let error = await expectThrows(DomainError.self) {
                     try await world.create("2027-03-09T10:00", nil, edit)
                 }
                 expectEqual(error?.faults.map(\.pointer), [pointer])

@@ -60,11 +60,11 @@ struct MeetingWorld: Sendable {
         var users: [UserID] = []
         for name in ["ada", "berta", "carl"] {
             let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
-            let username = try #require(Username(name))
+            let username = try require(Username(name))
             let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
             _ = try await Accounts(services, secrets: outside).signUp(request)
             let entry = try await services.database.snapshot().record(UsernameEntry.self, at: .username(username))
-            users.append(try #require(entry).record.user)
+            users.append(try require(entry).record.user)
         }
         (ada, berta, carl) = (users[0], users[1], users[2])
     }

@@ -44,7 +44,7 @@ import Testing
     /// A donor in whose partition an event has no home of its own.
     private func distantDonor(_ cause: EventID) throws -> UserID {
         let own = Int(Home(of: cause).number)
-        return try #require(
+        return try require(
             donors.first { !PartitionHomes(around: Bucket(of: $0), in: database).numbers.contains(own) }
         )
     }
@@ -58,9 +58,9 @@ import Testing
         try await fill(donors)
         for user in donors {
             let given = try await platform.give(causes.map { ($0, 1) }, from: user, key: "g")
-            let own = try #require(database.partitionRange(of: DomainKey.beginning(of: Bucket(of: user))))
+            let own = try require(database.partitionRange(of: DomainKey.beginning(of: Bucket(of: user))))
             let written = platform.model.contents.filter { $0.entry.version == given.at }
-            #expect(written.count >= 5 + 5 * causes.count)
+            expectComparison(written.count, >=, 5 + 5 * causes.count)
             #expect(written.allSatisfy { own.contains($0.key) })
         }
         try await expectEqual(platform.breaches(), [])
@@ -100,7 +100,7 @@ import Testing
 
     @Test func anEventWithTheHomesOfAnEarlierReleaseIsOpenedOnlyOnce() async throws {
         let cause = try await oldCause()
-        let currency = try #require(try await database.snapshot().record(Event.self, at: EventKeys.event(cause)))
+        let currency = try require(try await database.snapshot().record(Event.self, at: EventKeys.event(cause)))
             .record.currency
         let (list, bucket) = (EventKeys.homes(cause), Bucket(of: cause))
         let unused = Home.all.filter { PartitionHomes(around: $0.firstBucket, in: database).home(for: bucket) != $0 }
@@ -289,7 +289,7 @@ import Testing
             let first = try await platform.give([(cause, 3)], from: user, key: "g")
             platform.model.divide(into: 5)
             let second = try await platform.give([(cause, 3)], from: user, key: "g")
-            #expect(second.isReplay)
+            expect(second.isReplay)
             expectEqual(second.ids, first.ids)
         }
         try await expectEqual(platform.causes.totals(of: cause).count, 50)
@@ -327,7 +327,7 @@ import Testing
         try await giveAll(cause)
         let account = CauseAccount(cause, TestPlatform.usd)
         try await expectNil(portions(account, sum + 1))
-        let all = try #require(try await portions(account, sum))
+        let all = try require(try await portions(account, sum))
         expectEqual(all.count, 12)
         expectEqual(all.reduce(0) { $0 + $1.amount }, sum)
         try await pay(account, all)
@@ -343,13 +343,13 @@ import Testing
         try await fill(donors)
         try await giveAll(cause)
         let id = TransferID(try await platform.give([(cause, 5)], from: distant, key: "refunded").ids[1])
-        let transfer = try #require(try await database.snapshot().transfer(id)?.record)
+        let transfer = try require(try await database.snapshot().transfer(id)?.record)
         let account = CauseAccount(cause, TestPlatform.usd)
-        let portions = try #require(try await portions(account, 5, from: transfer))
+        let portions = try require(try await portions(account, 5, from: transfer))
         let refund = account.debit(portions[0], to: .wallet(distant), as: TransferID(64), .topUp, reference: 1)
         expectEqual(portions.count, 1)
         expectEqual(refund.causeHome, transfer.causeHome)
-        #expect(refund.causeHome != nil)
+        expect(refund.causeHome != nil)
     }
 
     @Test func aSecondWithdrawalFailsOnTheBalanceBound() async throws {
@@ -357,14 +357,14 @@ import Testing
         try await fill(donors)
         try await giveAll(cause)
         let account = CauseAccount(cause, TestPlatform.usd)
-        let portions = try #require(try await portions(account, sum))
+        let portions = try require(try await portions(account, sum))
         try await pay(account, portions)
         do {
             try await pay(account, portions)
             Issue.record("money was paid out twice")
         } catch TransactionError.refused(.boundReached, let key) {
             let balances = Home.all.map { LedgerKeys.balance(of: .cause(cause), TestPlatform.usd, in: $0).bytes }
-            #expect(balances.contains(key))
+            expectContains(balances, key)
         }
     }
 

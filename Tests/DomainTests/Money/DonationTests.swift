@@ -78,7 +78,7 @@ import Testing
 
     @Test func validationErrorsPrecedeInsufficientFunds() async throws {
         let cause = try await platform.cause()
-        await #expect(throws: DomainError.self) { try await platform.give([(cause, 1), (EventID(5), 1)], key: "g") }
+        await expectThrows(DomainError.self) { try await platform.give([(cause, 1), (EventID(5), 1)], key: "g") }
         try await expectEqual(platform.give([(cause, 1)], key: "g").refusal, "insufficient-funds")
     }
 
@@ -86,7 +86,7 @@ import Testing
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         try await platform.give([(cause, 1)], key: "g", body: 1)
-        await #expect(throws: DomainError.keyReused) { try await platform.give([(cause, 2)], key: "g", body: 2) }
+        await expectThrows(DomainError.keyReused) { try await platform.give([(cause, 2)], key: "g", body: 2) }
         try await expectEqual(platform.available(), 99)
     }
 
@@ -191,7 +191,7 @@ import Testing
             try await expectEqual(causes.history(of: cause, for: stranger, PageRequest()).viewer, .anybody)
             let id = TransferID(given.ids[1])
             #expect(!(try await causes.transaction(id, for: organizer, isPrivileged: false).isGiver))
-            await #expect(throws: DomainError.notFound) {
+            await expectThrows(DomainError.notFound) {
                 try await causes.transaction(id, for: stranger, isPrivileged: false)
             }
         }
@@ -225,7 +225,7 @@ import Testing
         #expect(!(try await platform.causes.transaction(id, for: TestPlatform.organizer, isPrivileged: false).isGiver))
         // An administrator sees the donation, but not the donor.
         #expect(!(try await platform.causes.transaction(id, for: UserID(1), isPrivileged: true).isGiver))
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.causes.transaction(id, for: UserID(8), isPrivileged: false)
         }
         let donation = DonationID(given.ids[0])
@@ -233,10 +233,10 @@ import Testing
             platform.donations.donation(donation, for: TestPlatform.donor, isPrivileged: false).record.id,
             donation
         )
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.donations.donation(donation, for: UserID(1), isPrivileged: true)
         }
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.donations.donation(donation, for: TestPlatform.organizer, isPrivileged: false)
         }
     }

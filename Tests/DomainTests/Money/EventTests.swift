@@ -13,12 +13,12 @@ import Testing
     @Test func onlyLegalStatusTransitionsSucceed() async throws {
         let event = try await platform.cause()
         try await expectEqual(platform.bring(event, to: .closed).status, 200)
-        await #expect(throws: DomainError.illegalTransition(from: "closed", possible: ["cancelled"])) {
+        await expectThrows(DomainError.illegalTransition(from: "closed", possible: ["cancelled"])) {
             try await platform.bring(event, to: .closed)
         }
         try await expectEqual(platform.bring(event, to: .cancelled).status, 200)
         for status in [Event.Status.closed, .cancelled, .open] {
-            await #expect(throws: DomainError.illegalTransition(from: "cancelled", possible: [])) {
+            await expectThrows(DomainError.illegalTransition(from: "cancelled", possible: [])) {
                 try await platform.bring(event, to: status)
             }
         }
@@ -42,18 +42,18 @@ import Testing
         let own = try await platform.cause()
         let shared = try await platform.cause(organization: OrganizationID(5))
         for event in [own, shared] {
-            await #expect(throws: DomainError.forbidden) {
+            await expectThrows(DomainError.forbidden) {
                 try await platform.bring(event, to: .closed, by: UserID(8))
             }
             let version = try await platform.events.event(event).version
-            await #expect(throws: DomainError.forbidden) {
+            await expectThrows(DomainError.forbidden) {
                 try await platform.events.change(event, seen: version, by: UserID(8)) { $0.details }
             }
         }
-        await #expect(throws: DomainError.forbidden) {
+        await expectThrows(DomainError.forbidden) {
             try await platform.cause(by: UserID(8), organization: OrganizationID(5))
         }
-        await #expect(throws: DomainError.notFound) { try await platform.bring(EventID(4), to: .closed) }
+        await expectThrows(DomainError.notFound) { try await platform.bring(EventID(4), to: .closed) }
     }
 
     @Test func aChangeRequiresTheCurrentVersion() async throws {
@@ -64,10 +64,10 @@ import Testing
             details.goal = 5_000
             return details
         }
-        #expect(changed.version > seen.version)
+        expectComparison(changed.version, >, seen.version)
         try await expectEqual(platform.events.event(event).version, changed.version)
         expectEqual(changed.record.made, seen.version.instant)
-        await #expect(throws: DomainError.stale) {
+        await expectThrows(DomainError.stale) {
             try await platform.events.change(event, seen: seen.version, by: TestPlatform.organizer) { $0.details }
         }
     }
@@ -154,7 +154,7 @@ import Testing
             var next: [UInt8]?
             repeat {
                 let page = try await platform.events.list(PageRequest(limit: limit, after: next), filter)
-                #expect(page.items.count <= limit)
+                expectComparison(page.items.count, <=, limit)
                 found += page.items.map(\.record.id)
                 next = page.next
             } while next != nil

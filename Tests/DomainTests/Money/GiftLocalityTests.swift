@@ -76,7 +76,7 @@ import Testing
         let gift = gift(to: try await busyCause(parts: parts))
         let spans = try await model.commitSpans { for _ in 0..<5 { try await give(gift) } }
         expectEqual(spans, [1, 1, 1, 1, 1])
-        #expect(platform.donations.begin(gift, once: key(of: donor)) { _ in Self.response } != nil)
+        expect(platform.donations.begin(gift, once: key(of: donor)) { _ in Self.response } != nil)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -207,7 +207,7 @@ import Testing
         let asked = try await payouts.request(order, once: TestPlatform.key("out", TestPlatform.organizer)) {
             RecordedResponse(status: 201, content: Array($0.id.description.utf8))
         }
-        let id = PayoutID(try #require(asked.ids.first))
+        let id = PayoutID(try require(asked.ids.first))
         _ = try await payouts.decide(id, .init(.approve, by: UserID(1), isPrivileged: true))
         let paid = try await payouts.decide(id, .init(.pay, by: UserID(1), isPrivileged: true))
         expectEqual(paid.status, .paid)
@@ -253,7 +253,7 @@ import Testing
     @Test func theLeaderOfASliceRunsItsJobs() async throws {
         let cause = try await busyCause()
         try await give(gift(to: cause))
-        let slice = try #require(try await slices(of: cause).first)
+        let slice = try require(try await slices(of: cause).first)
         model.lead { $0 == JobKeys.jobs(at: slice).bytes }
         let (homes, ran) = AsyncStream.makeStream(of: Home.self)
         let handler = JobHandler.commit(DonationSettled.self) { _, run in

@@ -93,8 +93,8 @@ import Testing
         let late = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         try await settle()
         let wallet = LedgerAccount.wallet(TestPlatform.donor)
-        let transfer = try #require(try await platform.services.database.snapshot().transfer(late)?.record)
-        #expect(transfer.entry.rawValue > late.rawValue)
+        let transfer = try require(try await platform.services.database.snapshot().transfer(late)?.record)
+        expectComparison(transfer.entry.rawValue, >, late.rawValue)
         let right = LedgerKeys.entry(of: wallet, transfer.entry)
         let content = try await platform.services.database.snapshot().get(right.bytes)?.content
         platform.model.damage(right.bytes, nil)

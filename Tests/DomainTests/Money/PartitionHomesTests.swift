@@ -58,7 +58,7 @@ import Testing
     @Test func rowsPreferTheirOwnHome() {
         let partition = PartitionHomes(of: KeyRange([0x10, 8], [0x10, 20]))
         expectEqual(partition.home(for: Bucket(0x0C05)), Home(3))
-        #expect(partition.numbers.contains(Int(partition.home(for: Bucket(0xFC05)).number)))
+        expectContains(partition.numbers, Int(partition.home(for: Bucket(0xFC05)).number))
         expectEqual(PartitionHomes.none.home(for: Bucket(0xFC05)), Home(63))
     }
 }

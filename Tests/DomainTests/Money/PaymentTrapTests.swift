@@ -93,7 +93,7 @@ import Testing
         let first = try await platform.give([(cause, 7)], key: "g")
         let second = try await platform.give([(cause, 7)], key: "g")
         expectEqual(first.ids, second.ids)
-        #expect(!first.ids.isEmpty)
+        expect(!first.ids.isEmpty)
     }
 
     /// A key identifies the attempt, not its content.
@@ -112,7 +112,7 @@ import Testing
         // The node retries by itself, and finds the record of its first attempt.
         let first = try await platform.give([(cause, 7)], key: "g")
         expectEqual(first.status, 201)
-        #expect(!first.isReplay)
+        expect(!first.isReplay)
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
             caller: TestPlatform.donor,
@@ -121,7 +121,7 @@ import Testing
         )
         expectEqual(outcome, .concluded(first.conclusion))
         let again = try await platform.give([(cause, 7)], key: "g")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 93)
     }
@@ -131,7 +131,7 @@ import Testing
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         platform.model.failures = FailureOdds(unknownWithLateEffect: 1_000)
-        await #expect(throws: TransactionError.unknown) { try await platform.give([(cause, 7)], key: "g") }
+        await expectThrows(TransactionError.unknown) { try await platform.give([(cause, 7)], key: "g") }
         platform.model.failures = .none
         try await platform.give([(cause, 7)], key: "g")
         platform.model.settle()
@@ -144,10 +144,10 @@ import Testing
         let cause = try await platform.cause()
         let first = try await platform.give([(cause, 7)], key: "g")
         expectEqual(first.refusal, "insufficient-funds")
-        #expect(!first.isReplay)
+        expect(!first.isReplay)
         try await platform.take(100, key: "a")
         let again = try await platform.give([(cause, 7)], key: "g")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 100)
     }
@@ -156,7 +156,7 @@ import Testing
     @Test func anUnrecordedRefusalIsReportedAsUnknown() async throws {
         let cause = try await platform.cause()
         platform.model.failures = FailureOdds(unknownWithoutEffect: 1_000)
-        await #expect(throws: TransactionError.unknown) { try await platform.give([(cause, 7)], key: "g") }
+        await expectThrows(TransactionError.unknown) { try await platform.give([(cause, 7)], key: "g") }
     }
 
     @Test(arguments: [Event.Status.closed, .cancelled])
@@ -195,7 +195,7 @@ import Testing
     @Test func moneyOfOneCurrencyDoesNotPayInAnother() async throws {
         let cause = try await platform.cause(TestPlatform.jpy)
         try await platform.take(1_000, key: "a")
-        await #expect(throws: DomainError.self) { try await platform.give([(cause, 5)], key: "g") }
+        await expectThrows(DomainError.self) { try await platform.give([(cause, 5)], key: "g") }
         try await expectEqual(platform.give([(cause, 5)], TestPlatform.jpy, key: "g").refusal, "insufficient-funds")
     }
 

@@ -18,7 +18,7 @@ import Testing
         var all = TopUps.Reconciled()
         repeat {
             let step = try await platform.topUps.reconcile(from: all.next, limit: limit)
-            #expect(step.settled + step.waiting + step.failed <= limit)
+            expectComparison(step.settled + step.waiting + step.failed, <=, limit)
             all.settled += step.settled
             all.waiting += step.waiting
             all.failed += step.failed
@@ -38,7 +38,7 @@ import Testing
         try await expectEqual(platform.available(), 500)
         try await expectEqual(reconcile(platform), TopUps.Reconciled())
         let again = try await platform.take(500, from: source, key: "a")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
@@ -91,7 +91,7 @@ import Testing
 
     @Test func anotherNodeSettlesATopUpInterruptedBetweenCommits() async throws {
         let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
-        await #expect(throws: TransactionError.unknown) { try await failing.take(500, key: "a") }
+        await expectThrows(TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: .seconds(3))
         try await expectEqual(reconcile(platform).settled, 1)
@@ -151,8 +151,8 @@ import Testing
         expectEqual(looked.settled, 1)
         expectNil(looked.oldest)
         since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + 1_000))
-        let bound = try #require(since.since)
-        #expect(bound > ended)
+        let bound = try require(since.since)
+        expectComparison(bound, >, ended)
         // A top-up that is begun later has a greater id, whichever node minted it.
         var newer = TransferID(1)
         while newer <= bound { newer = TransferID(try await platform.services.ids.mint(1)[0]) }
@@ -163,7 +163,7 @@ import Testing
     @Test func aPassEndsDespiteNewTopUps() async throws {
         try await platform.take(5, from: "tok_late", key: "a")
         try await platform.take(5, from: "tok_late", by: UserID(8), key: "b")
-        #expect(Home(of: TestPlatform.donor) < Home(of: UserID(8)))
+        expectComparison(Home(of: TestPlatform.donor), <, Home(of: UserID(8)))
         let bound = TransferID(try await platform.services.ids.mint(1)[0])
         platform.model.advance(by: .seconds(3))
         var place: TopUps.Place?
@@ -197,7 +197,7 @@ import Testing
         // One in the same home, and one in a later home.
         try await platform.take(6, from: "tok_late", key: "b")
         try await platform.take(7, from: "tok_late", by: UserID(8), key: "c")
-        #expect(Home(of: TestPlatform.donor) < Home(of: UserID(8)))
+        expectComparison(Home(of: TestPlatform.donor), <, Home(of: UserID(8)))
         let clearing = LedgerAccount.platform(.gatewayClearing, Home(namedBy: damaged))
         platform.model.damage(LedgerKeys.hold(at: clearing, damaged).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
@@ -220,11 +220,11 @@ import Testing
         let services = Services(database: Database(store), ids: platform.services.ids)
         let topUps = TopUps(services, gateway: SandboxGateway())
         let first = try await topUps.reconcile()
-        #expect(first.hasPassedOver)
+        expect(first.hasPassedOver)
         expectEqual(first.failed, 1)
-        #expect(first.next != nil)
+        expect(first.next != nil)
         let rest = try await topUps.reconcile(from: first.next)
-        #expect(!rest.hasPassedOver)
+        expect(!rest.hasPassedOver)
         expectEqual(rest.failed, 0)
         expectNil(rest.next)
         expectEqual(first.settled + rest.settled, 29)

@@ -14,9 +14,9 @@ import Testing
     @Test func aTopUpIsCreditedOnceAndReplayed() async throws {
         let first = try await platform.take(500, key: "a")
         expectEqual(first.status, 201)
-        #expect(!first.isReplay)
+        expect(!first.isReplay)
         let again = try await platform.take(500, key: "a")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
@@ -26,7 +26,7 @@ import Testing
         let first = try await platform.take(500, from: "tok_declined", key: "a")
         expectEqual(first.refusal, "payment-declined")
         let again = try await platform.take(500, from: "tok_declined", key: "a")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.wallets.balances(of: TestPlatform.donor), [])
         try await expectEqual(platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items, [])
@@ -48,7 +48,7 @@ import Testing
         }
         try await expectEqual(platform.available(), 500)
         let again = try await platform.take(500, from: source, key: "a")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
         try await expectEqual(platform.breaches(), [])
     }
@@ -75,7 +75,7 @@ import Testing
 
     @Test func aRetryAfterACrashResumesTheSameTopUp() async throws {
         let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
-        await #expect(throws: TransactionError.unknown) { try await failing.take(500, key: "a") }
+        await expectThrows(TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
             caller: TestPlatform.donor,
@@ -95,10 +95,10 @@ import Testing
 
     @Test func amountsAndSourcesAreValidated() async throws {
         for amount in [Int64.min, -1, 0, Money.greatestAmount + 1, .max] {
-            await #expect(throws: DomainError.self) { try await platform.take(amount, key: "a") }
+            await expectThrows(DomainError.self) { try await platform.take(amount, key: "a") }
         }
-        await #expect(throws: DomainError.self) { try await platform.take(1, from: "tok_other", key: "a") }
-        #expect(platform.model.contents.isEmpty)
+        await expectThrows(DomainError.self) { try await platform.take(1, from: "tok_other", key: "a") }
+        expectEmpty(platform.model.contents)
     }
 
     @Test func aFullClearingAccountRefusesTopUps() async throws {
@@ -115,7 +115,7 @@ import Testing
 
     @Test func topUpsAreHiddenFromOtherUsers() async throws {
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
-        await #expect(throws: DomainError.notFound) { try await platform.topUps.look(at: id, of: UserID(8)) }
+        await expectThrows(DomainError.notFound) { try await platform.topUps.look(at: id, of: UserID(8)) }
     }
 
     @Test func eachCurrencyHasItsOwnBalance() async throws {

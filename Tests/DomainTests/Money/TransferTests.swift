@@ -11,7 +11,7 @@ import Testing
         id: TransferID(1),
         from: .wallet(UserID(2)),
         to: .cause(EventID(3)),
-        Money(5, try #require(Currency("USD"))),
+        Money(5, try require(Currency("USD"))),
         .donation,
         reference: 300,
         isAnonymous: true,

@@ -44,7 +44,7 @@ import Testing
             if !whole.breaches.isEmpty { damagesFound += 1 }
             model.damage(item.key, item.entry.content)
         }
-        #expect(damagesFound >= 5)
+        expectComparison(damagesFound, >=, 5)
     }
 
     @Test func lanesAgreeOnPaymentsAndRefunds() async throws {
@@ -86,7 +86,7 @@ import Testing
             key[key.count - 2] ^= 1
             try await compare(with: item.entry.content, at: key, restoring: nil)
         }
-        #expect(damagesFound > 100)
+        expectComparison(damagesFound, >, 100)
     }
 
     @Test func lanesAgreeOnTickets() async throws {
@@ -122,8 +122,8 @@ import Testing
         for key in keys { model.damage(key, .counter(1)) }
         var last = VerificationProgress()
         let report = try await Verification(Database(model)).run(at: nil, laneCount: lanes) { progress in
-            #expect(progress.keys >= last.keys)
-            #expect(progress.percent >= last.percent)
+            expectComparison(progress.keys, >=, last.keys)
+            expectComparison(progress.percent, >=, last.percent)
             last = progress
         }
         expectEqual(report.breaches.map(\.rule), keys.map { _ in "readable" })
@@ -145,7 +145,7 @@ import Testing
         let recovering = Verification(Database(LeaderlessBackend(platform.model, failures: 2)))
         try await expectEqual(recovering.run(at: expected.at), expected)
         let failing = Verification(Database(LeaderlessBackend(platform.model, failures: 3)))
-        await #expect(throws: TransactionError.noLeader) { try await failing.run() }
+        await expectThrows(TransactionError.noLeader) { try await failing.run() }
     }
 
     @Test func countersAreComparedWithAHistoryOfSeveralPages() async throws {
@@ -165,7 +165,7 @@ import Testing
         }
         try await expectEqual(platform.breaches(), [])
         let stored = platform.model.contents.map(\.key).filter { (try? KeyReader($0))?.table == .accountCounters }
-        platform.model.damage(try #require(stored.last), nil)
+        platform.model.damage(try require(stored.last), nil)
         try await expectEqual(platform.breaches().map { $0.prefix { $0 != ":" } }, ["daily-counters"])
     }
 }

@@ -52,7 +52,7 @@ import Testing
     @Test func aConsistentStorePassesAndIsCounted() async throws {
         _ = try await scene()
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds)
+        expect(report.holds)
         expectEqual(report.counts.transfers, 3)
         expectEqual(report.counts.entries, 4)
         expectEqual(report.counts.holds, 2)
@@ -69,7 +69,7 @@ import Testing
         try await platform.take(10_000, key: "a")
         for number in 0..<400 { try await platform.give([(cause, 1)], key: "g\(number)") }
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds)
+        expect(report.holds)
         expectEqual(report.counts.donations, 400)
     }
 
@@ -77,7 +77,7 @@ import Testing
         let verification = Verification(platform.services.database)
         let look = Task {
             while !Task.isCancelled { await Task.yield() }
-            await #expect(throws: TransactionError.stopping) { try await verification.run() }
+            await expectThrows(TransactionError.stopping) { try await verification.run() }
         }
         look.cancel()
         await look.value
@@ -145,7 +145,7 @@ import Testing
     @Test func aPendingTransferWhoseTopUpHasEndedIsFound() async throws {
         let scene = try await scene()
         let key = WalletKeys.topUp(scene.pending, of: TestPlatform.donor)
-        var topUp = try #require(try await platform.services.database.snapshot().record(TopUp.self, at: key)?.record)
+        var topUp = try require(try await platform.services.database.snapshot().record(TopUp.self, at: key)?.record)
         topUp.status = .succeeded
         platform.model.damage(key.bytes, .bytes(topUp.encoded))
         try await expectEqual(rules(), ["top-up", "top-up-counters"])
@@ -183,7 +183,7 @@ import Testing
 
     @Test func aClosedEventThatTakesGiftsInAnotherHomeIsFound() async throws {
         let scene = try await scene()
-        let home = try #require(scene.home)
+        let home = try require(scene.home)
         try await platform.bring(scene.cause, to: .closed)
         let open = EventKeys.openCause(scene.cause, TestPlatform.usd, in: home)
         platform.model.damage(open.bytes, .bytes(EventKeys.open))
@@ -192,7 +192,7 @@ import Testing
 
     @Test func anOpenEventThatTakesNoGiftsInOneOfItsHomesIsFound() async throws {
         let scene = try await scene()
-        let home = try #require(scene.home)
+        let home = try require(scene.home)
         platform.model.damage(EventKeys.openCause(scene.cause, TestPlatform.usd, in: home).bytes, nil)
         try await expectEqual(rules(), ["open-cause"])
     }
@@ -200,7 +200,7 @@ import Testing
     /// Readers of the event would miss this money.
     @Test func moneyInAnUnlistedHomeIsFound() async throws {
         let scene = try await scene()
-        #expect(scene.home != nil)
+        expect(scene.home != nil)
         platform.model.damage(EventKeys.homes(scene.cause).bytes, nil)
         try await expectEqual(rules(), ["cause-homes"])
     }

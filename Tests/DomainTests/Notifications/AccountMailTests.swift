@@ -44,7 +44,7 @@ import Testing
         let jobs = TestJobs()
         _ = try await jobs.user("ada")
         try await jobs.drain()
-        let welcome = try #require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
+        let welcome = try require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
         let lane = JobHandlers(jobs.notifications.handlers.filter { $0.kind == AccountMailLane.kind })
         try await JobWorkers(jobs.services, lane, .init(sleep: { _ in })).drain()

@@ -18,7 +18,7 @@ import Testing
         init() async throws {
             user = try await jobs.user("ada")
             try await jobs.drain()
-            mail = try #require(await jobs.outside.messages.first)
+            mail = try require(await jobs.outside.messages.first)
         }
 
         var isBounced: Bool {
@@ -31,7 +31,7 @@ import Testing
 
         var delivery: Delivery {
             get async throws {
-                try #require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.last)
+                try require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.last)
             }
         }
     }
@@ -156,7 +156,7 @@ import Testing
 
     @Test func aReportWithOnlyHeadersIsAccepted() async throws {
         let welcomed = try await WelcomeScene()
-        let end = try #require(welcomed.mail.firstRange(of: "\r\n\r\n"))
+        let end = try require(welcomed.mail.firstRange(of: "\r\n\r\n"))
         let head = String(welcomed.mail[..<end.lowerBound])
         expect(try await welcomed.take(Self.report(head, type: "text/rfc822-headers")))
         expect(try await welcomed.isBounced)
@@ -165,7 +165,7 @@ import Testing
     /// Mail that is piped to a program has bare line feeds. The proof directly precedes a boundary.
     @Test func linesMayEndWithoutCarriageReturns() async throws {
         let welcomed = try await WelcomeScene()
-        let proof = try #require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
+        let proof = try require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
         let report = Self.report("Gala-Proof: \(proof)", type: "text/rfc822-headers")
         expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
     }
@@ -175,7 +175,7 @@ import Testing
         let welcomed = try await WelcomeScene()
         let other = try await welcomed.jobs.user("eve")
         try await welcomed.jobs.drain()
-        let foreign = try #require(await welcomed.jobs.outside.messages.last)
+        let foreign = try require(await welcomed.jobs.outside.messages.last)
         let delivery = try await welcomed.delivery.id
         let tokens = LinkTokens([[9]], SeededSecrets())
         let forged = "Message-ID: <\(delivery)@localhost>\r\nGala-Proof: "
@@ -242,7 +242,7 @@ import Testing
         expectNil(BounceReport(Array(welcomed.mail.utf8)))
         expectNil(BounceReport([]))
         let report = Array(Self.report(welcomed.mail).utf8)
-        #expect(BounceReport(report) != nil)
+        expect(BounceReport(report) != nil)
         // Truncated reports, which lose each boundary in turn.
         for length in stride(from: 0, to: report.count, by: 7) { _ = BounceReport(Array(report[..<length])) }
         let nested = (0..<300).reduce("x") { inner, _ in

@@ -18,7 +18,7 @@ import Testing
         let usage = try await world.usage()
         expectEqual(usage.usedMails, 2)
         expectEqual(usage.delayedMails, 1)
-        #expect(usage.renewsAt != nil)
+        expect(usage.renewsAt != nil)
         try await expectEqual(world.status(3)?.delayedUntil, usage.renewsAt)
         try await world.run(after: .seconds(3_600))
         await expectEqual(world.mails().count, 2)

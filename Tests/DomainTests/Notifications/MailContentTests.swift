@@ -13,8 +13,8 @@ import Testing
     }
 
     @Test func anAddressHoldsItsNumbersForOnePurpose() throws {
-        let address = try #require(Self.tokens([[1]]).address("case", [7, .max]))
-        #expect(address.wholeMatch(of: #/gala\+[a-z2-7]{42}@example\.org/#) != nil)
+        let address = try require(Self.tokens([[1]]).address("case", [7, .max]))
+        expect(address.wholeMatch(of: #/gala\+[a-z2-7]{42}@example\.org/#) != nil)
         expectEqual(Self.tokens([[2], [1]]).numbers("case", inAddress: "<\(address.uppercased())>"), [7, .max])
         expectNil(Self.tokens([[1]]).numbers("rsvp", inAddress: address))
         expectNil(Self.tokens([[2]]).numbers("case", inAddress: address))

@@ -13,7 +13,7 @@ import Testing
         let world = try await QuotaWorld(mailsPerDay: 10)
         let bounces = world.notifications.bounces
         try await world.send(1, to: to)
-        let report = BounceTests.report(try #require(await world.mails().first))
+        let report = BounceTests.report(try require(await world.mails().first))
         for _ in 0..<2 { expect(try await bounces.take(Array(report.utf8))) }
         try await expectEqual(world.status(1)?.fate, .bounced)
         try await expectEqual(world.failures(), 1)
@@ -45,7 +45,7 @@ import Testing
         let world = try await QuotaWorld()
         try await world.send(1, to: to)
         let report = BounceTests.report(
-            try #require(await world.mails().first),
+            try require(await world.mails().first),
             status: status,
             diagnostic: "smtp; full"
         )
@@ -57,8 +57,8 @@ import Testing
     @Test func optingOutOfASenderKeepsOwnReceipts() async throws {
         let world = try await QuotaWorld()
         try await world.send(1, to: .user)
-        let mail = try #require(await world.mails().first)
-        let link = try #require(mail.firstMatch(of: #/List-Unsubscribe: <\S+/(\w+)>/#))
+        let mail = try require(await world.mails().first)
+        let link = try require(mail.firstMatch(of: #/List-Unsubscribe: <\S+/(\w+)>/#))
         try await world.notifications.inbox.unsubscribe(String(link.1))
         try await expectEqual(world.send(2, to: .user), .optedOut)
         try await expectEqual(world.send(3, to: .user, .cardPayment), .sent)
@@ -78,6 +78,6 @@ import Testing
         content.omitLargeFiles(in: .english)
         expectEqual(content.attachments.map(\.name), ["note.txt"])
         try #require(content.paragraphs.count == 1)
-        #expect(content.paragraphs[0].contains("film.mp4"))
+        expectContains(content.paragraphs[0], "film.mp4")
     }
 }

@@ -11,16 +11,16 @@ import Testing
     private var database: Database { Database(model) }
 
     @Test func oneNodeAtATimeUsesTheRefreshToken() async throws {
-        let first = try #require(try await MailGrant.lease(7, for: 1, in: database))
+        let first = try require(try await MailGrant.lease(7, for: 1, in: database))
         try await expectNil(MailGrant.lease(7, for: 2, in: database))
         try await first.release(7, storing: [1], in: database)
         try await expectEqual(MailGrant.lease(7, for: 2, in: database)?.sealedToken, [1])
     }
 
     @Test func aLateReleaseChangesNeitherTheLeaseNorANewerToken() async throws {
-        let late = try #require(try await MailGrant.lease(7, for: 1, in: database))
+        let late = try require(try await MailGrant.lease(7, for: 1, in: database))
         model.advance(by: MailGrant.leaseTime + .seconds(1))
-        let second = try #require(try await MailGrant.lease(7, for: 2, in: database))
+        let second = try require(try await MailGrant.lease(7, for: 2, in: database))
         try await second.release(7, storing: [2], in: database)
         _ = try await MailGrant.lease(7, for: 3, in: database)
         try await late.release(7, storing: [1], in: database)

@@ -22,11 +22,11 @@ import Testing
 
     @Test func standardHeadersAreWritten() {
         let lines = Self.mail().split(separator: "\r\n", omittingEmptySubsequences: false)
-        #expect(lines.contains("Date: Sun, 01 Mar 2026 12:00:00 +0000"))
-        #expect(lines.contains("Message-ID: <77@example.org>"))
-        #expect(lines.contains("From: =?utf-8?B?R2FsYSBmw7xyIGFsbGU=?= <gala@example.org>"))
-        #expect(lines.contains("Subject: Receipt"))
-        #expect(lines.contains("Auto-Submitted: auto-generated"))
+        expectContains(lines, "Date: Sun, 01 Mar 2026 12:00:00 +0000")
+        expectContains(lines, "Message-ID: <77@example.org>")
+        expectContains(lines, "From: =?utf-8?B?R2FsYSBmw7xyIGFsbGU=?= <gala@example.org>")
+        expectContains(lines, "Subject: Receipt")
+        expectContains(lines, "Auto-Submitted: auto-generated")
         #expect(lines.allSatisfy { !$0.contains("\n") && $0.utf8.count <= 998 })
     }
 
@@ -36,11 +36,11 @@ import Testing
             text: "<b>O'Neil</b> & \"co\"\n.\nhttps://a.org/?b=1&c=2\nhttps://eve.org was cancelled"
         )
         let head = message.firstRange(of: "\r\n\r\n").map { message[..<$0.lowerBound] } ?? ""
-        #expect(!head.contains("\r\nBcc:"))
-        #expect(message.contains("&lt;b&gt;O&#39;Neil&lt;/b&gt; &amp; &quot;co&quot;"))
-        #expect(message.contains("<a href=3D\"https://a.org/?b=3D1&amp;c=3D2\">"))
+        expectNotContains(head, "\r\nBcc:")
+        expectContains(message, "&lt;b&gt;O&#39;Neil&lt;/b&gt; &amp; &quot;co&quot;")
+        expectContains(message, "<a href=3D\"https://a.org/?b=3D1&amp;c=3D2\">")
         // This URL could be an event's name.
-        #expect(!message.contains("<a href=3D\"https://eve.org"))
+        expectNotContains(message, "<a href=3D\"https://eve.org")
     }
 
     @Test func longTextsAreFoldedAndRoundTrip() {

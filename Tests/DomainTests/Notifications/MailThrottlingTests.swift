@@ -27,9 +27,9 @@ import Testing
         #expect(delays.allSatisfy { $0 < .seconds(5) }, "\(delays)")
         expectEqual(accepted.count, 1_010)
         expectEqual(Set(accepted.map(\.mail.recipient)).count, 1_010)
-        let rate = 1_010 / (try #require(accepted.last).at / .seconds(1))
-        #expect(rate > 0.8 * Double(MailingWorld.Server.perSecond))
-        #expect(attempts < 1_500, "the rate comes from pacing, and not from constant retries")
+        let rate = 1_010 / (try require(accepted.last).at / .seconds(1))
+        expectComparison(rate, >, 0.8 * Double(MailingWorld.Server.perSecond))
+        expectComparison(attempts, <, 1_500, "the rate comes from pacing, and not from constant retries")
     }
 
     @Test func aRunIsReproducible() throws {

@@ -82,13 +82,13 @@ import Testing
                 let text = NoticeText(notice, [.variant(variant)], in: language, links: ["link": "https://a.org/1"])
                 content.action = text.action
                 let html = MailBody(subject: "", text: text.mailText, content: content).html
-                #expect(!html.contains(">https://a.org/1<"), "\(notice.name) \(variant)")
+                expectNotContains(html, ">https://a.org/1<", "\(notice.name) \(variant)")
             }
         }
     }
 
     @Test func amountsAreFormattedAsOnPages() throws {
-        let (pounds, francs) = (try #require(Currency("GBP")), try #require(Currency("CHF")))
+        let (pounds, francs) = (try require(Currency("GBP")), try require(Currency("CHF")))
         expectEqual(Money(110_000, pounds).formatted(in: .english), "£1,100")
         expectEqual(Money(110_005, pounds).formatted(in: .german), "1.100,05\u{A0}£")
         expectEqual(Money(-1_200, francs).formattedExactly(in: .english), "−CHF\u{A0}12.00")

@@ -32,7 +32,7 @@ import Testing
             let made = try await events(jobs).make(draft, once: nil) { event in
                 RecordedResponse(status: 201, content: Array(event.id.description.utf8))
             }
-            event = EventID(try #require(made.ids.first))
+            event = EventID(try require(made.ids.first))
             let topUps = TopUps(jobs.services, gateway: SandboxGateway())
             let key = TestPlatform.key("top-up", donor, route: "POST /v1/wallet/top-ups")
             _ = try await topUps.take(Money(10_000, TestPlatform.usd), from: "tok_ok", once: key) { _ in
@@ -120,15 +120,15 @@ import Testing
         expectEqual(mails.count, 3)
         expectEqual(Set(mails.map { Self.field("Message-ID", $0) }).count, 1)
         expectEqual(mails.map { Self.field("Gala-Repeat", $0) }, [nil, nil, "3"])
-        let delivery = try #require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
+        let delivery = try require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
         expectEqual(delivery.status, .delivered)
-        #expect(delivery.isRepeat)
+        expect(delivery.isRepeat)
         expectEqual(delivery.tries.map(\.error), ["451 later", "no reply", nil])
         var filter = Deliveries.Filter()
         filter.user = user
         try await expectEqual(jobs.notifications.deliveries.list(filter, PageRequest()).items.count, 1)
         filter.status = .dead
-        #expect(try await jobs.notifications.deliveries.list(filter, PageRequest()).items.isEmpty)
+        expectEmpty(try await jobs.notifications.deliveries.list(filter, PageRequest()).items)
     }
 
     @Test func mailsWaitWhileNoMailServerIsConfigured() async throws {
@@ -138,7 +138,7 @@ import Testing
         try await jobs.drain()
         let without = TestJobs(jobs.model, settings: NotificationSettings())
         try await without.drain(for: .seconds(60), steps: 6)
-        #expect(await without.outside.mails.isEmpty)
+        expectEmpty(await without.outside.mails)
         try await jobs.drain(for: .seconds(3_600), steps: 10)
         await expectEqual(jobs.outside.mails.count, 2)
     }
@@ -149,8 +149,8 @@ import Testing
         let user = try await jobs.user("ada")
         try await jobs.drain()
         let inbox = jobs.notifications.inbox
-        #expect(try await inbox.preferences(of: user.record.id).isBounced)
-        let welcome = try #require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
+        expect(try await inbox.preferences(of: user.record.id).isBounced)
+        let welcome = try require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
         try await jobs.drain()
         await expectEqual(jobs.outside.mails.count, 1)
@@ -161,7 +161,7 @@ import Testing
         await expectEqual(jobs.outside.messages.last?.contains("Gala-Notice: password-reset"), true)
 
         _ = try await jobs.accounts.update(user.record.id, ifVersion: user.version) { $0.email = "ada@example.com" }
-        #expect(try await !inbox.preferences(of: user.record.id).isBounced)
+        expect(try await !inbox.preferences(of: user.record.id).isBounced)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
         try await jobs.drain()
         await expectEqual(jobs.outside.mails.count, 3)
@@ -173,12 +173,12 @@ import Testing
         let user = try await jobs.user("ada")
         try await jobs.drain()
         let deliveries = jobs.notifications.deliveries
-        let waiting = try #require(try await deliveries.list(.init(), PageRequest()).items.first)
+        let waiting = try require(try await deliveries.list(.init(), PageRequest()).items.first)
         expectEqual(waiting.status, .waiting)
         expectEqual(waiting.tries.last?.error, "550 relay not permitted")
         try await jobs.drain(for: .seconds(60), steps: 2)
         try await expectEqual(deliveries.list(.init(), PageRequest()).items.first?.status, .delivered)
-        #expect(try await !jobs.notifications.inbox.preferences(of: user.record.id).isBounced)
+        expect(try await !jobs.notifications.inbox.preferences(of: user.record.id).isBounced)
     }
 
     @Test func notificationsFollowUserPreferences() async throws {
@@ -190,13 +190,13 @@ import Testing
         change.topics = [.receipts: [.email, .sms, .push]]
         let known = try await inbox.preferences(of: given.donor)
         _ = try await inbox.change(change, of: given.donor, ifVersion: known.version)
-        await #expect(throws: DomainError.stale) {
+        await expectThrows(DomainError.stale) {
             _ = try await inbox.change(change, of: given.donor, ifVersion: known.version)
         }
         change.topics = [.account: [.inbox]]
         let now = try await inbox.preferences(of: given.donor)
         let wrong = change
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             _ = try await inbox.change(wrong, of: given.donor, ifVersion: now.version)
         }
         let device = try await inbox.addDevice(token: "phone-1", of: given.donor)
@@ -206,15 +206,15 @@ import Testing
         try await given.jobs.drain()
         try await expectEqual(inbox.list(of: given.donor, PageRequest()).items.map(\.kind), ["welcome"])
         let bodies = await given.jobs.outside.bodies
-        #expect(bodies.contains("sms +4930901820 Beleg für Ihre Spende von 12,50 USD"))
-        #expect(bodies.contains("push phone-1 Beleg für Ihre Spende von 12,50 USD"))
+        expectContains(bodies, "sms +4930901820 Beleg für Ihre Spende von 12,50 USD")
+        expectContains(bodies, "push phone-1 Beleg für Ihre Spende von 12,50 USD")
     }
 
     @Test func markingAsReadDoesNotAffectLaterNotifications() async throws {
         let given = try await DonationScene()
         try await given.jobs.drain()
         let inbox = given.jobs.notifications.inbox
-        let first = try #require(try await inbox.list(of: given.donor, PageRequest()).items.first)
+        let first = try require(try await inbox.list(of: given.donor, PageRequest()).items.first)
         try await inbox.read(upTo: first.id, by: given.donor)
         try await inbox.read(upTo: first.id, by: given.donor)
         try await given.give()
@@ -227,14 +227,14 @@ import Testing
         )
         let all = try await inbox.list(of: given.donor, PageRequest()).items
         expectEqual(all.map { $0.readAt != nil }, [false, true])
-        await #expect(throws: DomainError.self) { try await inbox.read(upTo: first.id, by: given.organizer) }
+        await expectThrows(DomainError.self) { try await inbox.read(upTo: first.id, by: given.organizer) }
     }
 
     // MARK: Password resets
 
     private static func token(_ message: String) throws -> String {
         let text = message.replacing("=\r\n", with: "").replacing("=3D", with: "=")
-        let start = try #require(text.firstRange(of: "#token=")).upperBound
+        let start = try require(text.firstRange(of: "#token=")).upperBound
         return String(text[start...].prefix(43))
     }
 
@@ -248,12 +248,12 @@ import Testing
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
         expectEqual(mails.count, 2)
         let (old, new) = (try Self.token(mails[0]), try Self.token(mails[1]))
-        await #expect(throws: Accounts.resetExpired) {
+        await expectThrows(Accounts.resetExpired) {
             _ = try await jobs.accounts.completeReset(old, passwordHash: "x")
         }
         _ = try await jobs.accounts.completeReset(new, passwordHash: "new hash")
         try await expectEqual(jobs.accounts.loginCandidate(user.id).passwordHash, "new hash")
-        await #expect(throws: Accounts.resetExpired) {
+        await expectThrows(Accounts.resetExpired) {
             _ = try await jobs.accounts.completeReset(new, passwordHash: "x")
         }
         try await jobs.drain()
@@ -265,7 +265,7 @@ import Testing
                 false
             }
         }
-        #expect(!stored, "the store has the token")
+        expect(!stored, "the store has the token")
     }
 
     @Test func resetLinksExpireAfterHalfAnHourAndAreLimitedToFiveAnHour() async throws {
@@ -277,11 +277,11 @@ import Testing
         }
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
         expectEqual(mails.count, 5)
-        let token = try Self.token(try #require(mails.last))
+        let token = try Self.token(try require(mails.last))
         try await jobs.accounts.checkReset(token)
         try await jobs.drain(for: .seconds(1_800))
-        await #expect(throws: Accounts.resetExpired) { try await jobs.accounts.checkReset(token) }
-        try await jobs.accounts.askForReset(of: try #require(Username("nobody")))
+        await expectThrows(Accounts.resetExpired) { try await jobs.accounts.checkReset(token) }
+        try await jobs.accounts.askForReset(of: try require(Username("nobody")))
         try await jobs.drain()
         await expectEqual(jobs.outside.mails.count, 6)
     }
@@ -307,13 +307,13 @@ import Testing
         _ = try await webhooks.replaceKey(of: webhook.id, by: given.organizer)
         try await given.give()
         try await given.jobs.drain()
-        let post = try #require(await given.jobs.outside.posts.last)
+        let post = try require(await given.jobs.outside.posts.last)
         let fields = Dictionary(uniqueKeysWithValues: post.headers.map { ($0.name, $0.value) })
-        let id = try #require(fields["webhook-id"])
-        let time = try #require(fields["webhook-timestamp"])
-        let signatures = try #require(fields["webhook-signature"]).split(separator: " ")
+        let id = try require(fields["webhook-id"])
+        let time = try require(fields["webhook-timestamp"])
+        let signatures = try require(fields["webhook-signature"]).split(separator: " ")
         expectEqual(signatures.count, 2)
-        let secret = try #require(Base64.decodePadded(webhook.secret.dropFirst(6)))
+        let secret = try require(Base64.decodePadded(webhook.secret.dropFirst(6)))
         let digest = SeededSecrets().digest(Array("\(id).\(time).".utf8) + post.body, key: secret)
         expectEqual(signatures.last, "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
         expectEqual(post.author, .user)
@@ -336,13 +336,13 @@ import Testing
         try await expectEqual(webhooks.webhook(webhook.id, by: given.organizer).record.status, .disabled)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.organizer, PageRequest()).items
         expectEqual(inbox.first?.kind, "webhook-disabled")
-        let mail = try #require(await given.jobs.outside.messages.last)
-        let link = try #require(Self.field("List-Unsubscribe", mail))
-        let token = try #require(link.split(separator: "/").last).dropLast()
+        let mail = try require(await given.jobs.outside.messages.last)
+        let link = try require(Self.field("List-Unsubscribe", mail))
+        let token = try require(link.split(separator: "/").last).dropLast()
         try await given.jobs.notifications.inbox.unsubscribe(String(token))
         let chosen = try await given.jobs.notifications.inbox.preferences(of: given.organizer).chosen
         expectEqual(chosen.channels(of: .events), [.inbox])
-        await #expect(throws: DomainError.notFound) { _ = try await webhooks.webhook(webhook.id, by: given.donor) }
+        await expectThrows(DomainError.notFound) { _ = try await webhooks.webhook(webhook.id, by: given.donor) }
     }
 }
 

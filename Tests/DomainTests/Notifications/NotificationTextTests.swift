@@ -12,7 +12,7 @@ import Testing
     private static let jpy = TestPlatform.jpy
 
     @Test func amountsAreLocalized() throws {
-        let kwd = try #require(Currency("KWD"))
+        let kwd = try require(Currency("KWD"))
         expectEqual(Money(1_250, Self.usd).text(in: .english), "12.50 USD")
         expectEqual(Money(-5, Self.usd).text(in: .german), "-0,05 USD")
         expectEqual(Money(1_250, Self.jpy).text(in: .french), "1250 JPY")
@@ -36,7 +36,7 @@ import Testing
         expectEqual(Array(text.title.unicodeScalars), Array("Welcome, \(shown)".unicodeScalars))
         let cause = NoticeArgument("causes", .share(of: name, Money(1_250, Self.usd)))
         let receipt = NoticeText(Notices.donationReceipt, [cause], in: .english)
-        #expect(receipt.text.contains("\n12.50 USD: \(shown)\n"))
+        expectContains(receipt.text, "\n12.50 USD: \(shown)\n")
     }
 
     @Test func everyTemplateHasTheSamePlaceholdersInEveryLanguage() {
@@ -85,7 +85,7 @@ import Testing
         let old = LinkTokens([[1]], secrets)
         let token = old.unsubscribe(UserID(7), .events)
         let new = LinkTokens([[2], [1]], secrets)
-        let found = try #require(new.subscription(token))
+        let found = try require(new.subscription(token))
         #expect(found == (UserID(7), .events))
         expectNil(LinkTokens([[2]], secrets).subscription(token))
         expectNil(new.subscription(String(token.dropLast())))
@@ -101,7 +101,7 @@ import Testing
             return faults.faults.map(\.code)
         }
         for url in ["https://example.org/hook?a=b", "HTTPS://example.org:8443", "https://bücher.example/x"] {
-            #expect(codes(url).isEmpty, "\(url)")
+            expectEmpty(codes(url), "\(url)")
         }
         for url in ["", "http://example.org", "https://", "https://a b", "https://u:p@example.org", "https://x:0/"] {
             expectEqual(codes(url), ["invalid-url"], "\(url)")
@@ -110,8 +110,8 @@ import Testing
             "https://127.0.0.1/x", "https://localhost", "https://[::1]:1/", "https://0x7f.1/", "https://10.1.2.3",
         ] {
             expectEqual(codes(url), ["private-address"], "\(url)")
-            #expect(codes(url, allowsPrivate: true).isEmpty, "\(url)")
+            expectEmpty(codes(url, allowsPrivate: true), "\(url)")
         }
-        #expect(codes("http://127.0.0.1:7201/hooks/a", allowsPrivate: true).isEmpty)
+        expectEmpty(codes("http://127.0.0.1:7201/hooks/a", allowsPrivate: true))
     }
 }

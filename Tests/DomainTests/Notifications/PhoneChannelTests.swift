@@ -213,8 +213,8 @@ import Testing
         let sent = await world.jobs.outside.bodies
         expectEqual(sent.last?.hasPrefix("Gala: Your password was changed\nhttps://gala.example.org/me/inbox/"), true)
         let stopped = try await world.preferences()
-        #expect(stopped.hasStoppedTexts)
-        #expect(!stopped.isPhoneConfirmed)
+        expect(stopped.hasStoppedTexts)
+        expect(!stopped.isPhoneConfirmed)
         expectNil(stopped.bouncedAddress)
         try await world.notify()
         await expectEqual(world.jobs.outside.bodies, sent)
@@ -236,7 +236,7 @@ import Testing
         }
         await expectEqual(world.jobs.outside.posts.count, 7)
         try await world.setPhone("+4915199999999")
-        await #expect(throws: TooManyAttempts.self) {
+        await expectThrows(TooManyAttempts.self) {
             try await world.jobs.notifications.phones.requestCode(for: world.user)
         }
     }

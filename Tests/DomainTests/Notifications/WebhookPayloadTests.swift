@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func payloadFieldsKeepTheirStoredNumbers() throws {
-        let currency = try #require(Currency("USD"))
+        let currency = try require(Currency("USD"))
         let event = Event(
             id: EventID(9),
             owner: UserID(7),

@@ -55,7 +55,7 @@ struct AdmissionNode {
             AdmissionNode(money, live: world).payments.ledger, AdmissionNode(money, live: world).payments.ledger
         )
         async let (first, second) = (a.id(), b.id())
-        let id = try #require(try await first)
+        let id = try require(try await first)
         try await expectEqual(second, id)
         expect(try await AdmissionNode(money, live: nil).payments.ledger.owns(id))
         expect(try await !a.owns("another"))
@@ -77,7 +77,7 @@ struct AdmissionNode {
         let (live, builtIn) = (AdmissionNode(money, live: world), AdmissionNode(money, live: nil))
         expect(await builtIn.payments.ledger.isTestMode)
         try await live.topUp(key: "a")
-        await #expect(throws: GatewayUnavailable.self) { try await builtIn.topUp(key: "b") }
+        await expectThrows(GatewayUnavailable.self) { try await builtIn.topUp(key: "b") }
         expect(await !builtIn.payments.ledger.isTestMode)
         try await expectEqual(money.available(), 1_000)
         // The refusal is not recorded under the key, and an earlier request is still replayed.
@@ -88,9 +88,9 @@ struct AdmissionNode {
     @Test func aLiveGatewayChargesNoCardForALedgerWithTestMoney() async throws {
         try await AdmissionNode(money, live: nil).topUp(key: "a")
         let live = AdmissionNode(money, live: world)
-        await #expect(throws: GatewayUnavailable.self) { try await live.topUp(key: "b") }
+        await expectThrows(GatewayUnavailable.self) { try await live.topUp(key: "b") }
         expect(await live.payments.ledger.isTestMode)
-        #expect(world.with { $0.balance(at: 0) }.isEmpty)
+        expectEmpty(world.with { $0.balance(at: 0) })
     }
 
     @Test func earlierDataTakesTheGatewaysModeOnlyIfItHasMoney() async throws {
@@ -114,7 +114,7 @@ struct AdmissionNode {
             try await expectEqual(nodes[number % 2].topUp("tok_declined", key: "\(number)").refusal, "payment-declined")
             money.model.advance(by: .seconds(10))
         }
-        let refusal = await #expect(throws: TooManyDeclines.self) { try await nodes[0].topUp(key: "good") }
+        let refusal = await expectThrows(TooManyDeclines.self) { try await nodes[0].topUp(key: "good") }
         #expect((499...501).contains(refusal?.retryAfterSeconds ?? 0))
         try await expectEqual(nodes[0].payments.history(of: TestPlatform.donor, PageRequest()).items.count, 10)
         expect(try await nodes[1].topUp("tok_declined", key: "9").isReplay)

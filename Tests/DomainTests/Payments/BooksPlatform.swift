@@ -44,21 +44,21 @@ extension BooksPlatform {
 
     /// The donor's newest payment.
     func lastPayment() async throws -> Payment {
-        try #require(try await payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
+        try require(try await payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
     }
 
     // MARK: At the gateway
 
     /// Refunds the newest payment in the dashboard, without a callback.
     func refundInDashboard(_ amount: Int64? = nil) async throws -> String {
-        let intent = try #require(try await lastPayment().intent)
-        return try #require(world.refundInDashboard(intent, amount: amount))
+        let intent = try require(try await lastPayment().intent)
+        return try require(world.refundInDashboard(intent, amount: amount))
     }
 
     /// Disputes the newest payment, without a callback.
     func dispute(_ amount: Int64? = nil) async throws -> String {
-        let intent = try #require(try await lastPayment().intent)
-        return try #require(world.dispute(intent, amount: amount))
+        let intent = try require(try await lastPayment().intent)
+        return try require(world.dispute(intent, amount: amount))
     }
 
     /// Delivers a callback about a refund or a dispute twice, and runs the jobs that follow.
@@ -83,8 +83,8 @@ extension BooksPlatform {
 
     /// The newest payment's refunds at the gateway, oldest first.
     func gatewayRefunds() async throws -> [GatewayRefund] {
-        let intent = try #require(try await lastPayment().intent)
-        return try await #require(payments.gateway).extended.refunds(ofIntent: intent, timeout: .seconds(1)).get()
+        let intent = try require(try await lastPayment().intent)
+        return try await require(payments.gateway).extended.refunds(ofIntent: intent, timeout: .seconds(1)).get()
     }
 
     // MARK: Balances
@@ -156,14 +156,14 @@ extension BooksPlatform {
     func decide(_ requested: IdempotentResult, _ step: Payout.Step, overrides: Bool = false) async throws -> String {
         var decision = Payouts.Decision(step, by: Self.admin, isPrivileged: true)
         decision.overrides = overrides
-        let id = PayoutID(try #require(requested.ids.first))
+        let id = PayoutID(try require(requested.ids.first))
         do { return try await payouts.decide(id, decision).status.name } catch let error as DomainError {
             return error.code
         }
     }
 
     func payout(_ requested: IdempotentResult) async throws -> Payout {
-        try await payouts.payout(PayoutID(try #require(requested.ids.first)), for: Self.admin, isPrivileged: true)
+        try await payouts.payout(PayoutID(try require(requested.ids.first)), for: Self.admin, isPrivileged: true)
     }
 
     func payOut(_ amount: Int64, of event: EventID, _ fund: Fund = .gifts) async throws {

@@ -17,11 +17,11 @@ import Testing
         let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
         let given = try await platform.give([(a, 300), (b, 200)], key: "g")
         expectEqual(given.status, 201)
-        #expect(!given.isReplay)
+        expect(!given.isReplay)
         try await expectEqual(platform.raised(by: a), 300)
         try await expectEqual(platform.raised(by: b), 200)
         let history = try await platform.money.causes.history(of: a, for: TestPlatform.organizer, PageRequest())
-        let posting = try #require(history.page.items.first)
+        let posting = try require(history.page.items.first)
         expectEqual(posting.donor(for: history.viewer), TestPlatform.donor)
         expectEqual(posting.message(for: .organizer), "Good luck")
         expect(try await platform.give([(a, 300), (b, 200)], key: "g").isReplay)
@@ -44,7 +44,7 @@ import Testing
         expectEqual(listed.map(\.record.status), [end])
         try await expectEqual(platform.raised(by: cause), end == .succeeded ? 500 : 0)
         let again = try await platform.give([(cause, 500)], from: source, key: "g")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, given.conclusion)
         try await expectEqual(platform.breaches(), [])
     }
@@ -59,7 +59,7 @@ import Testing
             "payment-declined"
         )
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds)
+        expect(report.holds)
         expectEqual(report.counts.holds, 0)
         expectEqual(report.counts.payments, 2)
         try await expectEqual(platform.breaches(), [])
@@ -94,7 +94,7 @@ import Testing
         expectEqual(given.status, 202)
         let id = DonationID(given.ids[0])
         let seen = try await platform.donations.donation(id, for: TestPlatform.donor, isPrivileged: false).record
-        let intent = try #require(seen.nextAction?.split(separator: "/").last).description
+        let intent = try require(seen.nextAction?.split(separator: "/").last).description
         let now = Int64(platform.model.estimatedNow.milliseconds)
         _ = platform.world.with { $0.perform(.act(intent: intent, isWilling: agrees), at: now) }
         try await expectEqual(platform.status(of: id.rawValue), agrees ? .succeeded : .declined)
@@ -152,19 +152,19 @@ import Testing
     @Test func invalidCardDonationsAreRefused() async throws {
         let cause = try await platform.money.cause()
         platform.model.level = 1
-        await #expect(throws: DomainError.self) { try await platform.give([(cause, 5)], key: "a") }
+        await expectThrows(DomainError.self) { try await platform.give([(cause, 5)], key: "a") }
         platform.model.level = 2
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await platform.give([(cause, Money.greatestAmount), (EventID(5), 1)], key: "a")
         }
-        await #expect(throws: DomainError.self) { try await platform.give([(EventID(5), 1)], key: "a") }
+        await expectThrows(DomainError.self) { try await platform.give([(EventID(5), 1)], key: "a") }
         let bare = Donations(platform.services)
         let gift = Gift(
             donor: TestPlatform.donor,
             allocations: [.init(event: cause, amount: 5)],
             currency: TestPlatform.usd
         )
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await bare.give(gift, from: "tok_ok", once: TestPlatform.key("a")) { _ in
                 RecordedResponse(status: 201, content: [])
             }

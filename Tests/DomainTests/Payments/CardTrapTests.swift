@@ -31,7 +31,7 @@ import Testing
         platform.model.advance(by: .seconds(3))
         let now = Int64(platform.model.estimatedNow.milliseconds)
         let events = platform.world.with { $0.dueEvents(at: now) }
-        #expect(!events.isEmpty)
+        expect(!events.isEmpty)
         for event in events.reversed() + events {
             guard case .intent(let intent) = event.object else { continue }
             try await platform.payments.heard(ofIntent: intent.id, payment: nil)
@@ -47,11 +47,11 @@ import Testing
         try await platform.give([(cause, 500)], from: "tok_timeout", key: "g")
         let intent = "pi_x1"
         platform.behaviors.set([.requestLost])
-        await #expect(throws: GatewayUnavailable.self) {
+        await expectThrows(GatewayUnavailable.self) {
             try await platform.payments.heard(ofIntent: intent, payment: nil)
         }
         platform.model.failures = FailureOdds(noLeader: 1_000)
-        await #expect(throws: TransactionError.self) {
+        await expectThrows(TransactionError.self) {
             try await platform.payments.heard(ofIntent: intent, payment: nil)
         }
         platform.model.failures = .none
@@ -65,7 +65,7 @@ import Testing
         let cause = try await platform.money.cause()
         platform.behaviors.set([.requestLost])
         let given = try await platform.give([(cause, 500)], from: "tok_late", key: "g")
-        let known = try #require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
+        let known = try require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
         expectNil(known.record.intent)
         try await expectEqual(platform.payments.refresh(known.record).status, .processing)
         try await expectEqual(platform.payments.refresh(known.record).status, .processing)
@@ -106,7 +106,7 @@ import Testing
     /// A charge of this cluster has no record in the store, as after a restore.
     @Test func anUnmatchedChargeIsBookedOnce() async throws {
         let now = Int64(platform.model.estimatedNow.milliseconds)
-        let ledger = try #require(try await platform.payments.ledger.id())
+        let ledger = try require(try await platform.payments.ledger.id())
         let made = platform.world.with { book in
             let metadata = ["payment": "4711", "ledger": ledger]
             let source = SandboxCommand.create(amount: 700, currency: "USD", source: "tok_ok", metadata: metadata)
@@ -143,7 +143,7 @@ import Testing
         // The made-up purpose has no order, which verification must notice.
         let breaches = try await platform.breaches().map { "\($0)" }
         try #require(breaches.count == 1, "\(breaches)")
-        #expect(breaches[0].contains("the order of payment \(payment)"), "\(breaches)")
+        expectContains(breaches[0], "the order of payment \(payment)", "\(breaches)")
     }
 
     /// Rejects every payment as too late.

@@ -15,20 +15,20 @@ import Testing
     private static let refusedKey = SandboxClient.Behavior.refusing(GatewayError(.keyRefused, "Expired API Key"))
 
     private func payment() async throws -> Payment {
-        try #require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
+        try require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
     }
 
     @Test func aConfirmationIsNotRepeatedWhileItMayBeInFlight() async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set([.healthy, .requestLost])
         let given = try await platform.give([(cause, 500)], key: "g")
-        let intent = try #require(try await payment().intent)
+        let intent = try require(try await payment().intent)
         for _ in 0..<3 {
             try await platform.payments.heard(ofIntent: intent, payment: nil)
             try await expectEqual(platform.status(of: given.ids[0]), .processing)
             try await platform.pass(6)
         }
-        #expect(platform.world.charges().isEmpty)
+        expectEmpty(platform.world.charges())
         try await platform.pass(10)
         try await expectEqual(payment().status, .succeeded)
         try await expectEqual(payment().confirmation?.number, 2)
@@ -43,7 +43,7 @@ import Testing
         platform.model.advance(by: .seconds(30 * 60))
         try await platform.pass(2)
         try await expectEqual(payment().cause, .timedOut)
-        #expect(platform.world.charges().isEmpty)
+        expectEmpty(platform.world.charges())
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -63,10 +63,10 @@ import Testing
     @Test func aKeyThatIsRefusedAtTheOnlyConfirmationEndsThePayment() async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set([.healthy, Self.refusedKey])
-        await #expect(throws: GatewayUnavailable.self) { try await platform.give([(cause, 500)], key: "g") }
+        await expectThrows(GatewayUnavailable.self) { try await platform.give([(cause, 500)], key: "g") }
         try await platform.pass(30)
         try await expectEqual(payment().cause, .unavailable)
-        #expect(platform.world.charges().isEmpty)
+        expectEmpty(platform.world.charges())
     }
 
     @Test func aKeyThatIsRefusedAtALaterConfirmationDoesNot() async throws {
@@ -82,7 +82,7 @@ import Testing
     @Test func anAmountThatTheGatewayRefusesIsNoDecline() async throws {
         let cause = try await platform.money.cause()
         platform.behaviors.set([.refusing(GatewayError(.amountTooSmall, "Amount must convert to at least 50 cents."))])
-        let error = await #expect(throws: DomainError.self) { try await platform.give([(cause, 55)], key: "g") }
+        let error = await expectThrows(DomainError.self) { try await platform.give([(cause, 55)], key: "g") }
         expectEqual(error?.faults.map(\.code), ["unsupported-amount"])
         try await expectEqual(platform.breaches(), [])
     }
@@ -97,7 +97,7 @@ import Testing
         expectNil(stale.nextAction)
         try await platform.pass(6)
         // A node whose claim has expired creates a third, which is ignored too.
-        let checkout = try #require(stale.checkout)
+        let checkout = try require(stale.checkout)
         let late = await platform.payments.requestSession(
             for: stale,
             checkout,

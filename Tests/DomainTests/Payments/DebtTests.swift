@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test func aConvertedDisputeIsBookedInThePaymentsCurrency() async throws {
-        let euro = try #require(Currency("EUR"))
+        let euro = try require(Currency("EUR"))
         platform.world.convert(euro, to: TestPlatform.usd, rate: 1.17)
         let key = TestPlatform.key("t", route: "POST /v1/wallet/top-ups")
         _ = try await platform.topUps.take(Money(10_000, euro), from: "tok_ok", once: key) { _ in
@@ -63,7 +63,7 @@ import Testing
     /// Writes what the release before debts stored for a dispute: its movements are booked, but with other amounts.
     private func bookAsEarlierRelease(_ id: String, amounts: [Int64], disputed: Int64) async throws {
         platform.model.level = 2
-        var found = try await #require(platform.payments.gateway).extended.fetchDispute(id, timeout: .seconds(1)).get()
+        var found = try await require(platform.payments.gateway).extended.fetchDispute(id, timeout: .seconds(1)).get()
         for index in amounts.indices { found.movements[index].amount = amounts[index] }
         try await platform.disputes.book(found, of: platform.lastPayment())
         var payment = try await platform.lastPayment()
@@ -110,7 +110,7 @@ import Testing
         let cause = try await platform.money.cause()
         try await platform.give([(cause, 1_000)], key: "g")
         let id = try await platform.chargeBack()
-        let open = try await #require(platform.payments.gateway).extended.fetchDispute(id, timeout: .seconds(1)).get()
+        let open = try await require(platform.payments.gateway).extended.fetchDispute(id, timeout: .seconds(1)).get()
         platform.world.win(dispute: id)
         try await platform.hear(id)
         try await platform.disputes.book(open, of: platform.lastPayment())
@@ -218,7 +218,7 @@ import Testing
             )
         }
         func plan() async throws -> Withdrawal {
-            try #require(try await Withdrawal([.init(cause, .gifts, amount: 400)], TestPlatform.usd, platform.services))
+            try require(try await Withdrawal([.init(cause, .gifts, amount: 400)], TestPlatform.usd, platform.services))
         }
         func commit(_ withdrawal: Withdrawal) async throws {
             _ = try await platform.services.database.transact { txn in
@@ -230,7 +230,7 @@ import Testing
         }
         let (first, second) = (try await plan(), try await plan())
         try await commit(first)
-        await #expect(throws: TransactionError.self) { try await commit(second) }
+        await expectThrows(TransactionError.self) { try await commit(second) }
         try await expectEqual(platform.funds(of: cause), 100)
     }
 

@@ -113,12 +113,12 @@ import Testing
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 1_000)], key: "g")
         let (refund, dispute) = (try await platform.refundInDashboard(100), try await platform.dispute(200))
-        let intent = try #require(try await platform.lastPayment().intent)
+        let intent = try require(try await platform.lastPayment().intent)
         let live = AdmissionNode(platform.money, live: platform.world).payments
         let refunds = Refunds(live.services, payments: live, organizers: TestPlatform.OneOrganizer())
-        await #expect(throws: GatewayUnavailable.self) { try await live.heard(ofIntent: intent, payment: nil) }
-        await #expect(throws: GatewayUnavailable.self) { try await refunds.heard(ofRefund: refund) }
-        await #expect(throws: GatewayUnavailable.self) {
+        await expectThrows(GatewayUnavailable.self) { try await live.heard(ofIntent: intent, payment: nil) }
+        await expectThrows(GatewayUnavailable.self) { try await refunds.heard(ofRefund: refund) }
+        await expectThrows(GatewayUnavailable.self) {
             try await Disputes(live.services, payments: live).heard(ofDispute: dispute)
         }
         let reason = "The ledger is in test mode, and this node's gateway is not."
@@ -128,7 +128,7 @@ import Testing
 
         platform.world.expireKey()
         let id = try await platform.refund(given.ids[0], key: "r").ids[0]
-        let begun = try #require(try await refunds.find(RefundID(id), in: live.services.database.snapshot()))
+        let begun = try require(try await refunds.find(RefundID(id), in: live.services.database.snapshot()))
         await expectEqual(refunds.submit(begun, isRepeated: true, timeout: .seconds(1)), .pending(reason))
     }
 }

@@ -34,7 +34,7 @@ import Testing
     @Test func aDashboardRefundLeavesNothingToPayOut() async throws {
         let (cause, _) = try await gift()
         let id = try await platform.refundInDashboard()
-        let found = try #require(try await platform.gatewayRefunds().first)
+        let found = try require(try await platform.gatewayRefunds().first)
         expect(try await !platform.refunds.isBooked(found, of: platform.lastPayment()))
         try await platform.hear(id)
         expect(try await platform.refunds.isBooked(found, of: platform.lastPayment()))
@@ -92,7 +92,7 @@ import Testing
         let (cause, donation) = try await gift(from: "tok_refund_late")
         try await expectEqual(platform.refund(donation, key: "r").status, 202)
         let dispute = try await platform.dispute(10_000)
-        let refund = try #require(try await platform.gatewayRefunds().first?.id)
+        let refund = try require(try await platform.gatewayRefunds().first?.id)
         for id in isDisputeHeardFirst ? [dispute, refund] : [refund, dispute] {
             try await platform.hear(id)
             try await expectComparison(platform.wallet(), <=, 0)
@@ -207,9 +207,9 @@ import Testing
     @Test func aRefundThatIsFirstSeenAsCancelledBooksNothing() async throws {
         let (cause, _) = try await gift()
         let id = try await platform.refundInDashboard(3_000)
-        let stale = try #require(try await platform.gatewayRefunds().first)
+        let stale = try require(try await platform.gatewayRefunds().first)
         platform.world.perform(.failRefund(id))
-        var found = try #require(try await platform.gatewayRefunds().first)
+        var found = try require(try await platform.gatewayRefunds().first)
         found.isCanceled = true
         for report in [found, stale] { try await platform.refunds.book(report, of: platform.lastPayment()) }
         expect(try await platform.refunds.isBooked(found, of: platform.lastPayment()))

@@ -3,6 +3,7 @@ import DomainHarness
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 /// All services with the sandbox gateway, whose fees the events bear: 1 % of a charge, and 1,500 for a dispute.
@@ -66,7 +67,7 @@ final class FeePlatform: BooksPlatform {
             } else {
                 try await node.donations.give(gift, once: key()) { Self.answer($0.id) }
             }
-        return DonationID(try #require(result.ids.first))
+        return DonationID(try require(result.ids.first))
     }
 
     func topUp(_ amount: Int64) async throws {

@@ -12,7 +12,7 @@ import Testing
     private let platform = FeePlatform()
 
     private func convert() throws {
-        platform.world.convert(TestPlatform.usd, to: try #require(Currency("EUR")), rate: 1.25)
+        platform.world.convert(TestPlatform.usd, to: try require(Currency("EUR")), rate: 1.25)
     }
 
     @Test func thePayableAmountIsWhatTheGatewayNets() async throws {
@@ -108,7 +108,7 @@ import Testing
         try await platform.runJobs()
         try await expectEqual(platform.balance(of: event).gifts.awaitingFees, 10_000)
         try await expectEqual(platform.requestPayout(1, of: event, key: "early").refusal, "insufficient-funds")
-        platform.world.convert(TestPlatform.usd, to: try #require(Currency("EUR")), rate: 2)
+        platform.world.convert(TestPlatform.usd, to: try require(Currency("EUR")), rate: 2)
         try await platform.chargeBack(1_000)
         try await expectEqual(platform.breaches(), [])
         try await expectEqual(platform.fees(of: event), 100 + 1_200)
@@ -140,7 +140,7 @@ import Testing
     @Test func aGatewayThatReportsNoFeesHoldsNothingBack() async throws {
         let platform = FeePlatform { PlainGatewayAdapter(base: $0) }
         let event = try await platform.event()
-        platform.world.convert(TestPlatform.usd, to: try #require(Currency("EUR")), rate: 1.25)
+        platform.world.convert(TestPlatform.usd, to: try require(Currency("EUR")), rate: 1.25)
         try await platform.give([(event, 10_000)])
         try await expectEqual(platform.payable(of: event), 10_000)
     }

@@ -56,7 +56,7 @@ import Testing
         try await platform.pass(45)
         #expect(platform.behaviors.remaining == (arrive ? 5 : 0))
         // Its own callback is lost.
-        platform.world.pay(session: try #require(platform.world.sessions().first).id)
+        platform.world.pay(session: try require(platform.world.sessions().first).id)
         try await platform.pass(25)
         try await expectEqual(platform.lastPayment().status, .succeeded)
     }

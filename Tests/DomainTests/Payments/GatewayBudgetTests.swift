@@ -22,7 +22,7 @@ import Testing
         _ = try await (topUps ?? node.topUps).take(Money(500, TestPlatform.usd), by: Self.source, once: key) { _ in
             RecordedResponse(status: 202, content: [])
         }
-        return try #require(try await node.payments.history(of: UserID(user), PageRequest()).items.first).record
+        return try require(try await node.payments.history(of: UserID(user), PageRequest()).items.first).record
     }
 
     @discardableResult
@@ -37,12 +37,12 @@ import Testing
     }
 
     private func stored(_ payment: Payment) async throws -> Payment {
-        try #require(try await node.payments.stored(payment.id, of: payment.payer))
+        try require(try await node.payments.stored(payment.id, of: payment.payer))
     }
 
     @discardableResult
     private func pay(_ payment: Payment) throws -> String {
-        let session = try #require(payment.checkout?.session)
+        let session = try require(payment.checkout?.session)
         #expect(world.pay(session: session))
         return session
     }
@@ -67,7 +67,7 @@ import Testing
     @Test func theIntentsCallbackIsDroppedOnEveryNode() async throws {
         let payment = try await checkout()
         try pay(payment)
-        try await otherNode().payments.heard(ofIntent: #require(world.sessions().first?.intent), payment: payment.id)
+        try await otherNode().payments.heard(ofIntent: require(world.sessions().first?.intent), payment: payment.id)
         expectEqual(world.calls, [.checkout])
     }
 
@@ -118,7 +118,7 @@ import Testing
         node.model.advance(by: .seconds(60))
         try await read(payment, as: .forwardingPage)
         try await expectEqual(stored(payment).checkout?.session, unstored.session)
-        #expect(unstored.opensSession)
+        expect(unstored.opensSession)
         expectEqual(world.sessions().count, 1)
     }
 
@@ -266,6 +266,6 @@ import Testing
         for user in 200..<203 + paid / 4 {
             try await payments.heard(ofDeclineIn: begin(user).id, ledger: ledger, event: "evt", at: node.services.now)
         }
-        await #expect(throws: TooManyDeclines.self) { try await begin(300) }
+        await expectThrows(TooManyDeclines.self) { try await begin(300) }
     }
 }

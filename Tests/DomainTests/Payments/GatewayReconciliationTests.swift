@@ -36,7 +36,7 @@ extension CardPlatform {
         try await expectEqual(LedgerBooks(services).balances().balances, balances)
         expectEqual(second.differences.map(\.id), first.differences.map(\.id))
         expectEqual(second.totals, first.totals)
-        #expect(first.comparedAt != nil)
+        expect(first.comparedAt != nil)
         try await expectEqual(money.breaches(), [])
         return second
     }
@@ -56,7 +56,7 @@ extension CardPlatform {
     ) async throws -> (event: EventID, id: UInt64) {
         let event = try await platform.money.cause()
         return (
-            event, try #require(try await platform.give([(event, amount)], from: source, key: "\(event)").ids.first)
+            event, try require(try await platform.give([(event, amount)], from: source, key: "\(event)").ids.first)
         )
     }
 
@@ -79,11 +79,11 @@ extension CardPlatform {
     @Test func disputesFeesAndPayoutsToTheBankAreBooked() async throws {
         let event = try await gift().event
         try await gift(5_000)
-        let dispute = try #require(world.dispute(world.charges()[0].id, at: platform.now))
+        let dispute = try require(world.dispute(world.charges()[0].id, at: platform.now))
         world.lose(dispute: dispute, returning: 3_000, at: platform.now)
         world.perform(.chargeFee(currency: "USD", amount: 70), at: platform.now)
         world.payOut(usd, amount: 2_000, at: platform.now)
-        let failed = try #require(world.payOut(usd, amount: 500, at: platform.now))
+        let failed = try require(world.payOut(usd, amount: 500, at: platform.now))
         world.perform(.failPayout(failed), at: platform.now)
         let report = try await platform.reconcile()
         expectEqual(report.differences, [])
@@ -95,7 +95,7 @@ extension CardPlatform {
 
     @Test func aSecondGalaOnTheSameAccountIsIgnored() async throws {
         let event = try await gift().event
-        let own = try #require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
+        let own = try require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
             .record
         let money = Money(20_000, usd)
         // Another ledger that happens to use the same payment id, an earlier release, and a shop.
@@ -126,7 +126,7 @@ extension CardPlatform {
             at: platform.now
         )
         if hasCallback { try await platform.callBack() }
-        let difference = try #require(try await platform.reconcile().differences.first)
+        let difference = try require(try await platform.reconcile().differences.first)
         expectEqual(difference.id, intent)
         expectEqual(difference.kind, .unmatched)
         expectEqual(difference.money, Money(20_000, usd))
@@ -152,7 +152,7 @@ extension CardPlatform {
     @Test func anotherAccountsBalanceIsADifferenceUntilItIsAccepted() async throws {
         try await gift()
         let other = CardPlatform(platform.money, world: SandboxWorld(name: "y"))
-        let difference = try #require(try await other.reconcile().differences.first)
+        let difference = try require(try await other.reconcile().differences.first)
         expectEqual(difference.kind, .balance)
         expectEqual(difference.money, Money(-9_900, usd))
         for _ in 0..<2 { try await other.reconciliation.accept(difference: difference.id) }
@@ -170,7 +170,7 @@ extension CardPlatform {
             try await platform.pass(1)
             try await platform.callBack()
         }
-        await #expect(throws: DomainError.upgradeNotFinished) { try await platform.reconciliation.run() }
+        await expectThrows(DomainError.upgradeNotFinished) { try await platform.reconciliation.run() }
         let before = try await LedgerBooks(platform.services).balances().balances
         platform.model.level = .realMoney
         let report = try await platform.reconcile()
@@ -184,7 +184,7 @@ extension CardPlatform {
     }
 
     @Test func aConvertedPaymentKeepsItsCurrencyAndItsFeeIsInTheAccounts() async throws {
-        let eur = try #require(Currency("EUR"))
+        let eur = try require(Currency("EUR"))
         world.convert(usd, to: eur, rate: 0.5)
         let event = try await gift().event
         world.refundInDashboard(platform.lastIntent, amount: 2_000, at: platform.now)
@@ -224,7 +224,7 @@ extension CardPlatform {
     @Test func aRefusedKeyIsReportedUntilARunSucceeds() async throws {
         try await gift()
         world.expireKey()
-        await #expect(throws: GatewayUnavailable.self) { try await platform.reconciliation.run() }
+        await expectThrows(GatewayUnavailable.self) { try await platform.reconciliation.run() }
         expect(try await platform.reconciliation.report().failure != nil)
         world.renewKey()
         try await expectNil(platform.reconcile().failure)
@@ -283,7 +283,7 @@ extension CardPlatform {
         world.perform(.contribute(currency: "USD", amount: 30))
         world.perform(.adjust(currency: "USD", amount: -7))
         let report = try await platform.reconcile()
-        #expect(report.differences.isEmpty)
+        expectEmpty(report.differences)
         expectEqual(report.totals.foreignCount, 0)
         try await expectEqual(platform.balance(.gatewayClearing), -world.balance(usd))
         try await expectEqual(platform.balance(.bank), 5_000)
@@ -332,9 +332,9 @@ extension CardPlatform {
 
     @Test func aFailedPayoutIsAnIncidentUnlessItPrecedesTheLedger() async throws {
         world.chargeForeign(Money(5_000, usd), at: platform.now)
-        world.perform(.failPayout(try #require(world.payOut(usd, at: platform.now))))
+        world.perform(.failPayout(try require(world.payOut(usd, at: platform.now))))
         try await gift()
-        let payout = try #require(world.payOut(usd, at: platform.now))
+        let payout = try require(world.payOut(usd, at: platform.now))
         try await platform.reconcile()
         world.perform(.failPayout(payout))
         try await platform.reconcile()
@@ -381,11 +381,11 @@ extension CardPlatform {
         try await gift()
         world.payOut(usd, at: platform.now)
         try await platform.reconcile()
-        let page = try await #require(platform.payments.gateway).extended.balanceTransactions(
+        let page = try await require(platform.payments.gateway).extended.balanceTransactions(
             after: nil,
             timeout: .seconds(1)
         )
-        let id = try #require(try page.get().transactions.last).id
+        let id = try require(try page.get().transactions.last).id
         _ = try await platform.services.database.transact { $0.delete(ReconciliationKeys.entry(id)) }
         try await expectEqual(platform.money.breaches().count { $0.hasPrefix("reconciliation") }, 2)
     }
@@ -420,7 +420,7 @@ extension CardPlatform {
         expectEqual(users.sorted(), [1, 2, 3, 4, 5])
 
         for _ in 0..<2 { _ = try await ledger.review(decision, by: UserID(1)) }
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await ledger.review(decision == .accept ? .writeOff : .accept, by: UserID(1))
         }
         try await expectEqual(ledger.unreviewedTestMoney(), [])

@@ -36,7 +36,7 @@ import Testing
         let result = try await Donations(platform.services).give(gift, once: TestPlatform.key(key(), user)) {
             RecordedResponse(status: 201, content: Array($0.id.description.utf8))
         }
-        return DonationID(try #require(result.ids.first))
+        return DonationID(try require(result.ids.first))
     }
 
     private func refund(_ donation: DonationID) async throws {

@@ -45,12 +45,12 @@ import Testing
         try await expectEqual(ask(301, of: cause, key: "b").refusal, "insufficient-funds")
         try await expectEqual(platform.causes.totals(of: cause).raised.amount, 1_000)
         try await expectEqual(platform.breaches(), [])
-        await #expect(throws: DomainError.self) { try await decide(asked.ids[0], .pay) }
+        await expectThrows(DomainError.self) { try await decide(asked.ids[0], .pay) }
         try await expectEqual(decide(asked.ids[0], .approve), .approved)
         try await expectEqual(decide(asked.ids[0], .approve), .approved)
         try await expectEqual(decide(asked.ids[0], .pay), .paid)
         try await expectEqual(decide(asked.ids[0], .pay), .paid)
-        await #expect(throws: DomainError.self) { try await decide(asked.ids[0], .fail) }
+        await expectThrows(DomainError.self) { try await decide(asked.ids[0], .fail) }
         // A payout does not reduce the amount raised.
         try await expectEqual(platform.causes.totals(of: cause).raised.amount, 1_000)
         try await expectEqual(platform.breaches(), [])
@@ -62,7 +62,7 @@ import Testing
         let id = try await ask(1_000, of: cause, key: "a").ids[0]
         if step == .fail { _ = try await decide(id, .approve) }
         let end = try await decide(id, step, by: step == .cancel ? TestPlatform.organizer : Self.admin)
-        #expect(end.isUndone)
+        expect(end.isUndone)
         try await expectEqual(ask(1_000, of: cause, key: "b").status, 201)
         try await expectEqual(platform.breaches(), [])
     }
@@ -72,9 +72,9 @@ import Testing
         let id = try await ask(10, of: cause, key: "a").ids[0]
         for step in [Payout.Step.approve, .reject] {
             let own = Payouts.Decision(step, by: TestPlatform.organizer, isPrivileged: true)
-            await #expect(throws: DomainError.forbidden) { try await payouts.decide(PayoutID(id), own) }
+            await expectThrows(DomainError.forbidden) { try await payouts.decide(PayoutID(id), own) }
         }
-        await #expect(throws: DomainError.notFound) { try await decide(id, .cancel, by: UserID(8)) }
+        await expectThrows(DomainError.notFound) { try await decide(id, .cancel, by: UserID(8)) }
     }
 
     @Test func salesArePaidOutOnlyAfterTheEvent() async throws {
@@ -91,7 +91,7 @@ import Testing
     @Test func payoutsRequireAFinishedUpgrade() async throws {
         let cause = try await cause(with: 10)
         platform.model.level = 1
-        await #expect(throws: DomainError.upgradeNotFinished) { try await ask(10, of: cause, key: "a") }
+        await expectThrows(DomainError.upgradeNotFinished) { try await ask(10, of: cause, key: "a") }
         platform.model.level = 2
         try await expectEqual(ask(10, of: cause, key: "a").status, 201)
     }
@@ -105,7 +105,7 @@ import Testing
         async let payout = ask(1_000, of: cause, key: "p")
         let outcomes = [try await refund.refusal, try await payout.refusal]
         expectEqual(outcomes.filter { $0 == nil }.count, 1)
-        #expect(outcomes.contains("insufficient-funds"))
+        expectContains(outcomes, "insufficient-funds")
         try await expectEqual(cards.breaches(), [])
     }
 }

@@ -157,11 +157,11 @@ import Testing
         let other = try await platform.money.cause(by: UserID(8))
         let given = try await platform.give([(own, 300), (other, 200)], key: "g")
         let donation = given.ids[0]
-        await #expect(throws: DomainError.forbidden) { try await platform.refund(donation, key: "a") }
-        await #expect(throws: DomainError.forbidden) {
+        await expectThrows(DomainError.forbidden) { try await platform.refund(donation, key: "a") }
+        await expectThrows(DomainError.forbidden) {
             try await platform.refund(donation, by: TestPlatform.donor, key: "a")
         }
-        await #expect(throws: DomainError.notFound) { try await platform.refund(donation, by: UserID(9), key: "a") }
+        await expectThrows(DomainError.notFound) { try await platform.refund(donation, by: UserID(9), key: "a") }
         try await expectEqual(platform.refund(donation, [(own, 300)], key: "b").status, 201)
         let one = try await platform.refunds.refund(
             TransferID(given.ids[2]),
@@ -173,7 +173,7 @@ import Testing
         ) { RecordedResponse(status: 201, content: Array($0.id.description.utf8)) }
         expectEqual(one.status, 201)
         let id = RefundID(one.ids[0])
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.refunds.refund(id, for: TestPlatform.organizer, isPrivileged: false)
         }
         try await expectEqual(platform.refunds.refund(id, for: UserID(8), isPrivileged: false).money.amount, 50)
@@ -186,9 +186,9 @@ import Testing
         expect(try await platform.refund(donation, key: "r").isReplay)
         try await platform.pass(8)
         try await expectEqual(platform.raised(by: cause), 1_000)
-        await #expect(throws: DomainError.self) { try await platform.refund(donation, [(cause, 0)], key: "s") }
-        await #expect(throws: DomainError.self) { try await platform.refund(donation, [(EventID(4), 5)], key: "s") }
-        await #expect(throws: DomainError.self) { try await platform.refund(donation, [], key: "s") }
+        await expectThrows(DomainError.self) { try await platform.refund(donation, [(cause, 0)], key: "s") }
+        await expectThrows(DomainError.self) { try await platform.refund(donation, [(EventID(4), 5)], key: "s") }
+        await expectThrows(DomainError.self) { try await platform.refund(donation, [], key: "s") }
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -203,7 +203,7 @@ import Testing
             [share, share]
         )
         let changes = try await platform.refunds.give(order) { _, _ in }
-        await #expect(throws: DomainError.invalid("/shares", "duplicate", "must name each event once")) {
+        await expectThrows(DomainError.invalid("/shares", "duplicate", "must name each event once")) {
             _ = try await platform.services.database.transact(changes)
         }
         try await expectEqual(balance(of: cause).gifts.refunded, 0)

@@ -14,7 +14,7 @@ import Testing
     /// Refunds a part of a gift, so that the gateway would accept a second refund.
     private func refund(while change: SandboxConditions.Change) async throws {
         let event = try await platform.money.cause()
-        let id = try #require(try await platform.give([(event, 10_000)], key: "g").ids.first)
+        let id = try require(try await platform.give([(event, 10_000)], key: "g").ids.first)
         world.perform(.set(change))
         try await platform.refund(id, [(event, 3_000)], key: "r")
     }
@@ -37,7 +37,7 @@ import Testing
             refunds: platform.refunds,
             disputes: platform.disputes
         ).run()
-        #expect(report.differences.isEmpty)
+        expectEmpty(report.differences)
         expectEqual(report.totals.waitingCount, 0)
         try await expectEqual(platform.breaches(), [])
     }

@@ -9,7 +9,7 @@ import Testing
 @testable import DomainPositions
 
 private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
-    try #require(GeoPoint(latitude: latitude, longitude: longitude))
+    try require(GeoPoint(latitude: latitude, longitude: longitude))
 }
 
 @Suite struct GeoPointTests {
@@ -26,7 +26,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
             (point(30, 20), point(-30, -160), 180 * degree),
         ]
         for (from, to, meters) in cases {
-            #expect(abs(from.distanceMeters(to: to) - meters) < 0.002, "\(from) to \(to)")
+            expectComparison(abs(from.distanceMeters(to: to) - meters), <, 0.002, "\(from) to \(to)")
             expectEqual(from.distanceMeters(to: to), to.distanceMeters(to: from))
         }
     }
@@ -74,15 +74,15 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         expect(try Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
         first.removeExpired()
         #expect(first.counts == (0, 0))
-        #expect(backend.contents.isEmpty)
+        expectEmpty(backend.contents)
     }
 
     @Test func timesAreCheckedAgainstTheDevicesClock() throws {
-        #expect(throws: DomainError.stalePosition) { try report(1, ago: 121) }
-        #expect(throws: DomainError.futurePosition) { try report(1, ago: -61) }
+        expectThrows(DomainError.stalePosition) { try report(1, ago: 121) }
+        expectThrows(DomainError.futurePosition) { try report(1, ago: -61) }
         let ahead = first.now.advanced(by: .seconds(3_600))
         first.setDeviceClock { ahead }
-        #expect(throws: DomainError.stalePosition) { try report(1) }
+        expectThrows(DomainError.stalePosition) { try report(1) }
         try report(1, ago: -3_590)
         expectEqual(first.position(of: ada)?.ageSeconds(at: first.now), 10)
     }
@@ -106,35 +106,35 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         try report(1)
         try report(2, of: 2)
         expect(await changes.next() != nil)
-        let message = try #require(first.takeMessage(for: 2))
+        let message = try require(first.takeMessage(for: 2))
         #expect(second.merge(message) && second.merge(message))
         observation.cancel()
         try report(3)
-        #expect(second.merge(try #require(first.takeMessage(for: 2))))
+        #expect(second.merge(try require(first.takeMessage(for: 2))))
         expectEqual(heard.withLockedValue { $0 }, [1])
     }
 
     @Test func lostAndReorderedMessagesConverge() throws {
         try report(1)
-        let delayed = try #require(first.takeMessage(for: 2))
+        let delayed = try require(first.takeMessage(for: 2))
         try report(2)
-        first.sendAgain(try #require(first.takeMessage(for: 2)), to: 2)
-        #expect(second.merge(try #require(first.takeMessage(for: 2))) && second.merge(delayed))
+        first.sendAgain(try require(first.takeMessage(for: 2)), to: 2)
+        #expect(second.merge(try require(first.takeMessage(for: 2))) && second.merge(delayed))
         expectEqual(second.position(of: ada)?.point.latitude, 2)
         expectNil(first.takeMessage(for: 2))
 
         let restarted = Positions(Database(backend))
         second.sendAll(to: 1)
-        #expect(restarted.merge(try #require(second.takeMessage(for: 1))))
+        #expect(restarted.merge(try require(second.takeMessage(for: 1))))
         expectEqual(restarted.position(of: ada), first.position(of: ada))
     }
 
     @Test func anErasedPositionDoesNotComeBack() throws {
         try report(1)
-        let delayed = try #require(first.takeMessage(for: 2))
+        let delayed = try require(first.takeMessage(for: 2))
         #expect(second.merge(delayed))
         first.erase(ada)
-        #expect(second.merge(try #require(first.takeMessage(for: 2))) && second.merge(delayed))
+        #expect(second.merge(try require(first.takeMessage(for: 2))) && second.merge(delayed))
         expectNil(second.position(of: ada))
         expect(try Array(second.nearest(to: point(1, 8), withinMeters: 9)).isEmpty)
         try expectEqual(report(1), .ignored)
@@ -142,7 +142,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
 
     @Test func damagedMessagesAreRefusedOrDecodeExactly() throws {
         for user in 1...3 as ClosedRange<UInt64> { try report(1, of: user) }
-        let message = try #require(first.takeMessage(for: 2))
+        let message = try require(first.takeMessage(for: 2))
         var generator = SeededGenerator(seed: 1)
         var refused = 0
         for _ in 0..<500 {

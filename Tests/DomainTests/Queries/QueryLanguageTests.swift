@@ -83,20 +83,20 @@ import Testing
         for line in Self.mistakes.split(separator: "\n") {
             let parts = line.split(separator: " | ").map(String.init)
             let column = parts[1].unicodeScalars.prefix { $0 != "^" }.count + 1
-            let found = try #require(error(in: parts[1].replacing("^", with: "")), "\(line)")
+            let found = try require(error(in: parts[1].replacing("^", with: "")), "\(line)")
             expectEqual(found.code.rawValue, parts[0], "\(line): \(found)")
             expectEqual(found.line, 1, "\(line): \(found)")
             expectEqual(found.column, column, "\(line): \(found)")
-            #expect(found.detail.contains(parts[2]), "\(line): \(found)")
+            expectContains(found.detail, parts[2], "\(line): \(found)")
         }
     }
 
     @Test(arguments: ["\n", "\r\n", "\r"])
     func linesAreCountedWithAnyLineBreak(lineBreak: String) throws {
-        let found = try #require(error(in: ["select id", "", "\tfrom  presents"].joined(separator: lineBreak)))
+        let found = try require(error(in: ["select id", "", "\tfrom  presents"].joined(separator: lineBreak)))
         expectEqual(found.line, 3)
         expectEqual(found.column, 8)
-        let early = try #require(error(in: "select id" + lineBreak))
+        let early = try require(error(in: "select id" + lineBreak))
         expectEqual(early.line, 2)
         expectEqual(early.column, 1)
     }
@@ -181,6 +181,6 @@ import Testing
             #expect(lines.indices.contains(found.line - 1) && !found.detail.isEmpty, "\(text): \(found)")
             #expect((0...lines[min(found.line, lines.count) - 1].count).contains(found.column - 1), "\(text): \(found)")
         }
-        #expect(accepted > 30)
+        expectComparison(accepted, >, 30)
     }
 }

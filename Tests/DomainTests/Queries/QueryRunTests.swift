@@ -23,7 +23,7 @@ import Testing
             expectEqual(rows, query.evaluate(tables[query.table] ?? []), "seed \(seed): \(query.text)")
             if !rows.isEmpty { nonEmpty += 1 }
         }
-        #expect(nonEmpty > 180)
+        expectComparison(nonEmpty, >, 180)
     }
 
     @Test func textIsSortedAlphabeticallyOnceEveryNodeCanResumeThatOrder() async throws {
@@ -60,7 +60,7 @@ import Testing
         for table in QueryTable.allCases {
             let scope = QueryScope(organization: .personal(world.stranger))
             let theirs = try await world.queries.run(table.selectAll, scope, by: world.stranger).rows
-            #expect(!theirs.isEmpty)
+            expect(!theirs.isEmpty)
             samples[table]? += theirs.map { Dictionary(uniqueKeysWithValues: zip(table.columns.map(\.name), $0)) }
         }
         let random = (1_000..<1_150).map { RandomQuery(seed: $0, samples: samples).text }
@@ -71,7 +71,7 @@ import Testing
         }
         try await expectEqual(world.lines("select amount, returned from gifts where amount = 40"), ["0.40|0.05"])
         try await expectEqual(world.lines("select amount from refunds where amount != 33 and event = 'Well'"), ["0.05"])
-        await #expect(throws: DomainError.forbidden) {
+        await expectThrows(DomainError.forbidden) {
             try await world.queries.run("select id from gifts", world.scope, by: world.stranger)
         }
     }
@@ -96,7 +96,7 @@ import Testing
                 "\(text)"
             )
             expectEqual(batches.map(\.percent), batches.map(\.percent).sorted(), "\(text)")
-            #expect(batches.count > 3, "\(text)")
+            expectComparison(batches.count, >, 3, "\(text)")
             expectEqual(batches.filter { $0.isLast || $0.percent == 100 }.count, 1, "\(text)")
             var seen: Set<QueryCursor> = []
             for (index, batch) in batches.enumerated() where seen.insert(batch.cursor).inserted {
@@ -130,7 +130,7 @@ import Testing
             }
             expectEqual(rows, expected, "\(text)")
         }
-        #expect(failures > 0)
+        expectComparison(failures, >, 0)
     }
 
     @Test func limitsFailAQueryInsteadOfTruncatingIt() async throws {
@@ -166,7 +166,7 @@ import Testing
         try await world.fill()
         let model = world.model
         let slow = Services(database: Database(SlowScans(model: model)), ids: CountingIDs())
-        await #expect(throws: QueryLimitError.tooSlow) {
+        await expectThrows(QueryLimitError.tooSlow) {
             try await Queries(slow, organizers: Organizations(slow)).run(
                 "select id from gifts",
                 world.scope,
@@ -178,7 +178,7 @@ import Testing
     @Test func oneUserCannotRunAnyNumberOfQueries() async throws {
         let world = try await QueryWorld()
         for _ in 0..<QueryAdmission.maxPerUser { try world.queries.admission.enter(world.owner) }
-        await #expect(throws: TransactionError.overloaded) { try await world.rows("select id from gifts") }
+        await expectThrows(TransactionError.overloaded) { try await world.rows("select id from gifts") }
         try world.queries.admission.enter(world.stranger)
         world.queries.admission.leave(world.owner)
         for _ in 0..<2 { try await expectEqual(world.lines("select count(*) from gifts"), ["0"]) }
@@ -192,7 +192,7 @@ import Testing
             capacity: 1
         )
         for _ in 0..<2 { try collector.add([.text("USD"), .money(Money(.max, QueryWorld.usd))]) }
-        #expect(throws: QueryLimitError.sumTooLarge) { try collector.finish(.alphabetical) }
+        expectThrows(QueryLimitError.sumTooLarge) { try collector.finish(.alphabetical) }
     }
 
     /// Bursts of ids with long gaps between them, in lists of unequal lengths, below rows that the snapshot cannot see.
@@ -218,7 +218,7 @@ import Testing
         var found: [[UInt8]] = []
         while !scan.isAtEnd { found += try await scan.next(in: snapshot).map(\.key) }
         expectEqual(found, keys)
-        #expect(backend.entries.withLockedValue { $0 } < 3 * keys.count / 2)
+        expectComparison(backend.entries.withLockedValue { $0 }, <, 3 * keys.count / 2)
     }
 }
 

@@ -41,7 +41,7 @@ import Testing
                 }
             }
         }
-        #expect(withRows.count > 3 * Self.seeds / 2)
+        expectComparison(withRows.count, >, 3 * Self.seeds / 2)
         expectEqual(Self.syntax.filter { word in !withRows.contains { $0.contains(word) } }, [])
     }
 
@@ -49,7 +49,7 @@ import Testing
     private static func fillAYear(of world: QueryWorld) async throws {
         let events = try await world.fill()
         let seat = try await world.ticketType("Stand", price: 75, of: events[2])
-        let may = try #require(CalendarDate("2027-05-01"))
+        let may = try require(CalendarDate("2027-05-01"))
         for step in 0..<36 {
             let first = NamedTimeZone.utc.startOfDay(may.adding(step / 3, .month))
             let time = first.advanced(by: .seconds(60 * [-645, -90, 615][step % 3]))

@@ -174,7 +174,7 @@ import Testing
         let child = try await world.buy([(free, 1)], at: event, by: 3, card: nil)
         try await world.refund(sale, RefundDraft(amount: 30))
         try await world.refund(sale, RefundDraft(tickets: [sale.reservation.tickets[0]]))
-        let code = try #require(child.tickets?.first?.code)
+        let code = try require(child.tickets?.first?.code)
         _ = try await world.node.tickets.doors.scan(Scan(code: code, gate: "North", nonce: "n"), by: world.owner)
         try await expectEqual(
             world.lines("select type, amount, returned, status, holder, gate from tickets"),
@@ -219,7 +219,7 @@ import Testing
         try await world.meet("Rehearsal", at: event, [.accepted])
         let removed = try await world.lines("select id from answers where answer = 'rejected'")[0]
         try await world.node.registry[Meetings.self].remove(
-            try #require(AttendeeID(removed)),
+            try require(AttendeeID(removed)),
             from: board,
             by: world.owner
         )

@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 /// A node with all services on a model store, and shortcuts that fill the tables.
@@ -29,7 +30,7 @@ struct QueryWorld: Sendable {
         var users: [UserID] = []
         for (index, name) in ["Olga", "Sam", "Jörg Groß", "=Ada", "ada", "Zoë"].enumerated() {
             let request = Accounts.SignUp(
-                username: try #require(Username("user\(index)")),
+                username: try require(Username("user\(index)")),
                 passwordHash: "none",
                 profile: Profile(name: name, email: "user\(index)@example.org"),
                 roles: .donor
@@ -82,7 +83,7 @@ struct QueryWorld: Sendable {
         let result = try await request(TestPlatform.key("k\(number)", user)) {
             RecordedResponse(status: 201, content: Array(String($0).utf8))
         }
-        return try #require(result.ids.first, "\(result.conclusion)")
+        return try require(result.ids.first, "\(result.conclusion)")
     }
 
     func event(_ name: String, _ currency: Currency = usd, of user: UserID? = nil) async throws -> EventID {
@@ -226,7 +227,7 @@ struct QueryWorld: Sendable {
         let (meetings, user) = (node.registry[Meetings.self], user ?? owner)
         let details = MeetingDetails(
             name: name,
-            start: try #require(LocalDateTime("2028-01-01T10:00")),
+            start: try require(LocalDateTime("2028-01-01T10:00")),
             timeZone: "UTC"
         )
         let holder: Meetings.Owner = event.map { .event($0) } ?? .organization(.personal(user))
@@ -271,14 +272,14 @@ struct QueryWorld: Sendable {
         let sale = try await buy([(seat, 2), (box, 1)], at: gala)
         try await buy([(box, 2)], at: gala, by: 1)
         try await refund(sale, RefundDraft(tickets: [sale.reservation.tickets[1]]))
-        let code = try #require(sale.tickets?.first?.code)
+        let code = try require(sale.tickets?.first?.code)
         _ = try await node.tickets.doors.scan(Scan(code: code, gate: "North", nonce: "n"), by: owner)
         try await payOut(200, of: well, isPaid: true)
         try await meet("Board", at: nil, [.accepted, .maybe])
         try await meet("Rehearsal", at: gala, [.rejected])
         try await hire(for: gala)
         for (index, name) in ["ada", nil, "Cy"].enumerated() {
-            let day = try #require(CalendarDate("2027-03-\(31 - index)"))
+            let day = try require(CalendarDate("2027-03-\(31 - index)"))
             var entry = OfflineGiftEntry(
                 amount: 900,
                 date: day,

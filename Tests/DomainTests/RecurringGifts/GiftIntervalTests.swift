@@ -7,7 +7,7 @@ import Testing
 
 /// The dates of recurring gifts.
 @Suite struct GiftIntervalTests {
-    private static func moment(_ text: String) throws -> Instant { try #require(Instant(rfc3339: text)) }
+    private static func moment(_ text: String) throws -> Instant { try require(Instant(rfc3339: text)) }
 
     /// Returns the following dates, each computed from the previous one.
     private static func dates(_ interval: GiftInterval, from first: String, _ count: Int) throws -> [String] {
@@ -52,8 +52,8 @@ import Testing
         let found = interval.dates(until: now, from: first, day: 31)
         expectEqual(found.last, date)
         expectEqual(found.next, next)
-        #expect(found.last <= now)
-        #expect(now < found.next)
+        expectComparison(found.last, <=, now)
+        expectComparison(now, <, found.next)
     }
 
     @Test func datesSaturateAtTheEndOfTheCalendar() throws {

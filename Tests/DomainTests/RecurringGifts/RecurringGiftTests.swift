@@ -26,7 +26,7 @@ import Testing
         expectEqual(made.status, 201)
         expect(try await platform.make([(a, 60), (b, 40)]).isReplay)
         try await expectEqual(platform.cards.raised(by: a), 60)
-        let next = try #require(try await platform.gift(made).next)
+        let next = try require(try await platform.gift(made).next)
         #expect(next.description.hasPrefix("2025-07-15T15:06:4"))
         // Nothing is charged before the date, and everything within seconds after it.
         model.advance(by: next.duration(since: platform.now()) - .seconds(5))
@@ -88,7 +88,7 @@ import Testing
         let made = try await platform.make([(event, 500)], from: card)
         expectEqual(made.status, 202)
         try await expectEqual(platform.gift(made).status, .processing)
-        await #expect(throws: DomainError.self) { try await platform.change(made, .init(isActive: false)) }
+        await expectThrows(DomainError.self) { try await platform.change(made, .init(isActive: false)) }
         try await expectEqual(platform.money.breaches(), [])
         try await platform.pass(10, steps: 5)
         try await expectEqual(platform.gift(made).status, end)
@@ -108,7 +108,7 @@ import Testing
         expectEqual(made.status, 202)
         let id = DonationID(made.ids[1])
         let seen = try await platform.cards.donations.donation(id, for: TestPlatform.donor, isPrivileged: false).record
-        let intent = try #require(seen.nextAction?.split(separator: "/").last).description
+        let intent = try require(seen.nextAction?.split(separator: "/").last).description
         let now = Int64(model.estimatedNow.milliseconds)
         _ = platform.cards.world.with { $0.perform(.act(intent: intent, isWilling: true), at: now) }
         try await expectEqual(platform.gift(made).status, .active)
@@ -120,7 +120,7 @@ import Testing
         let event = try await cause()
         try await platform.money.take(100, key: "t")
         model.level = 1
-        await #expect(throws: DomainError.upgradeNotFinished) { try await platform.make([(event, 5)]) }
+        await expectThrows(DomainError.upgradeNotFinished) { try await platform.make([(event, 5)]) }
         model.level = 2
         try await expectEqual(platform.make([(event, 5)]).status, 201)
     }
@@ -131,7 +131,7 @@ import Testing
         try await platform.createDonor()
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_chargeCustomerFail")
-        let date = try #require(try await platform.gift(made).next)
+        let date = try require(try await platform.gift(made).next)
         model.advance(by: date.duration(since: platform.now()))
         var tries: [Int] = []
         for hour in 0...(9 * 24) {
@@ -193,7 +193,7 @@ import Testing
         expectEqual(gift.status, .paused)
         expectEqual(gift.pauseReason, .eventClosed)
         try await expectEqual(platform.notices(), ["recurring-gift-stopped"])
-        await #expect(throws: DomainError.self) { try await platform.change(made, .init(isActive: true)) }
+        await expectThrows(DomainError.self) { try await platform.change(made, .init(isActive: true)) }
         try await platform.passDays(40)
         try await expectEqual(platform.outcomes().count, 1)
         try await expectEqual(platform.cards.breaches(), [])
@@ -220,7 +220,7 @@ import Testing
         let before = try await platform.gifts.gift(RecurringGiftID(made.ids[0]), for: TestPlatform.donor).version
         try await expectNil(platform.change(made, .init(isActive: false)).next)
         try await expectEqual(platform.change(made, .init(isActive: false)).pauseReason, .donor)
-        await #expect(throws: DomainError.stale) {
+        await expectThrows(DomainError.stale) {
             let id = RecurringGiftID(made.ids[0])
             return try await platform.gifts.change(id, .init(isActive: true), seen: before, by: TestPlatform.donor)
         }
@@ -230,7 +230,7 @@ import Testing
         // It resumes on its original schedule.
         let resumed = try await platform.change(made, .init(isActive: true))
         expectEqual(resumed.next?.description.hasPrefix("2025-08-15"), true)
-        let chosen = try #require(Instant(rfc3339: "2025-08-31T20:00:00+02:00"))
+        let chosen = try require(Instant(rfc3339: "2025-08-31T20:00:00+02:00"))
         try await expectEqual(platform.change(made, .init(next: chosen)).next, chosen)
         try await platform.passDays(30)
         try await expectEqual(platform.outcomes().count, 1)
@@ -246,9 +246,9 @@ import Testing
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)])
         let next = platform.now().advanced(by: .seconds(seconds))
-        await #expect(throws: DomainError.self) { try await platform.change(made, .init(next: next)) }
+        await expectThrows(DomainError.self) { try await platform.change(made, .init(next: next)) }
         try await platform.change(made, .init(isActive: false))
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await platform.change(made, .init(next: platform.now().advanced(by: .seconds(60))))
         }
         try await expectEqual(platform.gift(made).status, .paused)
@@ -258,10 +258,10 @@ import Testing
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_ok")
         let id = RecurringGiftID(made.ids[0])
-        let card = try #require(try await platform.gift(made).card)
-        await #expect(throws: DomainError.notFound) { try await platform.gifts.end(id, by: UserID(8)) }
+        let card = try require(try await platform.gift(made).card)
+        await expectThrows(DomainError.notFound) { try await platform.gifts.end(id, by: UserID(8)) }
         for _ in 0..<2 { try await platform.gifts.end(id, by: TestPlatform.donor) }
-        await #expect(throws: DomainError.notFound) { try await platform.gift(made) }
+        await expectThrows(DomainError.notFound) { try await platform.gift(made) }
         try await platform.passDays(40)
         try await expectEqual(platform.outcomes().count, 1)
         let now = Int64(model.estimatedNow.milliseconds)
@@ -274,7 +274,7 @@ import Testing
     @Test func aPaymentInFlightKeepsItsCardUntilDecided() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_ok")
-        let card = try #require(try await platform.gift(made).card)
+        let card = try require(try await platform.gift(made).card)
         try await platform.change(made, .init(next: platform.now().advanced(by: .seconds(60))))
         platform.cards.behaviors.set(RecurringPlatform.lookups + [.requestLost])
         try await platform.pass(61)

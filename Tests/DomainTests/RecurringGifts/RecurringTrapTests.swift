@@ -22,10 +22,10 @@ import Testing
         let event = try await platform.money.cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)], .weekly, from: card)
-        let first = try #require(try await platform.gift(made).next)
+        let first = try require(try await platform.gift(made).next)
         try await platform.pass(100 * RecurringPlatform.day)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
-        let next = try #require(try await platform.gift(made).next)
+        let next = try require(try await platform.gift(made).next)
         expectEqual(next.duration(since: first), .seconds(91 * RecurringPlatform.day + 7 * RecurringPlatform.day))
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -45,8 +45,8 @@ import Testing
         }
         expectEqual(gifts.count, 2)
         for gift in gifts {
-            let date = try #require(gift.record.date)
-            #expect((gift.record.made ?? gift.version.instant) >= date)
+            let date = try require(gift.record.date)
+            expectComparison((gift.record.made ?? gift.version.instant), >=, date)
         }
     }
 
@@ -55,7 +55,7 @@ import Testing
     func lostMessagesChargeADateOnce(step: Int, behavior: SandboxClient.Behavior) async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_ok")
-        let next = try #require(try await platform.gift(made).next)
+        let next = try require(try await platform.gift(made).next)
         platform.cards.behaviors.set(Array(repeating: .healthy, count: step) + [behavior, behavior])
         model.advance(by: next.duration(since: platform.now()))
         try await platform.workers.drain()
@@ -88,7 +88,7 @@ import Testing
         let event = try await platform.money.cause()
         try await platform.money.take(10_000, key: "t")
         let made = try await platform.make([(event, 1_000)], from: card)
-        let next = try #require(try await platform.gift(made).next)
+        let next = try require(try await platform.gift(made).next)
         model.advance(by: next.duration(since: platform.now()) + .seconds(1))
         let backend = CrashingBackend(model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls)
         let doomed = RecurringPlatform(
@@ -108,7 +108,7 @@ import Testing
         try await platform.money.take(10_000, key: "t")
         let made = try await platform.make([(event, 1_000)], from: card)
         let gift = try await platform.gift(made)
-        let next = try #require(gift.next)
+        let next = try require(gift.next)
         let chosen = next.advanced(by: .seconds(3 * RecurringPlatform.day))
         try await platform.change(made, .init(next: chosen))
         // Simulates a worker that still holds the old job.
@@ -131,7 +131,7 @@ import Testing
     @Test func aPausedGiftStaysPausedAfterItsLastPayment() async throws {
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_chargeCustomerFail")
-        let next = try #require(try await platform.gift(made).next)
+        let next = try require(try await platform.gift(made).next)
         platform.cards.behaviors.set(RecurringPlatform.lookups + [.healthy, .requestLost, .requestLost])
         model.advance(by: next.duration(since: platform.now()))
         try await platform.workers.drain()
@@ -172,7 +172,7 @@ import Testing
         try await platform.passDays(8)
         let gift = try await platform.gift(made)
         let timer = JobIdentity(of: Renewal<WalletPayer>(gift)).key(due: gift.nextTry, at: Home(of: TestPlatform.donor))
-        let kept = try #require(model.contents.first { $0.key == timer.bytes }?.entry.content)
+        let kept = try require(model.contents.first { $0.key == timer.bytes }?.entry.content)
         model.damage(timer.bytes, nil)
         expect(try await platform.money.breaches().contains { $0.hasPrefix("timer: recurring-gifts") })
         model.damage(timer.bytes, kept)
@@ -192,7 +192,7 @@ import Testing
         let event = try await money.cause()
         try await money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)], .weekly, from: card)
-        let next = try #require(try await platform.gift(made).next)
+        let next = try require(try await platform.gift(made).next)
         money.model.advance(by: next.duration(since: money.model.estimatedNow.instant) - .seconds(2))
         try #require(platform.cards.services.now > next)
         try await platform.workers.drain()
@@ -210,8 +210,8 @@ import Testing
         _ = try await platform.make([(money.cause(), 10)], .weekly, from: card)
         try await platform.workers.drain()
         let jobs = Jobs(platform.cards.services, JobHandlers(platform.gifts.handlers))
-        let kind = try #require(jobs.kind(named: card == nil ? "recurring-gift" : "recurring-gift-by-card"))
-        try await jobs.replay(#require(await jobs.list(.waiting, kind: kind, PageRequest()).items.first).id)
+        let kind = try require(jobs.kind(named: card == nil ? "recurring-gift" : "recurring-gift-by-card"))
+        try await jobs.replay(require(await jobs.list(.waiting, kind: kind, PageRequest()).items.first).id)
         money.model.advance(by: .seconds(60))
         try await platform.workers.drain()
         try await expectEqual(platform.outcomes().count, 1)

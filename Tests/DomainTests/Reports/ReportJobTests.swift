@@ -29,7 +29,7 @@ import Testing
         expectEqual(ready.at, running.at)
         expectEqual(ready.progress.rows, 11)
         expectEqual(ready.progress.percent, 100)
-        #expect(ready.progress.parts > 3)
+        expectComparison(ready.progress.parts, >, 3)
         try await expectEqual(world.file(id), expected)
         try await expectEqual(world.notified(world.owner), [id])
         try await expectEqual(world.breaches(), [])
@@ -72,12 +72,12 @@ import Testing
         let events = try await world.giveToEvents(3)
         let id = try await world.request()
         try await world.pass(steps: 2)
-        let first = try #require(try await world.report(id).at)
+        let first = try require(try await world.report(id).at)
         try await world.give([(events[0], 999)])
         world.model.advance(by: .seconds(7_200))
         world.model.forget(before: try await world.node.database.snapshot().timestamp)
         try await world.pass(steps: 5)
-        try expectComparison(#require(try await world.report(id).at), >, first)
+        try expectComparison(require(try await world.report(id).at), >, first)
         try await expectEqual(world.file(id), world.csv())
         try await expectEqual(world.breaches(), [])
     }
@@ -131,7 +131,7 @@ import Testing
     @Test func previewsCountAgainstTheLimitOnQueries() async throws {
         let world = try await QueryWorld()
         for _ in 0..<QueryAdmission.maxPerUser { try world.queries.admission.enter(world.owner) }
-        await #expect(throws: TransactionError.overloaded) {
+        await expectThrows(TransactionError.overloaded) {
             try await world.reports.preview(QueryWorld.gifts, world.scope, rows: 1, by: world.owner)
         }
     }
@@ -206,6 +206,6 @@ import Testing
     @Test func nothingIsWrittenBeforeTheUpgradeIsFinished() async throws {
         let world = try await QueryWorld()
         world.model.level = .jobs
-        await #expect(throws: DomainError.upgradeNotFinished) { try await world.request() }
+        await expectThrows(DomainError.upgradeNotFinished) { try await world.request() }
     }
 }

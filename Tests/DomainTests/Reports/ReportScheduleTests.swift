@@ -44,7 +44,7 @@ import Testing
             var draft = ReportSchedules.Draft(
                 .builtIn(.donations),
                 format,
-                start: try #require(LocalDateTime(start)),
+                start: try require(LocalDateTime(start)),
                 timeZone: "Europe/Berlin",
                 recurrence: recurrence,
                 period: period
@@ -166,7 +166,7 @@ import Testing
         changes[1].source = .query("select distinct donor from gifts")
         changes[2].recurrence = "FREQ=MONTHLY;BYMONTHDAY=1,27"
         for change in changes {
-            await #expect(throws: DomainError.upgradeNotFinished) {
+            await expectThrows(DomainError.upgradeNotFinished) {
                 try await scene.world.schedules.change(id, change, seen: nil, by: scene.manager)
             }
         }
@@ -217,7 +217,7 @@ import Testing
         let scene = try await Scene()
         let (world, id, former) = (scene.world, try await scene.create(), scene.members[0])
         try await scene.passDays(1)
-        let report = try #require(try await scene.reports(id).first).id
+        let report = try require(try await scene.reports(id).first).id
         if isBlocked {
             try await scene.block(former)
         } else {
@@ -226,7 +226,7 @@ import Testing
         try await world.node.workers.drain()
         let mails = world.outside.mails.filter { MailPart($0.message[...]).value("Gala-Notice") == "report-ready" }
         expectEqual(mails.map(\.recipient), ["user4@example.org"])
-        await #expect(throws: DomainError.notFound) { try await world.reports.file(of: report, for: former) }
+        await expectThrows(DomainError.notFound) { try await world.reports.file(of: report, for: former) }
     }
 
     /// Grant `report-schedules` ends with: removal.
@@ -234,15 +234,15 @@ import Testing
         let scene = try await Scene()
         let (world, id, leaver) = (scene.world, try await scene.create(), scene.members[0])
         try await scene.passDays(1)
-        let first = try #require(try await scene.reports(id).first).id
+        let first = try require(try await scene.reports(id).first).id
         try await expectEqual(world.reports.report(first, for: leaver).isOrganizer, false)
-        await #expect(throws: DomainError.forbidden) { try await world.reports.delete(first, by: leaver) }
+        await expectThrows(DomainError.forbidden) { try await world.reports.delete(first, by: leaver) }
 
         try await scene.organizations.remove(leaver, from: scene.organization, scene.founder)
         try await scene.passDays(1)
         try await expectEqual(world.notified(leaver), [first])
         try await expectEqual(world.notified(scene.members[1]).count, 2)
-        await #expect(throws: DomainError.notFound) { try await world.reports.file(of: first, for: leaver) }
+        await expectThrows(DomainError.notFound) { try await world.reports.file(of: first, for: leaver) }
         expect(try await world.reports.list(of: nil, schedule: id, for: leaver, PageRequest()).items.isEmpty)
 
         _ = try await scene.organizations.setRole(.member, of: scene.manager, in: scene.organization, scene.founder)
@@ -250,7 +250,7 @@ import Testing
         let paused = try await scene.schedule(id)
         expectEqual(paused.pauseReason, .ownerLeft)
         expectNil(paused.nextAt)
-        await #expect(throws: DomainError.notFound) { try await world.reports.report(first, for: scene.manager) }
+        await expectThrows(DomainError.notFound) { try await world.reports.report(first, for: scene.manager) }
 
         try await scene.setActive(true, id)
         try await scene.passDays(1)
@@ -274,7 +274,7 @@ import Testing
 
         var change = ReportSchedules.Change()
         change.isActive = true
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await world.schedules.change(ids[0], change, seen: nil, by: other)
         }
         try await scene.setActive(true, ids[0])
@@ -309,7 +309,7 @@ import Testing
         (.year, "2025-12-31T23:00:00Z", "2026-12-31T23:00:00Z"), (.all, "", "2027-03-31T22:00:00Z"),
     ])
     func aPeriodIsTheLastWholeOneBeforeTheSlot(period: ReportPeriod, from: String, to: String) throws {
-        let slot = try #require(LocalDateTime("2027-04-01T00:00"))
+        let slot = try require(LocalDateTime("2027-04-01T00:00"))
         let bounds = period.bounds(at: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"))
         expectEqual(bounds.from, Instant(rfc3339: from))
         expectEqual(bounds.to, Instant(rfc3339: to))

@@ -70,8 +70,8 @@ import Testing
         let world = try await SupportWorld()
         for _ in 0...SupportIndexer.pageSize { try await world.open("A") }
         let accounts = Accounts(world.registry.services, secrets: SeededSecrets(), capabilities: Capabilities.all)
-        let username = try #require(Username("joanna"))
-        let user = try #require(try await accounts.user(named: username))
+        let username = try require(Username("joanna"))
+        let user = try require(try await accounts.user(named: username))
         _ = try await accounts.update(user.record.id, ifVersion: user.version) { $0.name = "Jo Marsh" }
         try await world.runJobs()
         try await expectEqual(world.search("marsh").count, SupportIndexer.pageSize + 1)

@@ -25,7 +25,7 @@ import Testing
             percents.append(try await fresh.statuses()[0].percent)
             try await expectEqual(store.breaches(), [])
         }
-        #expect(percents.count > 3)
+        expectComparison(percents.count, >, 3)
         expectEqual(percents, Set(percents).sorted())
         expectEqual(percents.last, 100)
         try await expectEqual(store.ids(onShelf: 1), Array(1...450))

@@ -35,7 +35,7 @@ import Testing
     @Test func aUniqueIndexRefusesASecondRecord() async throws {
         try await store.add([Parcel(1), Parcel(2)])
         try await store.change(1) { $0?.code = 5 }
-        await #expect(throws: TransactionError.self) { try await store.change(2) { $0?.code = 5 } }
+        await expectThrows(TransactionError.self) { try await store.change(2) { $0?.code = 5 } }
         try await store.change(1) { $0?.code = 6 }
         try await store.change(2) { $0?.code = 5 }
         try await expectEqual(store.breaches(), [])
@@ -48,7 +48,7 @@ import Testing
         let all = try await store.database.snapshot().all(Parcel.byShelf, under: Parcel.shelf(1))
         let limited = try await all.collect(limit: 2) { $0.record.id > 1_097 }
         expectEqual(limited.items.map(\.record.id), [1_098, 1_099])
-        #expect(limited.next != nil)
+        expect(limited.next != nil)
         try await expectNil(all.collect(limit: 3) { $0.record.id > 1_097 }.next)
     }
 
@@ -72,13 +72,13 @@ import Testing
             database: Database(DegradedBackend(store.model, behindBy: .seconds(-120))),
             ids: CountingIDs()
         )
-        #expect(services.now > due)
+        expectComparison(services.now, >, due)
         let handler = Parcel.expiry.handler(key: Parcel.key, fire: { parcel, _, txn in try await txn.remove(parcel) })
         let workers = JobWorkers(services, JobHandlers([handler]), .init(sleep: { _ in }))
         try await workers.drain()
         expectEqual(store.rows(in: Parcel.key(1).table).count, 1)
         store.model.advance(by: .seconds(60))
         try await workers.drain()
-        #expect(store.model.contents.isEmpty)
+        expectEmpty(store.model.contents)
     }
 }

@@ -108,7 +108,7 @@ import Testing
                 RecordedResponse(status: 201, content: Array($0.id.description.utf8))
             }
         }
-        let id = PayoutID(try #require(payout.ids.first))
+        let id = PayoutID(try require(payout.ids.first))
         for step in [Payout.Step.approve, .pay] {
             try await rows.step { try await payouts.decide(id, .init(step, by: UserID(1), isPrivileged: true)) }
         }

@@ -45,7 +45,7 @@ import Testing
         #expect(seen.tickets?.count == (end == .paid ? 1 : 0))
         #expect(seen.payment?.status == (end == .paid ? .succeeded : .declined))
         let again = try await platform.pay(held, from: card, key: "p")
-        #expect(again.isReplay)
+        expect(again.isReplay)
         expectEqual(again.conclusion, paid.conclusion)
         #expect(platform.charged() == (end == .paid ? 99 : 0))
         // Only an unpaid hold expires.
@@ -88,7 +88,7 @@ import Testing
         try await platform.fund()
         try await expectEqual(platform.pay(held, key: "b").refusal, "payment-in-progress")
         try await expectEqual(platform.pay(held, from: "tok_ok", key: "c").refusal, "payment-in-progress")
-        await #expect(throws: DomainError.self) {
+        await expectThrows(DomainError.self) {
             try await platform.tickets.reservations.release(ReservationID(held.ids[0]), by: buyer)
         }
         try await platform.pass(seconds: 12)
@@ -149,7 +149,7 @@ import Testing
             #expect(seen.payment?.status == .declined || seen.payment?.refunded == 100)
         }
         let report = try await Verification(platform.services.database).run()
-        #expect(report.holds)
+        expect(report.holds)
         expectEqual(report.counts.holds, 0)
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.sold, 0)
@@ -174,7 +174,7 @@ import Testing
             found = refund
             return RecordedResponse(status: 201, content: [])
         }
-        return try #require(found, "\(concluded.conclusion)")
+        return try require(found, "\(concluded.conclusion)")
     }
 
     @Test func refundsGoToTheOriginalCard() async throws {
@@ -191,7 +191,7 @@ import Testing
         expectEqual(part.money?.target, .card)
         expectEqual(part.part.tickets, [])
         // Only the payer may redirect a refund to the wallet.
-        await #expect(throws: DomainError.self) { try await refund(bought, RefundDraft(isForWallet: true), key: "c") }
+        await expectThrows(DomainError.self) { try await refund(bought, RefundDraft(isForWallet: true), key: "c") }
         let rest = try await refund(bought, key: "d")
         expectEqual(rest.part.amount, 150)
         expectEqual(rest.part.tickets.count, 2)

@@ -90,22 +90,22 @@ import Testing
     @Test func onlyOrganizersIssueThemAndOnlyToExistingUsers() async throws {
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 100)
-        let refused = await #expect(throws: DomainError.self) {
+        let refused = await expectThrows(DomainError.self) {
             try await give([(type, 1)], at: event, by: guest, key: "a")
         }
         expectEqual(refused?.code, "forbidden")
-        let unknown = await #expect(throws: DomainError.self) {
+        let unknown = await expectThrows(DomainError.self) {
             try await give([(type, 1)], at: event, to: guest, key: "b")
         }
         expectEqual(unknown?.faults.first?.code, "unknown-user")
-        let name = try #require(Username("guest"))
+        let name = try require(Username("guest"))
         let profile = Profile(name: "A guest", email: "guest@example.org")
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
         let ada = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         // Only the guest gets the codes, in their ticket list.
         try await expectEqual(give([(type, 1)], at: event, to: ada, key: "d").codes, [])
         expect(try await platform.tickets.holders.list(of: ada, PageRequest()).items.first?.code != nil)
-        let other = await #expect(throws: DomainError.self) { try await give([(type, 1)], at: EventID(5), key: "c") }
+        let other = await expectThrows(DomainError.self) { try await give([(type, 1)], at: EventID(5), key: "c") }
         expectEqual(other?.faults.first?.code, "unknown-event")
         try await expectEqual(platform.breaches(), [])
     }

@@ -16,7 +16,7 @@ import Testing
     private func code(_ organization: OrganizationID? = nil) async throws -> (event: EventID, code: String) {
         let event = try await platform.event(organization: organization)
         let type = try await platform.type(of: event)
-        return (event, try #require(try await platform.buy([(type, 1)], at: event, key: "\(event)").codes.first))
+        return (event, try require(try await platform.buy([(type, 1)], at: event, key: "\(event)").codes.first))
     }
 
     @Test func oneConcurrentScanAdmitsTheHolder() async throws {
@@ -64,7 +64,7 @@ import Testing
         let organizations = Organizations(platform.services)
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
         func user(_ name: String) async throws -> UserID {
-            let username = try #require(Username(name))
+            let username = try require(Username(name))
             let profile = Profile(name: name, email: "\(name)@example.org")
             return try await accounts.signUp(.init(username: username, passwordHash: "", profile: profile)).record.id
         }
@@ -73,7 +73,7 @@ import Testing
         let made = try await organizations.create(name: "Clean Water", organizer, once: nil) { organization in
             RecordedResponse(status: 201, content: Array(organization.id.description.utf8))
         }
-        let organization = OrganizationID(try #require(made.ids.first))
+        let organization = OrganizationID(try require(made.ids.first))
         let (event, code) = try await code(organization)
         try await expectEqual(platform.scan(code, nonce: "a", by: helper).brief, "wrong-event")
         _ = try await organizations.setRole(.member, of: helper, in: organization, organizer)
@@ -83,22 +83,22 @@ import Testing
 
     @Test func aTransferredTicketHasANewCode() async throws {
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
-        let name = try #require(Username("Grace"))
+        let name = try require(Username("Grace"))
         let profile = Profile(name: "Grace", email: "grace@example.org")
         let grace = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         let (event, code) = try await code()
-        let ticket = try #require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
+        let ticket = try require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
             .id
         for _ in 0..<2 {
             let given = try await platform.tickets.holders.give(
                 ticket,
-                to: try #require(Username("grace")),
+                to: try require(Username("grace")),
                 once: TestPlatform.key("give", buyer)
             ) { shown in RecordedResponse(status: 200, content: Array((shown.code ?? "no code").utf8)) }
             expectEqual(given.conclusion, .answered(RecordedResponse(status: 200, content: Array("no code".utf8))))
         }
         expect(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.isEmpty)
-        let new = try #require(try await platform.tickets.holders.ticket(ticket, for: grace).code)
+        let new = try require(try await platform.tickets.holders.ticket(ticket, for: grace).code)
         try await expectEqual(platform.scan(code, nonce: "a").brief, "cancelled: transferred")
         try await expectEqual(platform.scan(new, nonce: "b").brief, "valid")
         try await platform.workers.drain()
@@ -106,7 +106,7 @@ import Testing
         expectEqual(notices.first?.kind, "ticket-transferred")
         let again = try await platform.tickets.holders.give(
             ticket,
-            to: try #require(Username("grace")),
+            to: try require(Username("grace")),
             once: TestPlatform.key("back", grace)
         ) { _ in RecordedResponse(status: 200, content: []) }
         expectEqual(again.refusal, "not-transferable")
@@ -118,7 +118,8 @@ import Testing
         try await platform.bring(event, to: .cancelled)
         try await platform.workers.drain()
         let kinds = try await platform.notifications.inbox.list(of: grace, PageRequest()).items.map(\.kind)
-        #expect(kinds.contains("ticket-cancelled") && !kinds.contains("ticket-ended"))
+        expectContains(kinds, "ticket-cancelled")
+        expectNotContains(kinds, "ticket-ended")
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -136,7 +137,7 @@ import Testing
         let flagged = try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: staff, PageRequest())
         expectEqual(all.items.map(\.gate), ["West", "South", "North"])
         expectEqual(flagged.items.map(\.gate), ["South"])
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: buyer, PageRequest())
         }
         try await expectEqual(platform.breaches(), [])

@@ -27,6 +27,6 @@ import Testing
             read += 1
             expectEqual(ShortTicketCode(code.description), code)
         }
-        #expect(read > 0)
+        expectComparison(read, >, 0)
     }
 }

@@ -286,7 +286,7 @@ import Testing
 
     @Test func thePriceOfATransferredTicketStaysReserved() async throws {
         let sale = try await sale()
-        let old = try #require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
+        let old = try require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
         var ticket = old
         ticket.holder = TicketPlatform.organizer
         _ = try await platform.services.database.transact { [ticket] txn in

@@ -14,7 +14,7 @@ extension TicketPlatform {
     func signUp(_ username: String, name: String, email: String? = nil) async throws -> UserID {
         let profile = Profile(name: name, email: email ?? username + "@example.org")
         return try await accounts.signUp(
-            .init(username: #require(Username(username)), passwordHash: "", profile: profile)
+            .init(username: require(Username(username)), passwordHash: "", profile: profile)
         ).record.id
     }
 
@@ -31,13 +31,13 @@ extension TicketPlatform {
         at event: EventID
     ) async throws -> [TicketID] {
         let sale = try await buy([(type, count)], at: event, by: user, key: "\(services.ids.mint() as EventID)")
-        return try await tickets.reservations.reservation(ReservationID(#require(sale.ids.first)), for: user)
+        return try await tickets.reservations.reservation(ReservationID(require(sale.ids.first)), for: user)
             .reservation.tickets
     }
 
     func transfer(_ ticket: TicketID, from user: UserID, to username: String) async throws {
         let key = TestPlatform.key("\(ticket)", user)
-        let result = try await tickets.holders.give(ticket, to: #require(Username(username)), once: key) { _ in
+        let result = try await tickets.holders.give(ticket, to: require(Username(username)), once: key) { _ in
             RecordedResponse(status: 200, content: [])
         }
         expectNil(result.refusal)

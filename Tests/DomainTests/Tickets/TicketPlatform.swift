@@ -4,6 +4,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import DomainAccounts
@@ -94,7 +95,7 @@ struct TicketPlatform: Sendable {
         let made = try await events.make(draft, once: nil) { event in
             RecordedResponse(status: 201, content: Array(event.id.description.utf8))
         }
-        return EventID(try #require(made.ids.first))
+        return EventID(try require(made.ids.first))
     }
 
     func type(
@@ -111,7 +112,7 @@ struct TicketPlatform: Sendable {
         let made = try await tickets.types.make(of: event, by: Self.organizer, once: nil, draft) { type in
             RecordedResponse(status: 201, content: Array(type.id.description.utf8))
         }
-        return TicketTypeID(try #require(made.ids.first))
+        return TicketTypeID(try require(made.ids.first))
     }
 
     func change(
@@ -172,7 +173,7 @@ struct TicketPlatform: Sendable {
     }
 
     func pay(_ reserved: IdempotentResult, by user: UserID = buyer, key: String) async throws -> IdempotentResult {
-        let id = ReservationID(try #require(reserved.ids.first))
+        let id = ReservationID(try require(reserved.ids.first))
         let key = TestPlatform.key(key, user, route: "POST /v1/reservations/\(id)/payment")
         return try await tickets.reservations.pay(id, fromWallet: true, once: key) { Self.answer($0, 200) }
     }
@@ -183,7 +184,7 @@ struct TicketPlatform: Sendable {
         by user: UserID = buyer,
         key: String
     ) async throws -> IdempotentResult {
-        let id = ReservationID(try #require(reserved.ids.first))
+        let id = ReservationID(try require(reserved.ids.first))
         let key = TestPlatform.key(key, user, route: "POST /v1/reservations/\(id)/payment")
         let page = "https://example.org"
         return try await tickets.reservations.pay(id, fromCard: card, returnURL: page, once: key) {
@@ -203,7 +204,7 @@ struct TicketPlatform: Sendable {
     }
 
     func status(of reserved: IdempotentResult, for user: UserID = buyer) async throws -> Reservation.Status {
-        let id = ReservationID(try #require(reserved.ids.first))
+        let id = ReservationID(try require(reserved.ids.first))
         return try await tickets.reservations.reservation(id, for: user).status
     }
 

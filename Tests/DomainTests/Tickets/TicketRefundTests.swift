@@ -92,10 +92,10 @@ import Testing
             refund(bought, RefundDraft(amount: 251), by: organizer, key: "b").refusal,
             "refund-too-large"
         )
-        await #expect(throws: DomainError.forbidden) {
+        await expectThrows(DomainError.forbidden) {
             try await refund(bought, RefundDraft(amount: 1), by: buyer, key: "c")
         }
-        await #expect(throws: DomainError.notFound) { try await refund(bought, by: UserID(8), key: "d") }
+        await expectThrows(DomainError.notFound) { try await refund(bought, by: UserID(8), key: "d") }
         try await expectEqual(platform.scan(bought.codes[0], nonce: "a").brief, "valid")
         try await expectEqual(refund(bought, by: organizer, key: "e").ids, [250, 3])
         try await expectEqual(platform.available(), 1_000)
@@ -214,7 +214,7 @@ import Testing
         let type = try await platform.type(of: event, price: 333)
         try await promo(event, .amount(1_000), tickets: 2)
         for code in ["winter", "summer "] {
-            let error = await #expect(throws: DomainError.self) {
+            let error = await expectThrows(DomainError.self) {
                 try await platform.reserve([(type, 1)], at: event, key: "a") { $0.promoCode = code }
             }
             expectEqual(error?.faults.first?.code, "unknown-promo-code")

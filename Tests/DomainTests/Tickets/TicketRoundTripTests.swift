@@ -32,8 +32,8 @@ import Testing
 
     @Test func aCachedHoldThatWasReleasedIsNotSold() async throws {
         let reserved = try await hold()
-        try await platform.tickets.reservations.release(ReservationID(try #require(reserved.ids.first)), by: buyer)
-        let error = await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "a") }
+        try await platform.tickets.reservations.release(ReservationID(try require(reserved.ids.first)), by: buyer)
+        let error = await expectThrows(DomainError.self) { try await platform.pay(reserved, key: "a") }
         expectEqual(error?.code, "hold-expired")
         try await expectEqual(platform.available(), 500)
         try await expectEqual(platform.breaches(), [])
@@ -42,9 +42,9 @@ import Testing
     /// The wallet is empty after the first payment, but that is not the reason for the refusal.
     @Test func aCachedHoldThatWasPaidAtAnotherNodeIsAlreadyPaid() async throws {
         let reserved = try await hold()
-        let id = ReservationID(try #require(reserved.ids.first))
+        let id = ReservationID(try require(reserved.ids.first))
         let cache = platform.tickets.reservations.context.recentHolds
-        let cached = try #require(cache.take(id, of: buyer, at: platform.services.now))
+        let cached = try require(cache.take(id, of: buyer, at: platform.services.now))
         try await expectEqual(platform.pay(reserved, key: "a").codes.count, 1)
         cache.insert(cached)
         try await expectEqual(platform.pay(reserved, key: "b").refusal, "already-paid")
@@ -54,7 +54,7 @@ import Testing
     @Test func aCachedHoldIsNotServedToAnotherUser() async throws {
         let reserved = try await hold()
         try await platform.fund(UserID(8))
-        await #expect(throws: DomainError.notFound) { try await platform.pay(reserved, by: UserID(8), key: "a") }
+        await expectThrows(DomainError.notFound) { try await platform.pay(reserved, by: UserID(8), key: "a") }
         try await expectEqual(platform.pay(reserved, key: "a").codes.count, 1)
     }
 
@@ -63,7 +63,7 @@ import Testing
         platform.model.advance(by: .seconds(TicketSettings().holdSeconds) - RecentHolds.margin / 2)
         let before = platform.model.reads
         try await expectEqual(platform.pay(reserved, key: "a").codes.count, 1)
-        #expect(platform.model.reads > before)
+        expectComparison(platform.model.reads, >, before)
     }
 
     @Test func theNotificationsOfABatchShareTheirReads() async throws {
@@ -74,7 +74,7 @@ import Testing
             (second, try await platform.type(of: second) { $0.name = "Runner" }),
         ]
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
-        let (name, profile) = (try #require(Username("ada")), Profile(name: "Ada", email: "ada@example.org"))
+        let (name, profile) = (try require(Username("ada")), Profile(name: "Ada", email: "ada@example.org"))
         let user = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         var counts: [Int] = []
         for purchases in [2, 6] {

@@ -113,7 +113,7 @@ import Testing
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "b").refusal, "sold-out")
         try await platform.pass(.seconds(3))
         try await expectEqual(platform.status(of: reserved), .expired)
-        let late = await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "late") }
+        let late = await expectThrows(DomainError.self) { try await platform.pay(reserved, key: "late") }
         expectEqual(late?.code, "hold-expired")
         expectEqual(late?.kind, .gone)
         try await expectEqual(platform.reserve([(type, 2)], at: event, by: UserID(8), key: "c").status, 201)
@@ -129,7 +129,7 @@ import Testing
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
         platform.model.advance(by: .seconds(601))
         try await expectEqual(platform.status(of: reserved), .expired)
-        await #expect(throws: DomainError.self) { try await platform.pay(reserved, key: "late") }
+        await expectThrows(DomainError.self) { try await platform.pay(reserved, key: "late") }
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -163,7 +163,7 @@ import Testing
         let type = try await platform.type(of: event, price: 5)
         let reserved = try await platform.reserve([(type, 1)], at: event, key: "a")
         let id = ReservationID(reserved.ids[0])
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.tickets.reservations.release(id, by: UserID(8))
         }
         for user in [buyer, buyer, TicketPlatform.organizer] {
@@ -297,7 +297,7 @@ import Testing
         ]
         let before = platform.model.contents
         for (event, items, pointer) in drafts {
-            let error = await #expect(throws: DomainError.self) {
+            let error = await expectThrows(DomainError.self) {
                 try await platform.reserve(items, at: event, key: "a")
             }
             expectEqual(error?.faults.first?.pointer, pointer)

@@ -150,7 +150,7 @@ import Testing
             try await expectEqual(search("nobody"), [])
             rows.append(platform.model.rowsRead - before)
         }
-        #expect(rows[0] < 500, "\(rows)")
-        #expect(rows[1] <= rows[0] * 11 / 10, "\(rows)")
+        expectComparison(rows[0], <, 500, "\(rows)")
+        expectComparison(rows[1], <=, rows[0] * 11 / 10, "\(rows)")
     }
 }

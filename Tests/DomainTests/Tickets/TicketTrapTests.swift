@@ -154,7 +154,7 @@ import Testing
 
     @Test func aBuyerIsNotifiedOnce() async throws {
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
-        let name = try #require(Username("ada"))
+        let name = try require(Username("ada"))
         let profile = Profile(name: "Ada", email: "ada@example.org")
         let ada = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         let event = try await platform.event(capacity: 2)

@@ -56,7 +56,7 @@ import Testing
 
     @Test func aMissingSaleTransferIsFound() async throws {
         let scene = try await scene()
-        let sale = try #require(scene.reservation.sale)
+        let sale = try require(scene.reservation.sale)
         platform.model.damage(LedgerKeys.transfer(sale).bytes, nil)
         try await expectEqual(rules(), ["ticket-sale", "side-has-transfer"])
     }

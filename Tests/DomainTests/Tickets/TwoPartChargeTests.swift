@@ -56,7 +56,7 @@ import Testing
     }
 
     private func gift() async throws -> Donation {
-        try #require(try await platform.node.donations.history(of: buyer, PageRequest()).items.first).record
+        try require(try await platform.node.donations.history(of: buyer, PageRequest()).items.first).record
     }
 
     @Test func oneChargePaysBothAndEachIsRefundedAlone() async throws {
@@ -106,9 +106,9 @@ import Testing
     }
 
     @Test func theSumHasALimitAndNeedsLevelFour() async throws {
-        await expectEqual(#expect(throws: DomainError.self) { try await setGift(Money.greatestAmount) }?.kind, .invalid)
+        await expectEqual(expectThrows(DomainError.self) { try await setGift(Money.greatestAmount) }?.kind, .invalid)
         platform.model.level = .realMoney
-        await #expect(throws: DomainError.upgradeNotFinished) { try await setGift(1) }
+        await expectThrows(DomainError.upgradeNotFinished) { try await setGift(1) }
     }
 
     @Test func aPaymentThatComesTooLateIsRefundedInFull() async throws {

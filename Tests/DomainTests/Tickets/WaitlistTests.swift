@@ -53,7 +53,7 @@ import Testing
         try await expectEqual(statuses(first), [.waiting])
         try await expectEqual(statuses(second), [.offered])
         try await expectEqual(statuses(third), [.offered])
-        let offer = try #require(try await platform.tickets.reservations.list(of: second, PageRequest()).items.first)
+        let offer = try require(try await platform.tickets.reservations.list(of: second, PageRequest()).items.first)
         expectEqual(offer.reservation.expires.duration(since: offer.reservation.made), .seconds(86_400))
         try await platform.fund(second)
         let key = TestPlatform.key("pay", second)
@@ -83,7 +83,7 @@ import Testing
         try await platform.workers.drain()
         try await expectEqual(statuses(UserID(11)), [.ended])
         try await expectEqual(statuses(UserID(12)), [.offered])
-        await #expect(throws: DomainError.notFound) {
+        await expectThrows(DomainError.notFound) {
             try await platform.tickets.waitlist.leave(entry, by: UserID(12))
         }
         try await expectEqual(platform.breaches(), [])
@@ -96,14 +96,14 @@ import Testing
         let entry = WaitlistEntryID(try await join(event, type, by: user).ids[0])
         try await platform.tickets.reservations.release(held, by: buyer)
         try await platform.workers.drain()
-        let offer = try #require(try await platform.tickets.reservations.list(of: user, PageRequest()).items.first)
+        let offer = try require(try await platform.tickets.reservations.list(of: user, PageRequest()).items.first)
         let key = TestPlatform.key("pay", user)
         let id = offer.reservation.id
         let paying = try await platform.tickets.reservations.pay(id, fromCard: "tok_late", once: key) { _ in
             RecordedResponse(status: 202, content: [])
         }
         expectEqual(paying.status, 202)
-        let refused = await #expect(throws: DomainError.self) {
+        let refused = await expectThrows(DomainError.self) {
             try await platform.tickets.waitlist.leave(entry, by: user)
         }
         expectEqual(refused?.code, "payment-in-progress")
@@ -151,7 +151,7 @@ import Testing
             RecordedResponse(status: 201, content: [])
         }
         try await platform.workers.drain()
-        let offer = try #require(
+        let offer = try require(
             try await platform.tickets.reservations.list(of: UserID(11), PageRequest()).items.first
         )
         expectEqual(offer.status, .held)

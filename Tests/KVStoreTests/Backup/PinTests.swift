@@ -49,6 +49,6 @@ import Testing
         started.cluster.loop(3).unpin(timestamp) { if case .success = $0 { changes += 1 } }
         started.cluster.run(milliseconds: 3_000)
         expectEqual(changes, 2)
-        #expect(throws: TransactionError.snapshotTooOld) { try started.read([Self.key], at: timestamp) }
+        expectThrows(TransactionError.snapshotTooOld) { try started.read([Self.key], at: timestamp) }
     }
 }

@@ -22,14 +22,14 @@ import Testing
             StoredEntry(.bytes([1]), version: Timestamp(10)), StoredEntry(.counter(-5), version: Timestamp(20)),
         ]
         for node in 1...3 as ClosedRange<UInt64> {
-            _ = try #require(started.commit(Self.draft(), at: node)).get()
+            _ = try require(started.commit(Self.draft(), at: node)).get()
             try expectEqual(started.read([Self.value, Self.counter], at: Self.origin), expected)
         }
         expectEqual(
             started.commit(Self.draft(versions: [10, 21])),
             .failure(.refused(.checkFailed, key: Self.counter))
         )
-        #expect(throws: TransactionError.snapshotTooOld) { try started.read([Self.counter], at: Timestamp(19)) }
+        expectThrows(TransactionError.snapshotTooOld) { try started.read([Self.counter], at: Timestamp(19)) }
 
         let later = try started.committed([.init(key: Self.value, .delete), .init(key: Self.counter, .add(.init(7)))])
         try expectEqual(started.latest(Self.counter), StoredEntry(.counter(2), version: later))
@@ -47,11 +47,11 @@ import Testing
     @Test(arguments: [[10], [10, 20, 30], [0, 20], [10, 31]] as [[UInt64]])
     func versionsThatDoNotFitTheDraftAreInvalid(versions: [UInt64]) {
         let draft = Self.draft(versions: versions)
-        #expect(throws: FieldError.self) { try draft.validate() }
+        expectThrows(FieldError.self) { try draft.validate() }
         var bytes: [UInt8] = []
         draft.write(into: &bytes)
         var reader = FieldReader(bytes)
-        #expect(throws: FieldError.self) { try TransactionDraft(from: &reader) }
+        expectThrows(FieldError.self) { try TransactionDraft(from: &reader) }
     }
 
     @Test func aChangedEncodingIsRejectedOrIsAnotherValidDraft() throws {

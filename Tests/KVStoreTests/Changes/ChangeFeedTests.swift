@@ -13,7 +13,7 @@ struct ChangeFeedTests {
         var world = FeedWorld(seed: seed)
         for _ in 0..<400 { try world.act() }
         try world.finish()
-        #expect(world.answers > 20)
+        expectComparison(world.answers, >, 20)
     }
 
     private let range = KeyRange(bytes("a"), bytes("c"))
@@ -32,7 +32,7 @@ struct ChangeFeedTests {
         )
         expectEqual(feed.watch(4, range, after: 20, until: 100).wakes, [4])
         expectEqual(feed.watch(5, range, after: 22, until: 100).wakes, [])
-        #expect(feed.tidy(at: 99).isEmpty)
+        expectEmpty(feed.tidy(at: 99))
         guard case .release(5)? = feed.tidy(at: 100).only else {
             Issue.record("an expired watch was not released")
             return
@@ -74,11 +74,11 @@ struct ChangeFeedTests {
         }
         _ = feed.handleRequest(2, in: range, after: 10, through: 20, safePoint: 10, at: 0)
         _ = feed.scanned(range, ChangeList(writes: [], through: .max), safePoint: 10)
-        #expect(!feed.isIdle)
+        expect(!feed.isIdle)
         _ = feed.tidy(at: 5_999)
-        #expect(!feed.isIdle)
+        expect(!feed.isIdle)
         _ = feed.tidy(at: 6_000)
-        #expect(feed.isIdle)
+        expect(feed.isIdle)
     }
 }
 

@@ -52,7 +52,7 @@ import Testing
         for after in 0...230 as ClosedRange<UInt64> {
             guard let found = writes(journal, after: after) else { continue }
             expectEqual(found, timestamps.filter { $0 > after })
-            #expect(found.count * 21 <= max(21, limitBytes))
+            expectComparison(found.count * 21, <=, max(21, limitBytes))
         }
         expectEqual(writes(journal, after: 230), [])
     }

@@ -73,13 +73,13 @@ struct ChangeScanTests {
         var request = request(after: 0, limit: ScanLimit(bytes: 150))
         let first = try machine.changes(request)
         expectEqual(first.entries.map(\.key), [bytes("a"), bytes("b")])
-        #expect(!first.isWhole)
+        expect(!first.isWhole)
         expectEqual(first.through, 10)
         request.through = first.through
         request.from = .init(timestamp: 10, key: bytes("b"))
         let second = try machine.changes(request)
         expectEqual(reported(second), ["c=\(value)@10"])
-        #expect(second.isWhole)
+        expect(second.isWhole)
         expectEqual(second.through, 10)
         expectEqual(reported(try machine.changes(self.request(after: 10))), ["b=later@20"])
     }

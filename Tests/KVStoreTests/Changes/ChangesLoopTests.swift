@@ -27,7 +27,7 @@ import Testing
         }
         try meanwhile()
         started.cluster.run(milliseconds: 60_000) { response != nil }
-        return try #require(response)
+        return try require(response)
     }
 
     @Test func writesToSeveralPartitionsAreReportedInOneOrder() throws {
@@ -41,8 +41,8 @@ import Testing
             expectEqual(all.entries.map(\.key), [Self.c, Self.b, Self.a])
             expectEqual(all.entries.map(\.timestamp), [first, second, third])
             expectEqual(all.entries.map(\.entry?.content), [.bytes([1]), .counter(5), nil])
-            #expect(all.isComplete)
-            #expect(all.next > third)
+            expect(all.isComplete)
+            expectComparison(all.next, >, third)
             try expectEqual(changes(started, after: all.next, at: node).get().entries, [])
         }
         // With the smallest pages, commits stay whole and no change is reported early.
@@ -83,7 +83,7 @@ import Testing
         let before = started.cluster.nanoseconds
         let nothing = try changes(started, after: start, wait: .seconds(3)).get()
         expectEqual(nothing.entries, [])
-        #expect(nothing.next > start)
+        expectComparison(nothing.next, >, start)
         #expect((2_900...3_500).contains((started.cluster.nanoseconds - before) / 1_000_000))
         var version: Timestamp?
         let something = try changes(started, after: nothing.next, wait: .seconds(30)) {
@@ -91,7 +91,7 @@ import Testing
             version = try started.committed([.init(key: Self.b, .put([1]))], at: 2)
         }
         try expectEqual(something.get().entries.map(\.timestamp), [version])
-        #expect(started.cluster.nanoseconds - before < 7_000_000_000)
+        expectComparison(started.cluster.nanoseconds - before, <, 7_000_000_000)
         started.cluster.end()
     }
 
@@ -99,9 +99,9 @@ import Testing
         let started = try StartedCluster()
         var cursor = try started.timestamp()
         for round in 0..<4 as Range<UInt8> {
-            let home = try #require(started.cluster.loop(1).routing.partition(of: Self.c))
+            let home = try require(started.cluster.loop(1).routing.partition(of: Self.c))
             let version = try started.committed([.init(key: Self.c, .put([round]))])
-            let leader = try #require(started.cluster.loop(1).store.leader(of: home))
+            let leader = try require(started.cluster.loop(1).store.leader(of: home))
             started.cluster.node(leader.rawValue).kill()
             try started.cluster.node(leader.rawValue).start(TransactionLoopTests.options)
             let reported = try changes(started, after: cursor, at: UInt64(round % 3 + 1)).get()
@@ -128,7 +128,7 @@ import Testing
             $0 + started.cluster.loop($1.rawValue).transactionCounts.changeScans
         }
         // Leadership may move at first, and a new leader has to scan again.
-        #expect(scans <= 3 * started.cluster.loop(1).routing.descriptors.count)
+        expectComparison(scans, <=, 3 * started.cluster.loop(1).routing.descriptors.count)
         started.cluster.end()
     }
 
@@ -159,7 +159,7 @@ import Testing
         requests = 0
         cluster.run(milliseconds: 25_000)
         // Each node renews its watch of each partition every ten seconds.
-        #expect(requests <= 3 * 2 * cluster.loop(1).routing.descriptors.count)
+        expectComparison(requests, <=, 3 * 2 * cluster.loop(1).routing.descriptors.count)
         let version = try started.committed([.init(key: Self.c, .put([1]))])
         cluster.run(milliseconds: 200)
         expectEqual(reported, Array(repeating: version, count: 90))
@@ -231,8 +231,8 @@ import Testing
         let cluster = started.cluster
         for key in [Self.a, Self.b, Self.c] {
             let leaders = cluster.ids.filter { cluster.loop($0.rawValue).view.leads(key) }
-            let home = try #require(cluster.loop(1).routing.partition(of: key))
-            expectEqual(leaders, [try #require(cluster.loop(1).store.leader(of: home))])
+            let home = try require(cluster.loop(1).routing.partition(of: key))
+            expectEqual(leaders, [try require(cluster.loop(1).store.leader(of: home))])
         }
         let before = try started.timestamp()
         cluster.run(milliseconds: 5_000)

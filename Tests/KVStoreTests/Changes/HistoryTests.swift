@@ -42,7 +42,7 @@ struct HistoryTests {
         }
         try meanwhile()
         started.cluster.run(milliseconds: 20_000) { response != nil }
-        return try #require(response).get()
+        return try require(response).get()
     }
 
     @Test func pagesHaveWholeCommitsWithEachWritesOwnValue() throws {
@@ -106,7 +106,7 @@ struct HistoryTests {
                 committedAt = started.cluster.nanoseconds
             }
             expectEqual(changes.entries.count, 1)
-            #expect(started.cluster.nanoseconds - committedAt < 30_000_000)
+            expectComparison(started.cluster.nanoseconds - committedAt, <, 30_000_000)
             cursor = changes.next
         }
         started.cluster.end()
@@ -121,7 +121,7 @@ struct HistoryTests {
         for value in 0..<2 as Range<UInt8> { _ = try started.committed([.init(key: Self.a, .put([value]))]) }
         try expectEqual(history(started, after: start, in: range).entries.count, 2)
         started.cluster.run(milliseconds: 15_000)
-        #expect(throws: TransactionError.snapshotTooOld) { try history(started, after: start, in: range) }
+        expectThrows(TransactionError.snapshotTooOld) { try history(started, after: start, in: range) }
         started.cluster.end()
     }
 
@@ -136,7 +136,7 @@ struct HistoryTests {
             try expectEqual(PartitionRequest(encoded: new.encoded()), new)
             let differences = try zip(old.encoded(), new.encoded()).filter { $0 != $1 }
             try #require(differences.count == 1)
-            #expect(differences[0].1 > 12)
+            expectComparison(differences[0].1, >, 12)
         }
     }
 }

@@ -40,7 +40,7 @@ import Testing
         let fixture = try EngineFixture(.rocks)
         let rows = try fill(fixture.engine)
         try fixture.reopen()
-        let engine = try #require(fixture.engine as? RocksEngine)
+        let engine = try require(fixture.engine as? RocksEngine)
         let (cacheOnly, tables) = (CacheOnlyScope(engine), try engine.tables())
         var random = SeededGenerator(seed: 1)
         var misses = 0
@@ -56,11 +56,11 @@ import Testing
                 let values = (first..<first + 12).compactMap { rows[key($0)] }
                 var hasRow = try isReversed ? iterator.seekToLast() : iterator.seekToFirst()
                 for value in isReversed ? values.reversed() : values {
-                    try #require(hasRow)
+                    try require(hasRow)
                     try #require(iterator.value == value)
                     hasRow = try isReversed ? iterator.previous() : iterator.next()
                 }
-                #expect(!hasRow)
+                expect(!hasRow)
             }
             do {
                 try cacheOnly(read)
@@ -71,6 +71,6 @@ import Testing
                 try cacheOnly(read)
             }
         }
-        #expect(misses > 0)
+        expectComparison(misses, >, 0)
     }
 }

@@ -35,6 +35,6 @@ struct DisjointRangesTests {
             }
             expectEqual(ranges.count, model.count)
         }
-        #expect(foundCount > 100)
+        expectComparison(foundCount, >, 100)
     }
 }

@@ -42,7 +42,7 @@ struct EngineCheckpointTests {
         try fixture.engine.put(letters("a"))
         try fixture.engine.checkpoint(into: fixture.path("copy"))
         try fixture.engine.put(letters("b"))
-        #expect(throws: EngineError.exists(fixture.path("copy"))) {
+        expectThrows(EngineError.exists(fixture.path("copy"))) {
             try fixture.engine.checkpoint(into: fixture.path("copy"))
         }
         try expectEqual(fixture.open(beside: "copy").contents(), letters("a"))

@@ -85,15 +85,15 @@ struct EngineDurabilityTests {
         }
         let engine = fixture.engine
         try engine.close()
-        #expect(throws: EngineError.closed) { try engine.close() }
-        #expect(throws: EngineError.closed) { try engine.put("a", "1") }
-        #expect(throws: EngineError.closed) { try engine.value(of: []) }
-        #expect(throws: EngineError.closed) { try engine.persistedValue(of: []) }
-        #expect(throws: EngineError.closed) { try engine.iterator() }
-        #expect(throws: EngineError.closed) { try engine.snapshot() }
-        #expect(throws: EngineError.closed) { try engine.makeSortedFile() }
-        #expect(throws: EngineError.closed) { try engine.flush() }
-        #expect(throws: EngineError.closed) { try engine.checkpoint(into: fixture.path("copy")) }
+        expectThrows(EngineError.closed) { try engine.close() }
+        expectThrows(EngineError.closed) { try engine.put("a", "1") }
+        expectThrows(EngineError.closed) { try engine.value(of: []) }
+        expectThrows(EngineError.closed) { try engine.persistedValue(of: []) }
+        expectThrows(EngineError.closed) { try engine.iterator() }
+        expectThrows(EngineError.closed) { try engine.snapshot() }
+        expectThrows(EngineError.closed) { try engine.makeSortedFile() }
+        expectThrows(EngineError.closed) { try engine.flush() }
+        expectThrows(EngineError.closed) { try engine.checkpoint(into: fixture.path("copy")) }
         try fixture.openAgain().close()
     }
 
@@ -110,7 +110,7 @@ struct EngineDurabilityTests {
 
     private func expectInUse(_ engine: any Engine, by user: AnyObject) {
         _ = withExtendedLifetime(user) {
-            #expect(throws: EngineError.inUse) { try engine.close() }
+            expectThrows(EngineError.inUse) { try engine.close() }
         }
     }
 }

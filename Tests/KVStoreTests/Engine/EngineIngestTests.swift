@@ -86,11 +86,11 @@ struct EngineIngestTests {
         let engine = try EngineFixture(kind).engine
         let file = try engine.makeSortedFile()
         try file.put(bytes("b"), [])
-        #expect(throws: EngineError.outOfOrder) { try file.put(bytes("b"), []) }
-        #expect(throws: EngineError.outOfOrder) { try file.put(bytes("a"), []) }
+        expectThrows(EngineError.outOfOrder) { try file.put(bytes("b"), []) }
+        expectThrows(EngineError.outOfOrder) { try file.put(bytes("a"), []) }
         let empty = try engine.makeSortedFile()
         try empty.delete(range("a", "a"))
-        #expect(throws: EngineError.emptyFile) { try empty.finish() }
+        expectThrows(EngineError.emptyFile) { try empty.finish() }
         try expectEqual(engine.contents(), [])
     }
 

@@ -57,17 +57,17 @@ struct EngineIteratorTests {
     @Test("An iterator can reverse at every entry", arguments: EngineKind.allCases)
     func turning(kind: EngineKind) throws {
         let iterator = try makeEngine(kind).iterator()
-        try #require(try iterator.seekToFirst())
-        try #require(try iterator.next())
+        try require(try iterator.seekToFirst())
+        try require(try iterator.next())
         expectEqual(iterator.key, bytes("d"))
-        try #require(try iterator.previous())
+        try require(try iterator.previous())
         expectEqual(iterator.key, bytes("b"))
         #expect(try !iterator.previous())
-        try #require(try iterator.seekToLast())
+        try require(try iterator.seekToLast())
         expectEqual(iterator.key, bytes("h"))
         #expect(try !iterator.next())
-        try #require(try iterator.seek(atOrBefore: bytes("e")))
-        try #require(try iterator.next())
+        try require(try iterator.seek(atOrBefore: bytes("e")))
+        try require(try iterator.next())
         expectEqual(iterator.key, bytes("f"))
     }
 
@@ -75,7 +75,7 @@ struct EngineIteratorTests {
     func writesMeanwhile(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
         let iterator = try engine.iterator()
-        try #require(try iterator.seekToFirst())
+        try require(try iterator.seekToFirst())
         try engine.put(letters("ace"))
         try engine.put("d", "changed")
         try engine.delete(range("f", "z"))

@@ -77,7 +77,7 @@ private struct ModelRun {
 
     private mutating func recover() throws {
         let number = RandomHistory.number(in: try fixture.engine.value(of: RandomHistory.indexKey))
-        let survivor = try #require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
+        let survivor = try require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
         try expectEqual(fixture.engine.contents(), survivor.contents())
         // The steps that were lost are not repeated; the new ones have numbers of their own.
         versions = [survivor]
@@ -167,7 +167,7 @@ private struct ModelRun {
         let number = RandomHistory.number(in: try fixture.engine.persistedValue(of: RandomHistory.indexKey))
         let value = try fixture.engine.persistedValue(of: key)
         let again = RandomHistory.number(in: try fixture.engine.persistedValue(of: RandomHistory.indexKey))
-        let model = try #require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
+        let model = try require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
         if number == again { expectEqual(value, model.entries[key]) }
         promise(upTo: number)
     }

@@ -35,9 +35,9 @@ struct EngineSnapshotTests {
         let iterator = try engine.snapshot().iterator()
         try engine.delete(range("a", "z"))
         try engine.flush()
-        try #require(try iterator.seekToLast())
+        try require(try iterator.seekToLast())
         expectEqual(iterator.key, bytes("b"))
-        try #require(try iterator.previous())
+        try require(try iterator.previous())
         expectEqual(iterator.value, bytes("a"))
     }
 

@@ -94,14 +94,14 @@ struct EngineWriteTests {
         let tooLong = longestKey + [7]
         let limit = EngineLimits.keyBytes
         let refusal = EngineError.limitExceeded(what: "key", bytes: limit + 1, limitBytes: limit)
-        #expect(throws: refusal) { try engine.put([Pair("a", "1"), Pair(tooLong, [1])]) }
-        #expect(throws: refusal) { try engine.delete(KeyRange([], tooLong)) }
-        #expect(throws: refusal) { try engine.makeSortedFile().put(tooLong, []) }
-        #expect(throws: refusal) { try engine.makeSortedFile().delete(KeyRange([], tooLong)) }
+        expectThrows(refusal) { try engine.put([Pair("a", "1"), Pair(tooLong, [1])]) }
+        expectThrows(refusal) { try engine.delete(KeyRange([], tooLong)) }
+        expectThrows(refusal) { try engine.makeSortedFile().put(tooLong, []) }
+        expectThrows(refusal) { try engine.makeSortedFile().delete(KeyRange([], tooLong)) }
 
         let valueLimit = EngineLimits.valueBytes
         let huge = [UInt8](repeating: 0, count: valueLimit + 1)
-        #expect(throws: EngineError.limitExceeded(what: "value", bytes: valueLimit + 1, limitBytes: valueLimit)) {
+        expectThrows(EngineError.limitExceeded(what: "value", bytes: valueLimit + 1, limitBytes: valueLimit)) {
             try engine.put([Pair(bytes("a"), huge)])
         }
         try expectEqual(engine.contents(), [Pair(longestKey, [1])])

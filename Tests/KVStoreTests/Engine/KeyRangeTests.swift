@@ -25,7 +25,7 @@ struct KeyRangeTests {
         #expect(range.contains([1, 255, 255]))
         #expect(!range.contains([2]))
         #expect(!range.contains([0, 255]))
-        #expect(!range.isEmpty)
+        expect(!range.isEmpty)
         #expect(KeyRange([1], [1]).isEmpty)
         #expect(!KeyRange([1], [1]).contains([1]))
     }

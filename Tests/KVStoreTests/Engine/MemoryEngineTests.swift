@@ -36,9 +36,9 @@ struct MemoryEngineTests {
         let next = try MemoryEngine(disk, directory: "data")
         try expectEqual(snapshot?.contents(), letters("a"))
         snapshot = nil
-        #expect(throws: EngineError.locked("data")) { try MemoryEngine(disk, directory: "data") }
-        #expect(throws: EngineError.closed) { try engine.put(letters("b")) }
-        #expect(throws: EngineError.closed) { try engine.flush() }
+        expectThrows(EngineError.locked("data")) { try MemoryEngine(disk, directory: "data") }
+        expectThrows(EngineError.closed) { try engine.put(letters("b")) }
+        expectThrows(EngineError.closed) { try engine.flush() }
         try expectEqual(next.contents(), [])
     }
 

@@ -148,7 +148,7 @@ struct MemtableTests {
             table.add(batch)
             model[place] = .value(value)
         }
-        #expect(table.rows.runs.count > 1)
+        expectComparison(table.rows.runs.count, >, 1)
         check(table, keys, model)
         checkMerged(table.rows, keys, model)
     }

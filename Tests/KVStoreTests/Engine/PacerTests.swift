@@ -54,7 +54,7 @@ struct PacerTests {
         while !pacer.isUrgent {}
         try expectEqual(finishTable(with: "c"), 1)
         waiter.join()
-        #expect(!pacer.isUrgent)
+        expect(!pacer.isUrgent)
     }
 
     @Test("An ingestion does not wait for compactions, even behind a flush that does")
@@ -104,9 +104,9 @@ struct PacerTests {
         }
         for _ in 0..<12 { try addFile() }
         gate.awaitOne()
-        #expect(!pacer.isUrgent)
+        expect(!pacer.isUrgent)
         for _ in 0..<6 { try addFile() }
-        #expect(pacer.isUrgent)
+        expect(pacer.isUrgent)
         gate.open()
         while pacer.isUrgent { try addFile() }
         try expectEqual(engine.text("latest"), "\(files)")

@@ -39,7 +39,7 @@ struct RocksDamageTests {
                 var results: [AnyHashable] = []
                 let isFinished = try unlessCorrupt { try reader.read(engine, into: &results) } != nil
                 let isCorrect = isFinished ? results == whole : whole.starts(with: results)
-                #expect(isCorrect, "\(reader), \(comment)")
+                expect(isCorrect, "\(reader), \(comment)")
             }
             try engine.close()
         }
@@ -65,7 +65,7 @@ struct RocksDamageTests {
             }
             if Directory.exists(table.path) { try intact.write(to: URL(filePath: table.path)) }
             let isWhole = try RocksEngine(options).contents(rows) == layout.contents
-            #expect(isWhole, "\(comment)")
+            expect(isWhole, "\(comment)")
         }
     }
 
@@ -77,7 +77,7 @@ struct RocksDamageTests {
             try table.verify { _ in true }
             try damage.apply(to: table.path)
             let isAccepted = try unlessCorrupt { try table.verify { _ in true } } != nil
-            #expect(!isAccepted, "\(comment)")
+            expect(!isAccepted, "\(comment)")
         }
         #expect(names.isSuperset(of: ["rocksdb.range_del", "filter partition", "index partition"]))
     }
@@ -86,11 +86,11 @@ struct RocksDamageTests {
     func missingTable() throws {
         let layout = try LayeredTables(.rangeTombstones)
         let engine = try RocksEngine(LayeredTables.options(layout.directory))
-        try FileManager.default.removeItem(atPath: try #require(layout.tables.last).path)
+        try FileManager.default.removeItem(atPath: try require(layout.tables.last).path)
         let iterator = try engine.iterator(over: rows)
         #expect(try iterator.seekToFirst())
-        #expect(throws: EngineError.self) { while try iterator.next() {} }
-        #expect(throws: EngineError.self) { try iterator.seekToFirst() }
+        expectThrows(EngineError.self) { while try iterator.next() {} }
+        expectThrows(EngineError.self) { try iterator.seekToFirst() }
     }
 
     /// With few descriptors, tables are opened in the middle of a scan. With many, they stay open.

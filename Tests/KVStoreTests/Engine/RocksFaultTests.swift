@@ -15,7 +15,7 @@ struct RocksFaultTests {
         try fixture.engine.close()
         let directory = fixture.path("data")
         let tables = try FileManager.default.contentsOfDirectory(atPath: directory).filter { $0.hasSuffix(".sst") }
-        #expect(!tables.isEmpty)
+        expect(!tables.isEmpty)
         for table in tables.map({ URL(filePath: "\(directory)/\($0)") }) {
             var content = try Data(contentsOf: table)
             content[5] ^= 1
@@ -54,13 +54,13 @@ struct RocksFaultTests {
                 taken.append(pair)
             }
         }
-        #expect(taken.count < maximum)
+        expectComparison(taken.count, <, maximum)
         let snapshot = try fixture.engine.snapshot()
         for reader in [fixture.engine, snapshot] as [any EngineReader] {
             try expectEqual(reader.contents(), taken)
             try expectEqual(reader.reversedContents(), taken.reversed())
             try expectEqual(reader.contents(range("k100003", "k100005")), Array(taken[3..<5]))
-            let last = try #require(taken.last)
+            let last = try require(taken.last)
             try expectEqual(reader.value(of: last.key), last.value)
         }
     }

@@ -45,7 +45,7 @@ struct RocksFlushTests {
             gate.awaitOne()
             try advance(4)
             let number = RandomHistory.number(in: try engine.persistedValue(of: RandomHistory.indexKey))
-            #expect(number < history.number)
+            expectComparison(number, <, history.number)
             gate.letOneThrough()
         }
         gate.open()
@@ -90,7 +90,7 @@ struct RocksFlushTests {
                 do { try engine.flush() } catch EngineError.noSpace {}
             }
         }
-        #expect(refusals > 0)
+        expectComparison(refusals, >, 0)
         isFull.store(false, ordering: .relaxed)
         try engine.flush()
         try expectEqual(engine.contents(), model.contents())
@@ -106,8 +106,8 @@ struct RocksFlushTests {
             if isFull.load(ordering: .relaxed) { throw .noSpace("full") }
         }
         try engine.put("a", "1")
-        #expect(throws: EngineError.noSpace("full")) { try engine.flush() }
-        #expect(throws: EngineError.noSpace("full")) { try engine.put("a", "2") }
+        expectThrows(EngineError.noSpace("full")) { try engine.flush() }
+        expectThrows(EngineError.noSpace("full")) { try engine.put("a", "2") }
         isFull.store(false, ordering: .relaxed)
         while try engine.persistedText("a") == nil {}
         while (try? engine.put("a", "3")) == nil {}
@@ -121,9 +121,9 @@ struct RocksFlushTests {
             if isFull.load(ordering: .relaxed) { throw .noSpace("full") }
         }
         try engine.put("a", "1")
-        #expect(throws: EngineError.noSpace("full")) { try engine.flush() }
+        expectThrows(EngineError.noSpace("full")) { try engine.flush() }
         let snapshot = try engine.snapshot()
-        #expect(throws: EngineError.inUse) { try engine.close() }
+        expectThrows(EngineError.inUse) { try engine.close() }
         try expectEqual(snapshot.text("a"), "1")
         isFull.store(false, ordering: .relaxed)
         try engine.flush()

@@ -1,5 +1,6 @@
 import Glibc
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -84,11 +85,11 @@ private enum SmallDisk {
     static func mount(at path: String, megabytes: Int) throws {
         // Swift's Glibc module does not export `unshare`.
         typealias Unshare = @convention(c) (Int32) -> Int32
-        let unshare = unsafeBitCast(try #require(dlsym(nil, "unshare")), to: Unshare.self)
+        let unshare = unsafeBitCast(try require(dlsym(nil, "unshare")), to: Unshare.self)
         let newMounts: Int32 = 0x20000
         try #require(unshare(newMounts) == 0)
-        try #require(run(["mount", "--make-rprivate", "/"]))
-        try #require(run(["mount", "-t", "tmpfs", "-o", "size=\(megabytes)m", "none", path]))
+        try require(run(["mount", "--make-rprivate", "/"]))
+        try require(run(["mount", "-t", "tmpfs", "-o", "size=\(megabytes)m", "none", path]))
     }
 
     static func fill(_ path: String, megabytes: Int) throws {

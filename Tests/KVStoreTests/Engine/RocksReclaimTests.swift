@@ -40,6 +40,6 @@ struct RocksReclaimTests {
         try engine.reclaim(range)
         try engine.reclaim(KeyRange([2], [3]))
         try engine.close()
-        #expect(throws: EngineError.closed) { try engine.reclaim(range) }
+        expectThrows(EngineError.closed) { try engine.reclaim(range) }
     }
 }

@@ -49,7 +49,7 @@ struct SortedTreeTests {
         expectEqual(ascending.count, 10_000)
         expectEqual(descending.count, 10_000)
         ascending.delete(KeyRange([0], [38]))
-        #expect(ascending.isBalanced)
+        expect(ascending.isBalanced)
         expectEqual(ascending.count, 10_000 - 38 * 256)
     }
 
@@ -66,7 +66,7 @@ struct SortedTreeTests {
     }
 
     private func expectContents(_ tree: SortedTree, _ model: [[UInt8]: [UInt8]]) {
-        #expect(tree.isBalanced)
+        expect(tree.isBalanced)
         expectEqual(tree.count, model.count)
         let keys = model.keys.sorted { $0.lexicographicallyPrecedes($1) }
         expectEqual((0..<tree.count).map { tree[rank: $0].key }, keys)

@@ -30,8 +30,8 @@ import Testing
         options.raft.entryCacheBytes = 4_000
         let trio = try StoreTrio(options)
         try trio.live(300)
-        let leader = try #require(trio.leader)
-        let follower = try #require(trio.nodes.first { $0.id != leader.id })
+        let leader = try require(trio.leader)
+        let follower = try require(trio.nodes.first { $0.id != leader.id })
         let before = trio.applied(follower)
         follower.engine?.writeBacklog = WriteBacklog(buffers: .full)
         for number in UInt64(1)...40 {
@@ -39,7 +39,7 @@ import Testing
             try leader.store?.submit(write, to: partition, token: RequestToken(number))
             try trio.live(2)
         }
-        let core = try #require(follower.store?.replicas[partition]?.core)
+        let core = try require(follower.store?.replicas[partition]?.core)
         expectEqual(trio.applied(follower), before)
         expectComparison(core.cachedBytes, <=, 4_000)
         follower.engine?.writeBacklog = WriteBacklog()

@@ -36,7 +36,7 @@ struct WriteBatchTests {
     func removeAll() throws {
         var batch = WriteBatch()
         batch.put([UInt8](repeating: 0, count: EngineLimits.keyBytes + 1), [])
-        #expect(throws: EngineError.self) { try batch.checkLimits() }
+        expectThrows(EngineError.self) { try batch.checkLimits() }
         batch.removeAll()
         try batch.checkLimits()
         #expect(batch.isEmpty)

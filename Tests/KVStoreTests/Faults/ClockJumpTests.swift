@@ -11,7 +11,7 @@ import Testing
     /// Confirms the true time through a node that is not the oracle.
     private func confirm(_ nodes: FaultCluster) throws -> AdminOutcome {
         let now = nodes.cluster.milliseconds
-        let loop = try #require(nodes.loops.first { $0.store.leader(of: StoreLoop.metaPartition) != $0.node })
+        let loop = try require(nodes.loops.first { $0.store.leader(of: StoreLoop.metaPartition) != $0.node })
         return try nodes.ask {
             loop.orderClockConfirmation(within: now - 3_600_000...now + 3_600_000, timeoutTicks: 300, reply: $0)
         }
@@ -67,7 +67,7 @@ import Testing
     @Test func aStepPastABackupIsDurableAndFallsBackToTheClocks() throws {
         let nodes = try FaultCluster()
         let now = try nodes.timestamp().get()
-        let loop = try #require(nodes.loops.first { $0.store.leader(of: StoreLoop.metaPartition) != $0.node })
+        let loop = try require(nodes.loops.first { $0.store.leader(of: StoreLoop.metaPartition) != $0.node })
         func step(by duration: Duration) throws -> AdminOutcome {
             try nodes.ask { loop.orderTimeStep(past: now.advanced(by: duration), timeoutTicks: 300, reply: $0) }
         }
@@ -90,9 +90,9 @@ import Testing
         let nodes = try FaultCluster()
         nodes.setClocks(of: [2], wrongBy: Self.day * 730)
         nodes.run(seconds: 2)
-        let report = try #require(nodes.loops[0].clockReport)
+        let report = try require(nodes.loops[0].clockReport)
         expectEqual(report.clocks.map { ($0.skew + 60_000) / 86_400_000 }, [0, 730, 0])
-        #expect(!report.needsConfirmation)
+        expect(!report.needsConfirmation)
     }
 
     @Test func recordsOutliveAConfirmedStep() throws {
@@ -119,7 +119,7 @@ import Testing
         try expectEqual(NodeRequest(encoded: request.encoded), request)
         let step = NodeRequest.stepTime(past: Timestamp(1 << 58))
         try expectEqual(NodeRequest(encoded: step.encoded), step)
-        #expect(throws: FieldError.self) { try NodeRequest(encoded: [1, 6, 9, 8]) }
+        expectThrows(FieldError.self) { try NodeRequest(encoded: [1, 6, 9, 8]) }
         let state = NodeResponse.state(NodeState(shedsWrites: true, isReserveSpent: true, clockSkew: -77))
         try expectEqual(NodeResponse(encoded: state.encoded), state)
     }

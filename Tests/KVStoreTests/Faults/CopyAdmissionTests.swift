@@ -63,7 +63,7 @@ import Testing
         leave(kibibytes: kibibytes)
         let start = nodes.cluster.milliseconds
         for node in UInt64(1)...3 { try expectEqual(nodes.commit(deletes, at: node), .diskFull) }
-        #expect(nodes.cluster.milliseconds - start < 200)
+        expectComparison(nodes.cluster.milliseconds - start, <, 200)
         try expectNil(nodes.commit(Array(deletes.prefix(fitting))))
     }
 
@@ -111,7 +111,7 @@ import Testing
     @Test func aShortFollowerThatMissesAPollStillCounts() throws {
         leave(kibibytes: 1_000, on: [3])
         let (loop, follower) = (nodes.loops[0], nodes.loops[2].node)
-        let allowedBytes = try #require(loop.copySpace(of: follower)).allowedBytes
+        let allowedBytes = try require(loop.copySpace(of: follower)).allowedBytes
         loop.placement.note(nil, of: follower, at: loop.ticks)
         expectEqual(loop.copySpace(of: follower)?.allowedBytes, allowedBytes)
         expectEqual(loop.unmeasuredCopyShare, 0)
@@ -165,7 +165,7 @@ import Testing
         func chargeCopies() {
             let left = start.kibibytes << 10 - (nodes.loops.map(\.store.retainedBytes).max() ?? 0)
             if left == freeBytes { return }
-            if left < freeBytes { #expect(left > nodes.loops[0].options.spentDiskBytes - excessBytes) }
+            if left < freeBytes { expectComparison(left, >, nodes.loops[0].options.spentDiskBytes - excessBytes) }
             freeBytes = left
             nodes.leave(freeBytes)
         }
@@ -179,7 +179,7 @@ import Testing
             nodes.leave(freeBytes)
             nodes.run(seconds: 1)
         }
-        #expect(batches.isEmpty)
+        expectEmpty(batches)
         nodes.run(seconds: 12)
         for key in FaultCluster.keys {
             try expectEqual(nodes.rows(PartitionKeys.Space.current, near: key), 0)

@@ -16,7 +16,7 @@ import Testing
     }
 
     private func lastIndex(on node: UInt64, _ nodes: FaultCluster) throws -> LogIndex {
-        try #require(nodes.cluster.loop(node).store.status(of: nodes.partition(of: key))).last.index
+        try require(nodes.cluster.loop(node).store.status(of: nodes.partition(of: key))).last.index
     }
 
     private func clusterWithFirstDiskSpent() throws -> FaultCluster {
@@ -31,25 +31,29 @@ import Testing
         let root = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
         let path = (root + ["docs/operating/troubleshooting.md"]).joined(separator: "/")
         let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
-        let row = try #require(lines.first { $0.hasPrefix("| `\(level)` | \(level.rawValue) |") })
+        let row = try require(lines.first { $0.hasPrefix("| `\(level)` | \(level.rawValue) |") })
         if level == .ample || level == .collecting { return }
         let words = row.split(separator: "|")[2].split(separator: " ")
         let compactionBytes = 100 << 20
-        let threshold = try #require(Int(words[1])) << 20 + (words.last == "*C*" ? compactionBytes : 0)
+        let threshold = try require(Int(words[1])) << 20 + (words.last == "*C*" ? compactionBytes : 0)
         expectEqual(DiskLevel(freeBytes: threshold - 1, compactionBytes: compactionBytes, StoreLoopOptions()), level)
-        #expect(DiskLevel(freeBytes: threshold, compactionBytes: compactionBytes, StoreLoopOptions()) < level)
+        expectComparison(
+            DiskLevel(freeBytes: threshold, compactionBytes: compactionBytes, StoreLoopOptions()),
+            <,
+            level
+        )
     }
 
     @Test func oneFillingDiskIsKnownToAllAndRefusesNothing() throws {
         let nodes = try FaultCluster()
-        let filling = try #require(nodes.loops[0].leader(of: nodes.partition(of: key)))
+        let filling = try require(nodes.loops[0].leader(of: nodes.partition(of: key)))
         let steps: [(kibibytes: Int, level: DiskLevel)] = [
             (7_000, .low), (3_000, .tight), (1_000, .reserve), (600, .spent), (200, .full), (20_000, .ample),
         ]
         for step in steps {
             nodes.leave(step.kibibytes << 10, on: [filling.rawValue])
             // The writes meet the leader at the moment at which it begins to hand over.
-            try #require(
+            try require(
                 nodes.cluster.run(milliseconds: 3_000) {
                     nodes.cluster.loop(filling.rawValue).store.diskLevel == step.level
                 }
@@ -120,7 +124,7 @@ import Testing
                     if case .success = $0 { committed += 1 }
                 }
             }
-            try #require(nodes.cluster.run(milliseconds: 10_000) { finished == goal })
+            try require(nodes.cluster.run(milliseconds: 10_000) { finished == goal })
         }
         expectEqual(committed, finished)
     }

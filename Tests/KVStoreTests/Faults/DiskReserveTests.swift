@@ -96,7 +96,7 @@ import Testing
         expectEqual(engines.map(\.reclaimed), Array(repeating: [range, range], count: 3))
         try expectEqual(nodes.rows(PartitionKeys.Space.current, near: keys[0]), 0)
         for loop in nodes.loops {
-            expectComparison(try #require(loop.store.status(of: partition)).base.index, >, LogIndex(4))
+            expectComparison(try require(loop.store.status(of: partition)).base.index, >, LogIndex(4))
         }
     }
 
@@ -113,7 +113,7 @@ import Testing
         nodes.run(seconds: 12)
         let history = PartitionKeys(try nodes.partition(of: keys[0])).all(PartitionKeys.Space.history)
         for id in nodes.cluster.ids {
-            let ranges = try #require(nodes.cluster.node(id.rawValue).failing).reclaimed
+            let ranges = try require(nodes.cluster.node(id.rawValue).failing).reclaimed
             expectEqual(ranges.count, compactions)
             expect(ranges.allSatisfy { history.contains($0.lower) && history.contains($0.upper) })
         }
@@ -144,7 +144,7 @@ import Testing
             try expectEqual(nodes.commit(deletes, at: node), .diskFull)
             if !isStuck { try expectEqual(nodes.timestamp(at: node), .failure(.diskFull)) }
         }
-        #expect(nodes.cluster.milliseconds - start < 200)
+        expectComparison(nodes.cluster.milliseconds - start, <, 200)
         nodes.leave(nil)
         nodes.run(seconds: 5)
         try expectNil(nodes.commit(puts))

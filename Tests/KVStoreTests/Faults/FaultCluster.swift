@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -40,7 +41,7 @@ final class FaultCluster {
                     && loop.store.partitions.allSatisfy { loop.store.leader(of: $0) != nil }
             }
         }
-        try #require(isReady)
+        try require(isReady)
         run(seconds: 2)
     }
 
@@ -71,7 +72,7 @@ final class FaultCluster {
         var answer: Value?
         request { answer = $0 }
         cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer)
+        return try require(answer)
     }
 
     /// Returns the error, or nil if the changes were committed.
@@ -96,11 +97,11 @@ final class FaultCluster {
         get throws { (Int64(try timestamp().get().milliseconds) - Int64(cluster.milliseconds)) / 1_000 }
     }
 
-    func partition(of key: [UInt8]) throws -> PartitionID { try #require(loops[0].routing.partition(of: key)) }
+    func partition(of key: [UInt8]) throws -> PartitionID { try require(loops[0].routing.partition(of: key)) }
 
     /// Counts the rows that node 1 has in one space of a key's partition.
     func rows(_ space: UInt8, near key: [UInt8]) throws -> Int {
-        let machine = try #require(loops[0].store.machine(of: try partition(of: key)))
+        let machine = try require(loops[0].store.machine(of: try partition(of: key)))
         let rows = try machine.engine.iterator(over: machine.keys.all(space))
         var count = 0
         var hasRow = try rows.seekToFirst()

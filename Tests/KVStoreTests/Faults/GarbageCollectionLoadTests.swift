@@ -58,7 +58,7 @@ import Testing
             }
             longest = max(longest, waiting)
         }
-        #expect(longest < 5 * 6_000 * perTick)
+        expectComparison(longest, <, 5 * 6_000 * perTick)
     }
 
     // MARK: Passes
@@ -81,7 +81,7 @@ import Testing
         try machine.step(collect(40, from: cursor(.versions), limit: 5))
         try expectEqual([rows(5, fixture), rows(6, fixture)], [0, 16])
         expectNil(machine.facts.sweep)
-        let stored = try #require(try open(fixture.engine).facts.recordSweep)
+        let stored = try require(try open(fixture.engine).facts.recordSweep)
         try machine.step(collect(40, from: stored))
         try expectEqual(rows(6, fixture), 0)
         expectNil(machine.facts.recordSweep)
@@ -115,7 +115,7 @@ import Testing
         if !isDeletedLate { try machine.step(once(at: 20, draft(.delete("a")))) }
         try machine.step(collect(25, from: cursor(.versions), limit: 2))
         if isDeletedLate { try machine.step(once(at: 30, draft(.delete("a")))) }
-        try machine.step(collect(35, from: try #require(machine.facts.sweep)))
+        try machine.step(collect(35, from: try require(machine.facts.sweep)))
         // A version that was added behind the cursor must not be uncovered.
         try expectEqual([rows(4, fixture), rows(5, fixture)], isDeletedLate ? [1, 1] : [0, 0])
         try expectNil(machine.at(35, "a"))
@@ -133,6 +133,6 @@ import Testing
             expectEqual(cursor.encoded, key + [0, 1] + rest)
             accepted += 1
         }
-        #expect(accepted > 100)
+        expectComparison(accepted, >, 100)
     }
 }

@@ -8,9 +8,9 @@ import Testing
 /// Without faults, the real and the simulated disk meet the same contract.
 @Suite struct DiskTests {
     private func exercise(_ directory: any DiskDirectory) throws {
-        #expect(throws: DiskError.notFound(name: "a")) { try directory.open("a") }
+        expectThrows(DiskError.notFound(name: "a")) { try directory.open("a") }
         let file = try directory.create("a")
-        #expect(throws: DiskError.alreadyExists(name: "a")) { try directory.create("a") }
+        expectThrows(DiskError.alreadyExists(name: "a")) { try directory.create("a") }
         try file.preallocate(4096)
         try expectEqual(file.size(), 4096)
         try file.write([1, 2, 3], at: 1000)
@@ -29,18 +29,18 @@ import Testing
         try expectEqual(directory.list(), ["c"])
         try expectEqual(directory.open("c").size(), 1011)
         try directory.remove("c")
-        #expect(throws: DiskError.notFound(name: "c")) { try directory.remove("c") }
+        expectThrows(DiskError.notFound(name: "c")) { try directory.remove("c") }
         try expectEqual(file.size(), 1011)
         let long = (0..<100_000).map { UInt8(truncatingIfNeeded: $0 / 7) }
         try file.write(long, at: 700)
         try expectEqual(file.read(200_000, at: 700), long)
         try expectComparison(directory.freeBytes(), >, 0)
         var lock: (any DiskLock)? = try directory.lock()
-        #expect(throws: DiskError.locked) { try directory.lock() }
+        expectThrows(DiskError.locked) { try directory.lock() }
         _ = lock
         lock = nil
         lock = try directory.lock()
-        #expect(lock != nil)
+        expect(lock != nil)
     }
 
     @Test func theSimulatedDisk() throws { try exercise(SimulatedDisk(seed: 1).directory("d")) }
@@ -78,7 +78,7 @@ import Testing
             _ = try log.reclaim(maxBytes: 1 << 20)
             try log.close()
             let (again, recovery) = try WriteAheadLog.open(in: try PosixDirectory(path: path), options: .small)
-            #expect(recovery.damage.isEmpty)
+            expectEmpty(recovery.damage)
             try expectEqual(LogModel(recovery, again), model)
         }
     }
@@ -94,7 +94,7 @@ import Testing
         disk.losePower(.nothing)
         expectEqual(disk.fileNames("d"), ["kept"])
         expectEqual(disk.contents("d", "kept"), [1, 1])
-        #expect(throws: DiskError.poweredOff) { try file.size() }
+        expectThrows(DiskError.poweredOff) { try file.size() }
     }
 
     @Test func aLaterSyncDoesNotRepairAFailedOne() throws {
@@ -105,7 +105,7 @@ import Testing
         try file.synchronize()
         try file.write([7], at: 0)
         disk.failSynchronization()
-        #expect(throws: DiskError.synchronization(code: 5)) { try file.synchronize() }
+        expectThrows(DiskError.synchronization(code: 5)) { try file.synchronize() }
         try file.synchronize()
         try expectEqual(file.read(1, at: 0), [7])
         disk.losePower(.nothing)
@@ -123,7 +123,7 @@ import Testing
 
     private func withTemporaryDirectory(_ body: (String) throws -> Void) throws {
         var template = Array("/tmp/gala-log-XXXXXX".utf8CString)
-        let path = try #require(mkdtemp(&template).map { String(cString: $0) })
+        let path = try require(mkdtemp(&template).map { String(cString: $0) })
         defer {
             if let directory = try? PosixDirectory(path: path) {
                 for name in (try? directory.list()) ?? [] { try? directory.remove(name) }

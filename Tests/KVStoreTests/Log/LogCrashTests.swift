@@ -47,13 +47,13 @@ import Testing
         var dryRecords = RecordGenerator(seed: 5)
         try dryRun.start()
         try work(dryRun, &dryRecords, steps: 90)
-        #expect(dryRun.disk.operations > 100)
+        expectComparison(dryRun.disk.operations, >, 100)
 
         for operation in 1...dryRun.disk.operations {
             let harness = LogHarness(seed: UInt64(operation))
             var records = RecordGenerator(seed: 5)
             harness.disk.powerFails(atOperation: operation)
-            let error = #expect(throws: LogError.self) {
+            let error = expectThrows(LogError.self) {
                 try harness.start()
                 try work(harness, &records, steps: 90)
             }
@@ -74,13 +74,13 @@ import Testing
         var dryRecords = RecordGenerator(seed: 5)
         try dryRun.start()
         try work(dryRun, &dryRecords, steps: 200)
-        #expect((dryRun.log?.segmentCount ?? 0) > 1)
+        expectComparison((dryRun.log?.segmentCount ?? 0), >, 1)
 
         for operation in 1...dryRun.disk.operations {
             let harness = LogHarness(seed: UInt64(operation))
             var records = RecordGenerator(seed: 5)
             harness.disk.powerFails(atOperation: operation)
-            #expect(throws: LogError.disk(.poweredOff)) {
+            expectThrows(LogError.disk(.poweredOff)) {
                 try harness.start()
                 try work(harness, &records, steps: 200)
             }
@@ -106,7 +106,7 @@ import Testing
             harness.disk.liesAboutSynchronization = false
             if (try? harness.start()) == nil { losses += 1 }
         }
-        #expect(losses >= 10)
+        expectComparison(losses, >=, 10)
     }
 
     @Test(arguments: 0..<40)
@@ -128,9 +128,9 @@ import Testing
         let failure = LogError.disk(.synchronization(code: 5))
         try #require(stopped == failure)
         let record = LogRecord.create(PartitionID(99))
-        #expect(throws: failure) { try harness.log?.append(record) }
-        #expect(throws: failure) { try harness.log?.sync() }
-        #expect(throws: failure) { try harness.log?.read(PartitionID(1), from: LogIndex(1), maxBytes: 1) }
+        expectThrows(failure) { try harness.log?.append(record) }
+        expectThrows(failure) { try harness.log?.sync() }
+        expectThrows(failure) { try harness.log?.read(PartitionID(1), from: LogIndex(1), maxBytes: 1) }
 
         // The page cache still shows data that the failed sync did not persist. Recovery must not trust it.
         harness.kill()

@@ -108,7 +108,7 @@ import Testing
                 let verdict = try examine(disk, sample.truth)
                 if verdict == .reportedUnknown {
                     // The only offset that may have held a whole one-sector batch, unless the log was closed there.
-                    #expect(!closed)
+                    expect(!closed)
                     expectEqual(name, sample.newest)
                     expectEqual(offset / 512, sample.end / 512)
                 }
@@ -117,7 +117,7 @@ import Testing
         }
         expectEqual(silent(verdicts), [])
         expectEqual(count(verdicts, .refused), 0)
-        #expect(count(verdicts, .reportedExactly) > verdicts.count / 10)
+        expectComparison(count(verdicts, .reportedExactly), >, verdicts.count / 10)
     }
 
     @Test func aFlippedByteInTheLastBatchIsNotATornTail() throws {
@@ -127,8 +127,8 @@ import Testing
             if wiped {
                 sample.disk.shorten(LogHarness.path, sample.names.last { $0.hasSuffix("ledger") } ?? "", to: 512)
             }
-            let contents = try #require(sample.disk.contents(LogHarness.path, sample.newest))
-            let lastUsed = try #require(contents.lastIndex { $0 != 0 })
+            let contents = try require(sample.disk.contents(LogHarness.path, sample.newest))
+            let lastUsed = try require(contents.lastIndex { $0 != 0 })
             let last = lastUsed / 512 * 512
             for offset in last..<last + 512 {
                 let disk = sample.disk.copy(seed: 1)
@@ -141,8 +141,8 @@ import Testing
 
     @Test func theNextBatchAttestsWithoutTheManifest() throws {
         let sample = try SampleLog()
-        let name = try #require(sample.names.last { $0.hasSuffix(".ledger") })
-        let ledger = try #require(sample.disk.contents(LogHarness.path, name))
+        let name = try require(sample.names.last { $0.hasSuffix(".ledger") })
+        let ledger = try require(sample.disk.contents(LogHarness.path, name))
         let rosterEnd = ledger.withUnsafeBytes { raw in
             var reader = ByteReader(UnsafeRawBufferPointer(rebasing: raw[512...]))
             _ = ManifestRecord.next(&reader, seed: ManifestRecord.seed(identity: 77, segment: 2))
@@ -158,13 +158,13 @@ import Testing
             #expect(verdict == .reportedExactly || verdict == .reportedHarmless)
             if verdict == .reportedExactly { exact += 1 }
         }
-        #expect(exact > 10)
+        expectComparison(exact, >, 10)
     }
 
     @Test func theManifestRevealsALostLastBatch() throws {
         let sample = try SampleLog()
-        let contents = try #require(sample.disk.contents(LogHarness.path, sample.newest))
-        let last = try #require(contents.lastIndex { $0 != 0 }) / 512 * 512
+        let contents = try require(sample.disk.contents(LogHarness.path, sample.newest))
+        let last = try require(contents.lastIndex { $0 != 0 }) / 512 * 512
         sample.disk.overwrite(LogHarness.path, sample.newest, at: last, with: [UInt8](repeating: 0, count: 512))
         try expectEqual(examine(sample.disk, sample.truth), .reportedExactly)
     }
@@ -177,7 +177,7 @@ import Testing
         }
         let opened = try WriteAheadLog.open(in: sample.disk.directory(LogHarness.path), options: .tiny)
         let damage = opened.recovery.damage
-        #expect(!damage.isEmpty)
+        expect(!damage.isEmpty)
         expectEqual(Set(damage).count, damage.count, "\(damage.map(\.description))")
     }
 
@@ -205,9 +205,9 @@ import Testing
             for offset in stride(from: block, to: block + 4096, by: 512) {
                 disk.corrupt(LogHarness.path, "catalog", at: offset + 20, mask: 1)
             }
-            let found = Catalog.find(in: try #require(disk.contents(LogHarness.path, "catalog")))
+            let found = Catalog.find(in: try require(disk.contents(LogHarness.path, "catalog")))
             expectEqual(found.identity, 77)
-            #expect(!found.isIntact)
+            expect(!found.isIntact)
             try expectEqual(examine(disk, sample.truth), .reportedHarmless)
         }
     }
@@ -227,7 +227,7 @@ import Testing
                 if closed { #expect(verdict != .reportedUnknown) }
             }
             for name in sample.names { sample.disk.delete(LogHarness.path, name) }
-            #expect(throws: LogError.missing) {
+            expectThrows(LogError.missing) {
                 try WriteAheadLog.open(in: sample.disk.directory(LogHarness.path), options: .tiny)
             }
         }
@@ -249,9 +249,9 @@ import Testing
     @Test func bytesFromAnotherSegmentOrOffsetAreNeverReadAsRecords() throws {
         let sample = try SampleLog(settled: true)
         let segments = sample.names.filter { $0.hasSuffix(".segment") }
-        let old = try #require(sample.disk.contents(LogHarness.path, segments[0]))
-        let new = try #require(sample.disk.contents(LogHarness.path, segments[1]))
-        let free = try #require(new.lastIndex { $0 != 0 }) / 512 + 1
+        let old = try require(sample.disk.contents(LogHarness.path, segments[0]))
+        let new = try require(sample.disk.contents(LogHarness.path, segments[1]))
+        let free = try require(new.lastIndex { $0 != 0 }) / 512 + 1
         // After the tail: first a whole old segment, then a copy of the tail's own first batches.
         for stale in [Array(old.dropFirst(512)), Array(new[512..<512 * 4])] {
             let disk = sample.disk.copy(seed: 1)
@@ -324,7 +324,7 @@ import Testing
         disk.losePower(.nothing)
         let (again, second) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
         for group in hurt {
-            let found = try #require(second.groups.first { $0.group == group.group })
+            let found = try require(second.groups.first { $0.group == group.group })
             expectEqual(found.floor, group.floor)
             expectEqual(found.last, LogPosition(term: Term(1 << 20), index: group.last.index.next))
             expectEqual(found.hardState, group.hardState)
@@ -365,7 +365,7 @@ import Testing
         }
         harness.disk.shorten(LogHarness.path, names[0], to: 512)
         let (log, recovery) = try WriteAheadLog.open(in: harness.disk.directory(LogHarness.path), options: .tiny)
-        let found = try #require(recovery.groups.first)
+        let found = try require(recovery.groups.first)
         expectEqual(found.floor, .position(LogPosition(term: Term(2), index: LogIndex(12))))
         // It is unknown whether the remaining entries were replaced.
         expectEqual(found.last, LogPosition(term: Term(1), index: LogIndex(4)))
@@ -382,7 +382,7 @@ import Testing
         let name = "00000000000000000001.segment"
         harness.disk.corrupt(LogHarness.path, name, at: 1024 + 40, mask: 1)
         let damage = LogDamage(kind: .batch, segment: 1, offset: 1024, groups: [group])
-        #expect(throws: LogError.damaged(damage)) { try harness.log?.read(group, from: LogIndex(1), maxBytes: 10) }
-        #expect(throws: LogError.damaged(damage)) { try harness.log?.sync() }
+        expectThrows(LogError.damaged(damage)) { try harness.log?.read(group, from: LogIndex(1), maxBytes: 10) }
+        expectThrows(LogError.damaged(damage)) { try harness.log?.sync() }
     }
 }

@@ -107,7 +107,7 @@ import Testing
     @Test func outOfRangeNumbersAreRejected() {
         for sequence in [UInt64(1) << 62, .max] {
             let batch = BatchHeader.batch(.commit, sequence: sequence, attestations: [0], records: [])
-            #expect(throws: FormatError.self) {
+            expectThrows(FormatError.self) {
                 try batch.withUnsafeBytes { raw in
                     var reader = ByteReader(raw)
                     return try BatchHeader(from: &reader)
@@ -130,7 +130,7 @@ import Testing
 
     @Test func anOversizedLengthIsRejectedBeforeAllocation() {
         let bytes: [UInt8] = [1, 2, 3]
-        #expect(throws: FormatError.self) {
+        expectThrows(FormatError.self) {
             try bytes.withUnsafeBytes { try Compression.decompress($0, to: 1 << 40) }
         }
     }

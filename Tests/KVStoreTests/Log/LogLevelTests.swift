@@ -46,7 +46,7 @@ struct LogLevelTests {
         try harness.start()
         expectEqual(harness.log?.level, .newest)
         harness.kill()
-        #expect(throws: LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
+        expectThrows(LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
         try expectEqual(open(harness, knowing: .newest).level, .newest)
     }
 
@@ -78,7 +78,7 @@ struct LogLevelTests {
         try harness.append(.entries(PartitionID(1), [entry(3)]))
         try harness.sync()
         harness.losePower(.nothing)
-        #expect(throws: LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
+        expectThrows(LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
         try harness.start()
         expectEqual(harness.log?.level, .newest)
     }
@@ -92,7 +92,7 @@ struct LogLevelTests {
         try harness.sync()
         harness.kill()
         harness.disk.overwrite(LogHarness.path, "catalog", at: 0, with: [UInt8](repeating: 7, count: Catalog.bytes))
-        #expect(throws: LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
+        expectThrows(LogError.unknownLevel(.newest, known: .first)) { try open(harness, knowing: .first) }
         try expectEqual(open(harness, knowing: .newest).level, .newest)
     }
 
@@ -109,9 +109,9 @@ struct LogLevelTests {
             harness.losePower()
             // An acknowledged upgrade is durable. Otherwise the older program either opens the log or is rejected.
             let isOpenToOld = try opens(harness, knowing: .first)
-            if isRaised { #expect(!isOpenToOld) }
+            if isRaised { expect(!isOpenToOld) }
             try harness.start()
-            let level = try #require(harness.log?.level)
+            let level = try require(harness.log?.level)
             #expect(level == (isOpenToOld ? .first : .newest), "operation \(operation)")
             levels.insert(level)
         }

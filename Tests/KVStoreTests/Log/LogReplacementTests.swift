@@ -48,7 +48,7 @@ import Testing
         harness.kill()
         damage(harness.disk, 1, sectors: replaced...replaced)
         let (log, recovery) = try WriteAheadLog.open(in: harness.disk.directory(path), options: .tiny)
-        let found = try #require(recovery.groups.first)
+        let found = try require(recovery.groups.first)
         expectEqual(found.floor, .position(LogPosition(term: Term(2), index: LogIndex(10))))
         expectEqual(found.last, LogPosition(term: Term(1), index: LogIndex(4)))
         expectEqual(found.hardState.commit, LogIndex(4))
@@ -77,7 +77,7 @@ import Testing
         damage(harness.disk, 1, sectors: lost - 1...lost)
         harness.disk.shorten(path, harness.disk.fileNames(path)[0], to: 512)
         let (_, recovery) = try WriteAheadLog.open(in: harness.disk.directory(path), options: .tiny)
-        let found = try #require(recovery.groups.first)
+        let found = try require(recovery.groups.first)
         expectEqual(found.floor, .position(LogPosition(term: Term(2), index: LogIndex(10))))
         expectEqual(found.last, LogPosition(term: Term(1), index: LogIndex(4)))
     }
@@ -110,7 +110,7 @@ import Testing
         let (log, recovery) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
         var hurt = 0
         for found in recovery.groups {
-            let truly = try #require(truth.groups[found.group])
+            let truly = try require(truth.groups[found.group])
             let group = try LogModel.Group(found, log)
             guard let floor = found.floor else {
                 expectEqual(group, truly, "\(fault), group \(found.group)")
@@ -144,6 +144,6 @@ import Testing
                 hurt += try examine(disk, harness.model, "\(name) at \(place)")
             }
         }
-        #expect(hurt > 0)
+        expectComparison(hurt, >, 0)
     }
 }

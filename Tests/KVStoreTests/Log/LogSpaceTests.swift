@@ -30,8 +30,8 @@ import Testing
             if index % 10 == 0 { try harness.reclaim() }
             largest = max(largest, harness.log?.segmentCount ?? 0)
         }
-        #expect(largest <= 4)
-        #expect(harness.disk.fileNames(LogHarness.path).count <= 2 * 4 + 1)
+        expectComparison(largest, <=, 4)
+        expectComparison(harness.disk.fileNames(LogHarness.path).count, <=, 2 * 4 + 1)
         try expectEqual(harness.log?.read(idle, from: LogIndex(1), maxBytes: 10_000).count, 3)
         harness.losePower(.nothing)
         try harness.start()
@@ -58,13 +58,13 @@ import Testing
 
     @Test func aLogOfToleratedLengthIsNotCopied() throws {
         let harness = try mostlyDead()
-        let log = try #require(harness.log)
+        let log = try require(harness.log)
         let idle = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes)
         expectEqual(idle.copiedBytes, 0)
-        #expect(!idle.hasMore)
+        expect(!idle.hasMore)
         let busy = try log.reclaim(maxBytes: 1000, toleratedBytes: log.usedBytes - 1)
-        #expect(busy.copiedBytes > 0)
-        #expect(busy.hasMore)
+        expectComparison(busy.copiedBytes, >, 0)
+        expect(busy.hasMore)
     }
 
     @Test func oneCallStaysWithinItsCopyBudget() throws {
@@ -72,11 +72,11 @@ import Testing
         var calls = 0
         var hasMore = true
         while hasMore, let progress = try harness.log?.reclaim(maxBytes: 1000) {
-            #expect(progress.copiedBytes <= 1000)
+            expectComparison(progress.copiedBytes, <=, 1000)
             hasMore = progress.hasMore
             calls += 1
         }
-        #expect(calls >= 5)
+        expectComparison(calls, >=, 5)
         #expect(harness.log?.segmentCount == 1 || harness.log?.segmentCount == 2)
         harness.losePower(.nothing)
         try harness.start()
@@ -114,7 +114,7 @@ import Testing
         let (harness, refusal) = try full(freeBytes: 100, dead: true)
         expectEqual(refusal, .noSpace)
         let progress = try harness.log?.reclaim(maxBytes: 4096)
-        #expect(progress?.segments ?? 0 >= 4)
+        expectComparison(progress?.segments ?? 0, >=, 4)
         try harness.sync()
         harness.losePower(.nothing)
         try harness.start()
@@ -123,7 +123,7 @@ import Testing
     @Test func deadSegmentsAreReclaimedWithoutCopying() throws {
         let (harness, refusal) = try full(freeBytes: 100, dead: true)
         expectEqual(refusal, .noSpace)
-        try expectComparison(#require(harness.log).giveUpDead(), >=, 4)
+        try expectComparison(require(harness.log).giveUpDead(), >=, 4)
         try harness.sync()
         harness.losePower(.nothing)
         try harness.start()
@@ -133,7 +133,7 @@ import Testing
         let (harness, refusal) = try full(freeBytes: 7 << 10, dead: false)
         expectEqual(refusal, .noSpace)
         // A full-size segment did not fit, but two with one commit each did.
-        #expect(harness.log?.segmentCount ?? 0 >= 7)
+        expectComparison(harness.log?.segmentCount ?? 0, >=, 7)
         harness.disk.capacityBytes = nil
         try harness.sync()
         harness.losePower(.nothing)

@@ -23,22 +23,22 @@ import Testing
     @Test func aLogIsCreatedOnlyIfNoneExists() throws {
         let disk = SimulatedDisk(seed: 1)
         let directory = disk.directory("log")
-        #expect(throws: LogError.missing) { try WriteAheadLog.open(in: directory) }
+        expectThrows(LogError.missing) { try WriteAheadLog.open(in: directory) }
         let log = try WriteAheadLog.create(in: directory, identity: 1, options: .small)
-        #expect(throws: LogError.alreadyExists) { try WriteAheadLog.create(in: directory, identity: 1) }
+        expectThrows(LogError.alreadyExists) { try WriteAheadLog.create(in: directory, identity: 1) }
         try log.close()
-        #expect(throws: LogError.self) { try log.append(.create(PartitionID(1))) }
+        expectThrows(LogError.self) { try log.append(.create(PartitionID(1))) }
     }
 
     @Test func aLogCannotBeOpenedTwice() throws {
         let disk = SimulatedDisk(seed: 1)
         let log = try WriteAheadLog.create(in: disk.directory("log"), identity: 1, options: .small)
         let names = disk.fileNames("log")
-        #expect(throws: LogError.locked) { try WriteAheadLog.open(in: disk.directory("log"), options: .small) }
+        expectThrows(LogError.locked) { try WriteAheadLog.open(in: disk.directory("log"), options: .small) }
         expectEqual(disk.fileNames("log"), names)
         try log.close()
         let again = try WriteAheadLog.open(in: disk.directory("log"), options: .small).log
-        #expect(throws: LogError.locked) { try WriteAheadLog.open(in: disk.directory("log"), options: .small) }
+        expectThrows(LogError.locked) { try WriteAheadLog.open(in: disk.directory("log"), options: .small) }
         disk.kill()
         _ = try WriteAheadLog.open(in: disk.directory("log"), options: .small)
         expectEqual(again.isPending, false)
@@ -61,7 +61,7 @@ import Testing
         for id in 100..<116 as Range<UInt64> { try harness.append(.entries(PartitionID(id), [entry(1, 1)])) }
         try harness.sync()
         // Preallocation, the batch, the sync and the manifest.
-        #expect(harness.disk.operations - before <= 4)
+        expectComparison(harness.disk.operations - before, <=, 4)
     }
 
     @Test func aBatchReplacesEverythingFromItsFirstIndexOn() throws {
@@ -102,9 +102,9 @@ import Testing
             harness.kill()
             try harness.start()
         }
-        let dullBytes = try #require(dull.log?.usedBytes)
-        let randomBytes = try #require(random.log?.usedBytes)
-        #expect(dullBytes + 4000 < randomBytes)
+        let dullBytes = try require(dull.log?.usedBytes)
+        let randomBytes = try require(random.log?.usedBytes)
+        expectComparison(dullBytes + 4000, <, randomBytes)
     }
 
     @Test func anEntryCompactedBeforeItsReadIsNotReturned() throws {
@@ -127,7 +127,7 @@ import Testing
         try harness.sync()
         harness.losePower(.nothing)
         let (_, recovery) = try WriteAheadLog.open(in: harness.disk.directory("log"), options: .small)
-        let found = try #require(recovery.groups.first)
+        let found = try require(recovery.groups.first)
         expectEqual(found.lifecycle, .destroyed)
         expectEqual(found.hardState, hardState)
         expectEqual(found.last, .origin)
@@ -156,7 +156,7 @@ import Testing
     @Test func oversizedRecordsAreRejectedAndLargeAppendsAreSplit() throws {
         let harness = try started()
         let tooLarge = entry(1, 1, [UInt8](repeating: 1, count: 9000))
-        #expect(throws: LogError.tooLarge(bytes: 9032, limit: 8192 - 256)) {
+        expectThrows(LogError.tooLarge(bytes: 9032, limit: 8192 - 256)) {
             try harness.log?.append(.entries(group, [tooLarge]))
         }
         var generator = SeededGenerator(seed: 3)
@@ -189,8 +189,8 @@ import Testing
             .install(group, SnapshotMetadata(position: position, configuration: members)),
         ]
         for record in refused {
-            let alone = #expect(throws: LogError.self) { try harness.log?.append(record) }
-            let together = #expect(throws: LogError.self) { try harness.log?.append([.repaired(group), record]) }
+            let alone = expectThrows(LogError.self) { try harness.log?.append(record) }
+            let together = expectThrows(LogError.self) { try harness.log?.append([.repaired(group), record]) }
             for error in [alone, together] {
                 switch error {
                 case .unreadable, .tooLarge: break
@@ -200,7 +200,7 @@ import Testing
         }
         let atTheEnd = LogPosition(term: .max, index: .max)
         try harness.append(.install(group, metadata(atTheEnd)))
-        #expect(throws: LogError.self) {
+        expectThrows(LogError.self) {
             try harness.log?.append(.entries(group, [entry(LogIndex.max.rawValue + 1, Term.max.rawValue)]))
         }
         try harness.sync()
@@ -244,7 +244,7 @@ import Testing
         let large = entry(65, 1, [UInt8](repeating: 1, count: 1 << 20))
         try harness.append(.entries(group, entries + [large, entry(66, 1)]))
         try harness.sync()
-        let locators = try #require(harness.log?.groups[group]?.state?.locators)
+        let locators = try require(harness.log?.groups[group]?.state?.locators)
         #expect(locators.allSatisfy { $0.last.distance(from: $0.first) < 16 })
         try expectEqual(harness.log?.read(group, from: LogIndex(1), maxBytes: .max), entries + [large, entry(66, 1)])
     }
@@ -288,7 +288,7 @@ import Testing
             harness.disk.capacityBytes = (harness.disk.capacityBytes ?? 0) + (64 << 10)
             try harness.sync()
         }
-        #expect(refusals > 0)
+        expectComparison(refusals, >, 0)
         harness.losePower(.nothing)
         try harness.start()
     }
@@ -298,12 +298,12 @@ import Testing
         try harness.sync()
         harness.kill()
         let name = "00000000000000000001.segment"
-        var header = try #require(harness.disk.contents("log", name)).prefix(508).map { $0 }
+        var header = try require(harness.disk.contents("log", name)).prefix(508).map { $0 }
         header[8] = 9
         let checksum = header.withUnsafeBytes { Checksum.of($0) }
         withUnsafeBytes(of: checksum.littleEndian) { header.append(contentsOf: $0) }
         harness.disk.overwrite("log", name, at: 0, with: header)
-        #expect(throws: LogError.unknownLevel(9, known: .newest)) {
+        expectThrows(LogError.unknownLevel(9, known: .newest)) {
             try WriteAheadLog.open(in: harness.disk.directory("log"), options: .small)
         }
     }

@@ -58,15 +58,25 @@ import Testing
                 let log = try started(disk)
                 disk.powerFails(atOperation: operation)
                 try log.append(request)
-                #expect(throws: LogError.disk(.poweredOff)) { try log.sync() }
+                expectThrows(LogError.disk(.poweredOff)) { try log.sync() }
                 disk.losePower(survival)
                 let (_, recovery) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
-                let found = try #require(recovery.groups.first)
+                let found = try require(recovery.groups.first)
                 expectNil(found.floor)
-                #expect(recovery.damage.isEmpty)
-                #expect(found.hardState.commit <= found.last.index, "the power failed at operation \(operation)")
-                #expect(found.hardState.term >= found.last.term, "the power failed at operation \(operation)")
-                #expect(found.base.index <= found.hardState.commit)
+                expectEmpty(recovery.damage)
+                expectComparison(
+                    found.hardState.commit,
+                    <=,
+                    found.last.index,
+                    "the power failed at operation \(operation)"
+                )
+                expectComparison(
+                    found.hardState.term,
+                    >=,
+                    found.last.term,
+                    "the power failed at operation \(operation)"
+                )
+                expectComparison(found.base.index, <=, found.hardState.commit)
                 ends.insert(found.last)
             }
         }

@@ -92,7 +92,7 @@ import Testing
             let cost = try rows {
                 try expectEqual(queue.head(at: time, isReversed: isReversed).entries.map(\.key), [Queue.key(job)])
             }
-            #expect(cost < 8)
+            expectComparison(cost, <, 8)
         }
     }
 

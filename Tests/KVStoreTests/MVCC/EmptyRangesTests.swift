@@ -26,7 +26,7 @@ struct EmptyRangesTests {
         try machine.step(collect(25))
         try machine.step(prepare(1, primary: "c", draft(.add("c", 2))))
         try expectEqual(scan(at: 25), [])
-        #expect(throws: StateMachineError.self) { try scan(at: 15) }
+        expectThrows(StateMachineError.self) { try scan(at: 15) }
         try machine.step(commit(1, primary: "c", at: 30))
         try expectEqual(scan(at: 35), ["2@30"])
     }

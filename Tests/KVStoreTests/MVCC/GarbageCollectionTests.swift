@@ -102,9 +102,9 @@ struct GarbageCollectionTests {
         try machine.step(collect(12))
         expectEqual(machine.facts.safePoint, Timestamp(15))
         let error = StateMachineError.belowSafePoint(Timestamp(15))
-        #expect(throws: error) { try machine.at(14, "a") }
-        #expect(throws: error) { try machine.at(14, "b") }
-        #expect(throws: error) { try machine.range("a", "b", at: 14) }
+        expectThrows(error) { try machine.at(14, "a") }
+        expectThrows(error) { try machine.at(14, "b") }
+        expectThrows(error) { try machine.range("a", "b", at: 14) }
         try expectEqual(machine.at(15, "a"), "1@10")
         let query = ReadQuery.entries([bytes("a")], at: Timestamp(14))
         try expectEqual(query.evaluate(from: machine), .tooOld(safePoint: Timestamp(15)))
@@ -161,7 +161,7 @@ struct GarbageCollectionTests {
             count += 1
             try expectEqual(machine.range("a", "z", at: 60), other.range("a", "z", at: 60))
         } while machine.facts.sweep != nil
-        #expect(count >= 100 / limit)
+        expectComparison(count, >=, 100 / limit)
         let kept = { (fixture: EngineFixture) in try fixture.engine.contents().filter { (4...8).contains($0.key[9]) } }
         try expectEqual(kept(fixture), kept(otherFixture))
         try expectEqual(rows(5), 0)
@@ -201,7 +201,7 @@ struct GarbageCollectionTests {
                     at: Timestamp(timestamp),
                     limit: limit
                 )
-                #expect(page.entries.count <= limit.entries)
+                expectComparison(page.entries.count, <=, limit.entries)
                 found += page.entries.map { String(decoding: $0.key, as: UTF8.self) }
                 guard let next = page.next else { return found }
                 from = next
@@ -213,7 +213,7 @@ struct GarbageCollectionTests {
             try expectEqual(all(at: 25, limit), ["k198", "k199"])
             try expectEqual(all(at: 5, limit), [])
         }
-        #expect(throws: StateMachineError.self) {
+        expectThrows(StateMachineError.self) {
             try machine.reader.entries(in: range, at: .max, limit: .init(entries: 0))
         }
     }

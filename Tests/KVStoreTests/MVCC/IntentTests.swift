@@ -91,7 +91,7 @@ struct IntentTests {
         try expectEqual(machine.step(once(at: 8, draft(.delete("a"), .delete("n")))), committed(8))
         #expect(machine.intents.isEmpty)
         let rows = try fixture.engine.contents().filter { [7, 8].contains($0.key[9]) }
-        #expect(rows.isEmpty)
+        expectEmpty(rows)
     }
 
     @Test("A commit needs the record of the primary's prepare, which cannot be created later")

@@ -45,7 +45,7 @@ import Testing
         var largest = 0
         engine.onWrite = { largest = max(largest, $0.sizeBytes) }
         try expectEqual(machine.apply(entries(steps)).last?.transactionOutcome, committed(20))
-        #expect(largest < 2 * EntryApplier.maxBatchBytes)
+        expectComparison(largest, <, 2 * EntryApplier.maxBatchBytes)
         try expectValues(at: 19, machine)
     }
 
@@ -59,7 +59,7 @@ import Testing
             try expectValues(at: 30, machine)
             let copied = machine.garbage.versionBytes
             _ = try machine.apply(entries, maxReplacedBytes: EntryApplier.maxBatchBytes)
-            #expect(machine.garbage.versionBytes - copied < 2 * EntryApplier.maxBatchBytes)
+            expectComparison(machine.garbage.versionBytes - copied, <, 2 * EntryApplier.maxBatchBytes)
         }
         let (other, _) = try filled()
         _ = try other.apply(entries)
@@ -70,7 +70,7 @@ import Testing
         let (machine, engine) = try filled()
         let entries = try entries([once(at: 20, Self.deletes)])
         engine.onWrite = { [unowned engine] _ in engine.failure = .noSpace("full") }
-        #expect(throws: StateMachineError.self) { try machine.apply(entries) }
+        expectThrows(StateMachineError.self) { try machine.apply(entries) }
         (engine.onWrite, engine.failure) = (nil, nil)
         let restarted = try open(engine)
         try expectValues(at: 30, restarted)

@@ -137,7 +137,7 @@ import Testing
         let encoded = try batch.encoded()
         try expectEqual(CleanupBatch(encoded: encoded), batch)
         for count in encoded.indices {
-            #expect(throws: FieldError.self) { try CleanupBatch(encoded: Array(encoded.prefix(count))) }
+            expectThrows(FieldError.self) { try CleanupBatch(encoded: Array(encoded.prefix(count))) }
         }
     }
 }

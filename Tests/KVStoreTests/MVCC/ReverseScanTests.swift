@@ -16,7 +16,7 @@ struct ReverseScanTests {
         var (found, end): ([EntryPage.Entry], [UInt8]?) = ([], range.upper)
         while let upper = end {
             let page = try scan(KeyRange(range.lower, upper), limit)
-            #expect(page.entries.count <= entries)
+            expectComparison(page.entries.count, <=, entries)
             (found, end) = (found + page.entries, page.next)
         }
         return found
@@ -59,7 +59,7 @@ struct ReverseScanTests {
                 var page: Result<EntryPage, TransactionError>?
                 started.cluster.loop(node).scan(range, at: version, limit: limit, patience: .seconds(5)) { page = $0 }
                 started.cluster.run(milliseconds: 20_000) { page != nil }
-                return try #require(page).get()
+                return try require(page).get()
             }
             expectEqual(found.map(\.key), keys.reversed())
         }

@@ -31,7 +31,7 @@ struct RowTests {
     private func row(_ entry: HistoryEntry, of user: [UInt8]) throws -> (key: [UInt8], value: [UInt8]) {
         var batch = WriteBatch()
         batch.put(entry, bytes { entry.appendValue(to: &$0) }[...], of: user[...], in: keys.partition)
-        guard case .put(let key, let value) = try #require(Array(batch.operations).first) else { return ([], []) }
+        guard case .put(let key, let value) = try require(Array(batch.operations).first) else { return ([], []) }
         return (key, value)
     }
 
@@ -49,7 +49,7 @@ struct RowTests {
             try expectEqual(CurrentVersion(row: row[...]), version)
             try expectEqual(CurrentVersion(row: row.span), version)
             for other in [row.dropLast(), row + [0]] {
-                #expect(throws: FieldError.self) { try CurrentVersion(row: other[...]) }
+                expectThrows(FieldError.self) { try CurrentVersion(row: other[...]) }
             }
         }
         let value = CurrentVersion.row([1, 2], Timestamp(5))

@@ -135,7 +135,7 @@ struct TransactionEncodingTests {
             guard case .commitOnce(let received) = try PartitionRequest(encoded: bytes) else { return nil }
             return received.draft
         }
-        let draft = try #require(try sent(Self.draft))
+        let draft = try require(try sent(Self.draft))
         let commit = OneRoundCommit(epoch: 300, term: Term(4), timestamp: Timestamp(5), deadline: Timestamp(6), draft)
         try expectEqual(Self.command(.commitOnce(commit)).encoded(), Self.head + Self.samples[0].bytes)
         expectEqual(Claims(of: draft.parts), Claims(of: Self.draft))

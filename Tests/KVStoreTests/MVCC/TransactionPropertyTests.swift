@@ -16,7 +16,7 @@ struct TransactionPropertyTests {
         var world = try TransactionWorld(seed: seed)
         for _ in 0..<400 { try world.act() }
         try world.finish()
-        #expect(world.model.all.count > 10)
+        expectComparison(world.model.all.count, >, 10)
         try world.follow()
         try replay(&world)
     }

@@ -95,9 +95,9 @@ struct VersionCacheTests {
         func known() -> [ArraySlice<UInt8>] { keys.filter { cache.latest(of: $0, in: Self.partition) != nil } }
         for key in keys { cache.set(row(1, bytes: 1_000), of: key, in: Self.partition) }
         #expect(keys.suffix(500).allSatisfy { cache.latest(of: $0, in: Self.partition) != nil })
-        #expect(known().count * 1_000 <= 4 << 20)
+        expectComparison(known().count * 1_000, <=, 4 << 20)
         cache.removeAll()
-        #expect(known().isEmpty)
+        expectEmpty(known())
     }
 
     @Test("A look-up returns the latest recorded version, from either half", arguments: 1...8)
@@ -125,7 +125,7 @@ struct VersionCacheTests {
                 if known != noted[key] { Issue.record("\(key) had \(known) before \(String(describing: noted[key]))") }
             }
         }
-        #expect(knownCount > 500)
+        expectComparison(knownCount, >, 500)
     }
 
     @Test("Replacement rows count against the limit like other rows")
@@ -135,7 +135,7 @@ struct VersionCacheTests {
             cache.set(row(1), of: [key], in: Self.partition)
             cache.set(row(2, bytes: 4_000), of: [key], in: Self.partition)
         }
-        #expect((0..<100 as Range<UInt8>).count { found(cache, $0) != nil } <= 12)
+        expectComparison((0..<100 as Range<UInt8>).count { found(cache, $0) != nil }, <=, 12)
     }
 
     @Test("A long row is not cached, and evicts its previous version")

@@ -82,7 +82,7 @@ import Testing
     @Test func aDamagedFileCountsAsMissing() throws {
         try file.write(to: disk.directory("log"))
         try expectEqual(MemberFile.read(from: disk.directory("log")), file)
-        for offset in try #require(disk.contents("log", "members")).indices {
+        for offset in try require(disk.contents("log", "members")).indices {
             disk.corrupt("log", "members", at: offset, mask: 4)
             try expectNil(MemberFile.read(from: disk.directory("log")))
             disk.corrupt("log", "members", at: offset, mask: 4)

@@ -52,7 +52,7 @@ import Testing
         #expect(voters.allSatisfy { $0.count == 3 })
         expectEqual(topology.groups.map(\.members.count), [3 + added, 3, 3, 3, 3, 3])
         let counts = topology.nodes.map { node in voters.dropFirst().joined().count { $0 == node.id.rawValue } }
-        try expectComparison(#require(counts.max()) - #require(counts.min()), <=, 1)
+        try expectComparison(require(counts.max()) - require(counts.min()), <=, 1)
     }
 
     @Test mutating func noZoneHasAMajority() throws {
@@ -86,7 +86,7 @@ import Testing
         for id: UInt64 in [1, 2, 4] { health[NodeID(id)]?.isAvailable = false }
         _ = try topology.apply(.decommission(NodeID(3)), heard: [])
         settle()
-        #expect(voters.joined().contains(3))
+        expectContains(voters.joined(), 3)
         expectEqual(topology.groups[0].member(on: NodeID(3))?.goal, .learner)
     }
 
@@ -96,7 +96,7 @@ import Testing
         }
         topology = topology.planned(health)
         expectEqual(voters[1], [2, 3])
-        #expect(throws: OrderFailure.refused("Partition 2 would lose its majority without node 2.")) {
+        expectThrows(OrderFailure.refused("Partition 2 would lose its majority without node 2.")) {
             var copy = topology
             _ = try copy.apply(.replace(NodeID(2), ticket: 9), heard: [])
         }
@@ -105,7 +105,7 @@ import Testing
     @Test mutating func aClusterHasAtMost64Nodes() throws {
         for _ in 0..<61 { try join() }
         var copy = self
-        #expect(throws: OrderFailure.refused("A cluster has at most 64 nodes. Decommission one first.")) {
+        expectThrows(OrderFailure.refused("A cluster has at most 64 nodes. Decommission one first.")) {
             try copy.join()
         }
     }

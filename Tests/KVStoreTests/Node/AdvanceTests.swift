@@ -15,7 +15,7 @@ import Testing
     private static func started(_ options: StoreOptions) throws -> (StoreTrio, leader: Store) {
         let trio = try StoreTrio(options)
         try trio.live(300)
-        return (trio, try #require(trio.leader?.store))
+        return (trio, try require(trio.leader?.store))
     }
 
     /// Begins a turn that writes a command, and does not synchronise it.
@@ -23,7 +23,7 @@ import Testing
     private func beginWrite(_ number: UInt64, at leader: Store) throws -> [StoreMessage] {
         try leader.submit(command(UInt128(number), put("a", "\(number)")), to: partition, token: RequestToken(number))
         let turn = try leader.prepare()
-        #expect(turn.needsSync)
+        expect(turn.needsSync)
         return turn.messages
     }
 
@@ -45,7 +45,7 @@ import Testing
         try beginWrite(2, at: leader)
         try deliver(first, from: leader, in: trio)
         try expectEqual(leader.advance().answers.map(\.token), [RequestToken(1)])
-        #expect(!leader.canAdvance)
+        expect(!leader.canAdvance)
         expect(try endWrite(at: leader).isEmpty)
     }
 
@@ -54,7 +54,7 @@ import Testing
         let first = try beginWrite(1, at: leader)
         try leader.submit(command(2, put("a", "2")), to: partition, token: RequestToken(2))
         try deliver(first + (try leader.advance().messages), from: leader, in: trio)
-        let status = try #require(leader.status(of: partition))
+        let status = try require(leader.status(of: partition))
         expectEqual(status.committed, status.last.index)
         expect(try leader.advance().answers.isEmpty)
         try expectEqual(endWrite(at: leader).map(\.token), [RequestToken(1)])
@@ -71,7 +71,7 @@ import Testing
 
     @Test("A follower acknowledges nothing that its write has not made durable")
     func acknowledgements() throws {
-        let follower = try #require(trio.nodes.compactMap(\.store).first { $0 !== leader })
+        let follower = try require(trio.nodes.compactMap(\.store).first { $0 !== leader })
         let appends = try beginWrite(1, at: leader).filter { $0.to == follower.node }
         for message in appends { follower.receive(message) }
         expect(try follower.prepare().needsSync)
@@ -95,14 +95,14 @@ import Testing
 
     @Test("A turn with a notice is not advanced")
     func notices() throws {
-        let other = try #require(trio.nodes.first { $0.id != leader.node })
-        let term = try #require(leader.term(of: partition)).next
+        let other = try require(trio.nodes.first { $0.id != leader.node })
+        let term = try require(leader.term(of: partition)).next
         let heartbeat = Message.heartbeat(Heartbeat(commit: .zero, readRound: .none))
         let message = Envelope(partition: partition, from: other.id, to: leader.node, term: term, message: heartbeat)
         leader.receive(.raft(message))
         expect(try leader.prepare().needsSync)
         try leader.read(partition, .nothing, token: RequestToken(1))
-        #expect(!leader.canAdvance)
+        expect(!leader.canAdvance)
     }
 
     @Test("A leader whose disk hangs is replaced, however many requests it gets")

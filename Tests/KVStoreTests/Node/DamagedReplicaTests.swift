@@ -56,7 +56,7 @@ import Testing
     @Test("Damage to applied and flushed entries is tolerated", arguments: 1...5)
     func appliedDamage(number: Int) throws {
         try write(1...5)
-        let last = try #require(node.store?.status(of: partition)).last
+        let last = try require(node.store?.status(of: partition)).last
         try node.engine?.flush()
         try restart(damaging: number)
         expectEqual(node.store?.recovery.failures, [])
@@ -80,13 +80,13 @@ import Testing
         try write(1...2)
         try node.engine?.flush()
         try write(3...5)
-        let last = try #require(node.store?.status(of: partition)).last
+        let last = try require(node.store?.status(of: partition)).last
         try restart(damaging: number)
         expectEqual(node.store?.partitions, [])
-        let failure = try #require(node.store?.recovery.failures.first)
+        let failure = try require(node.store?.recovery.failures.first)
         expectEqual(failure.partition, partition)
         expectEqual(failure.reason, .logDamaged(.position(last)))
-        #expect("\(failure.reason)".contains("entry \(last.index) of term \(last.term)"))
+        expectContains("\(failure.reason)", "entry \(last.index) of term \(last.term)")
         let heartbeat = Message.heartbeat(Heartbeat(commit: .zero, readRound: .none))
         node.store?.receive(
             .raft(Envelope(partition: partition, from: NodeID(2), to: NodeID(1), term: Term(9), message: heartbeat))

@@ -19,9 +19,9 @@ import Testing
         options.raft.maxApplyBytes = 1_000
         trio = try StoreTrio(options)
         try trio.live(300)
-        let leader = try #require(trio.leader?.store)
+        let leader = try require(trio.leader?.store)
         self.leader = leader
-        follower = try #require(trio.nodes.compactMap(\.store).first { $0 !== leader })
+        follower = try require(trio.nodes.compactMap(\.store).first { $0 !== leader })
         try commit(1)
     }
 
@@ -75,7 +75,7 @@ import Testing
         try leader.transferLeadership(of: partition, to: follower.node)
         for message in try leader.takeTurn().messages where message.to == follower.node { follower.receive(message) }
         try settle(around: follower)
-        let status = try #require(follower.status(of: partition))
+        let status = try require(follower.status(of: partition))
         expectEqual(status.role, .leader)
         expectEqual(follower.appliedPosition(of: partition), status.last)
     }

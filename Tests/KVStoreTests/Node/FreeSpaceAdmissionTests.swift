@@ -13,7 +13,7 @@ import Testing
     init() throws { trio = try StoreTrio(StoreOptions()) }
 
     private func leader() throws -> Store {
-        try #require(trio.leader?.store)
+        try require(trio.leader?.store)
     }
 
     private func submit(_ command: Command, to store: Store) throws -> Bool {
@@ -49,7 +49,7 @@ import Testing
         _ = try trio.live(300)
         let first = try leader()
         expect(try submit(command(1, put("a", "1")), to: first))
-        let second = try #require(nodes.compactMap(\.store).first { $0 !== first })
+        let second = try require(nodes.compactMap(\.store).first { $0 !== first })
         give(.nothing, to: nodes.map(\.store))
         try first.transferLeadership(of: partition, to: second.node)
         _ = try trio.live(300)
@@ -58,7 +58,7 @@ import Testing
         let isRead = try trio.live(50).contains { answer in
             if case .read(RequestToken(2), .value(let value, _)) = answer { value == bytes("1") } else { false }
         }
-        #expect(isRead)
+        expect(isRead)
     }
 
     @Test("When space is low, commands that unblock readers are accepted and data is rejected")
@@ -66,10 +66,10 @@ import Testing
         _ = try trio.live(300)
         let leader = try leader()
         leader.room = .little
-        #expect(throws: RequestRefusal.diskFull) { try submit(command(1, put("a", "1")), to: leader) }
+        expectThrows(RequestRefusal.diskFull) { try submit(command(1, put("a", "1")), to: leader) }
         expect(try submit(reservation(2), to: leader))
         leader.room = .nothing
-        #expect(throws: RequestRefusal.diskFull) { try submit(reservation(3), to: leader) }
+        expectThrows(RequestRefusal.diskFull) { try submit(reservation(3), to: leader) }
         leader.room = .enough
         expect(try submit(command(4, put("a", "1")), to: leader))
     }
@@ -82,11 +82,11 @@ import Testing
         leader.nodesWithoutRoom = [others[0]]
         expect(try submit(command(1, put("a", "1")), to: leader))
         leader.nodesWithoutRoom = others
-        #expect(throws: RequestRefusal.diskFull) { try submit(command(2, put("a", "2")), to: leader) }
+        expectThrows(RequestRefusal.diskFull) { try submit(command(2, put("a", "2")), to: leader) }
         expect(try submit(reservation(3), to: leader))
         leader.nodesWithoutRoom = [others[0]]
         leader.nodeSilent(others[1])
-        #expect(throws: RequestRefusal.diskFull) { try submit(command(4, put("a", "4")), to: leader) }
+        expectThrows(RequestRefusal.diskFull) { try submit(command(4, put("a", "4")), to: leader) }
     }
 
     @Test("Entries that do not fit in the engine are applied once space is free")
@@ -117,15 +117,15 @@ import Testing
         try store.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
         try store.submit(command(2, put("b", "1")), to: partition, token: RequestToken(2))
         expect(try live(100).isEmpty)
-        #expect(store.shedsWrites)
+        expect(store.shedsWrites)
         expectEqual(store.room, .enough)
         expectEqual(store.spaceToLead, .nothing)
-        #expect(throws: RequestRefusal.diskFull) {
+        expectThrows(RequestRefusal.diskFull) {
             try store.submit(command(3, put("c", "1")), to: partition, token: RequestToken(3))
         }
         engine.failure = nil
         try expectEqual(live(100).count, 2)
-        #expect(!store.shedsWrites)
+        expect(!store.shedsWrites)
         expectEqual(store.spaceToLead, .enough)
         expectEqual(store.appliedPosition(of: partition), store.status(of: partition)?.last)
     }
@@ -136,7 +136,7 @@ import Testing
         options.keptLogBytes = 4_000
         let node = SimulatedNode(NodeID(1), options: options, seed: 1)
         try node.start()
-        let store = try #require(node.store)
+        let store = try require(node.store)
         try store.create(partition, initial: Configuration(voters: [NodeID(1)]))
         for _ in 0..<200 {
             store.tick()
@@ -158,6 +158,6 @@ import Testing
         try write(1)
         expectEqual(store.status(of: partition)?.base, LogPosition.origin)
         for id: UInt128 in 2...6 { try write(id) }
-        try expectComparison(#require(store.status(of: partition)).base, >, LogPosition.origin)
+        try expectComparison(require(store.status(of: partition)).base, >, LogPosition.origin)
     }
 }

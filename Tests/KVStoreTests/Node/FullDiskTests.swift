@@ -43,8 +43,8 @@ import Testing
                     && loop.store.partitions.allSatisfy { loop.store.leader(of: $0) != nil }
             }
         }
-        #expect(isReady)
-        for key in Self.keys { _ = try #require(write(key, [1], in: cluster)).get() }
+        expect(isReady)
+        for key in Self.keys { _ = try require(write(key, [1], in: cluster)).get() }
         return cluster
     }
 
@@ -65,14 +65,14 @@ import Testing
         var response: Result<StoredEntry?, TransactionError>?
         cluster.loop(node).latest(of: key, patience: .seconds(5)) { response = $0 }
         cluster.run(milliseconds: 20_000) { response != nil }
-        return try #require(response).get()
+        return try require(response).get()
     }
 
     private func timestamp(at node: UInt64, in cluster: LoopCluster) throws -> Timestamp {
         var response: Result<Timestamp, TransactionError>?
         cluster.loop(node).timestamp(patience: .seconds(5)) { response = $0 }
         cluster.run(milliseconds: 20_000) { response != nil }
-        return try #require(response).get()
+        return try require(response).get()
     }
 
     private func scan(at timestamp: Timestamp, in cluster: LoopCluster) throws -> [[UInt8]] {
@@ -80,7 +80,7 @@ import Testing
         let range = KeyRange(Self.keys[0], Self.keys[0] + [0])
         cluster.loop(1).scan(range, at: timestamp, limit: ScanLimit(), patience: .seconds(5)) { response = $0 }
         cluster.run(milliseconds: 20_000) { response != nil }
-        return try #require(response).get().entries.map(\.key)
+        return try require(response).get().entries.map(\.key)
     }
 
     /// Nearly fills a node's disk.
@@ -103,14 +103,14 @@ import Testing
         let before = try timestamp(at: 1, in: cluster)
         cluster.run(milliseconds: 5_000)
         let after = try timestamp(at: 2, in: cluster)
-        #expect(after > before)
+        expectComparison(after, >, before)
         try expectEqual(scan(at: after, in: cluster), [Self.keys[0]])
     }
 
     private func expectWritableOnceThereIsRoom(_ cluster: LoopCluster) throws {
         for node in cluster.ids { cluster.node(node.rawValue).disk.capacityBytes = nil }
         cluster.run(milliseconds: 5_000)
-        for key in Self.keys { _ = try #require(write(key, [2], in: cluster)).get() }
+        for key in Self.keys { _ = try require(write(key, [2], in: cluster)).get() }
     }
 
     // MARK: Low free space
@@ -123,9 +123,9 @@ import Testing
             let store = cluster.loop(1).store
             return store.shedsWrites && store.partitions.allSatisfy { store.leader(of: $0) != NodeID(1) }
         }
-        #expect(hasHandedOver)
+        expect(hasHandedOver)
         try expectReadable(cluster)
-        for key in Self.keys { _ = try #require(write(key, [2], in: cluster)).get() }
+        for key in Self.keys { _ = try require(write(key, [2], in: cluster)).get() }
     }
 
     @Test func readsSucceedUnderNewLeadersWhenMostDisksAreNearlyFull() throws {
@@ -136,7 +136,7 @@ import Testing
         cluster.run(milliseconds: 4_000)
         expectEqual((1...3).map { cluster.loop($0).store.shedsWrites }, [true, true, false])
         for partition in cluster.loop(3).store.partitions {
-            let leader = try #require(cluster.loop(3).store.leader(of: partition))
+            let leader = try require(cluster.loop(3).store.leader(of: partition))
             if leader == NodeID(3) { continue }
             try cluster.loop(leader.rawValue).transferLeadership(of: partition, to: NodeID(3))
         }
@@ -193,7 +193,7 @@ import Testing
             number += 1
             _ = execute(number, at: 1, in: cluster)
         }
-        #expect(store.shedsWrites)
+        expect(store.shedsWrites)
         #expect(cluster.run(milliseconds: 10_000) { !store.shedsWrites })
         expectEqual(execute(number + 1, at: 1, in: cluster), .decided(.applied))
     }
@@ -215,8 +215,8 @@ import Testing
                 cluster.ids.allSatisfy { cluster.loop($0.rawValue).store.leader(of: partition) != nil }
             }
         )
-        let leader = try #require(cluster.loop(1).store.leader(of: partition))
-        let follower = try #require(cluster.ids.first { $0 != leader }).rawValue
+        let leader = try require(cluster.loop(1).store.leader(of: partition))
+        let follower = try require(cluster.ids.first { $0 != leader }).rawValue
         let disk = cluster.node(follower).disk
         disk.capacityBytes = disk.usedBytes
         var number: UInt64 = 0
@@ -224,7 +224,7 @@ import Testing
             number += 1
             expectEqual(execute(number, at: leader.rawValue, in: cluster), .decided(.applied))
         }
-        #expect(cluster.loop(follower).store.awaitsSpace)
+        expect(cluster.loop(follower).store.awaitsSpace)
         return (cluster, leader.rawValue, follower, options)
     }
 
@@ -236,12 +236,12 @@ import Testing
         let (cluster, leader, follower, _) = try stuck()
         defer { cluster.end() }
         cluster.run(milliseconds: 30_000)
-        let replica = try #require(cluster.loop(follower).store.replicas[partition])
-        #expect(replica.core.waitingMessages < 10)
+        let replica = try require(cluster.loop(follower).store.replicas[partition])
+        expectComparison(replica.core.waitingMessages, <, 10)
         expectEqual(execute(1_000, at: leader, in: cluster), .decided(.applied))
         cluster.node(follower).disk.capacityBytes = nil
         #expect(cluster.run(milliseconds: 10_000) { applied(follower, of: cluster) == applied(leader, of: cluster) })
-        #expect(!cluster.loop(follower).store.awaitsSpace)
+        expect(!cluster.loop(follower).store.awaitsSpace)
     }
 
     @Test func aNodeWaitingForSpaceCanBeStopped() throws {

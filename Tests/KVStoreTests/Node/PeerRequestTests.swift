@@ -65,7 +65,7 @@ struct PeerRequestTests {
         cluster.loses = { if case .forwarded = $0 { true } else { false } }
         let replies = ask(cluster, [1], timeoutTicks: 20)
         cluster.run(milliseconds: 150)
-        #expect(replies.all.isEmpty)
+        expectEmpty(replies.all)
         cluster.run(milliseconds: 100)
         expectEqual(replies.all, [nil])
     }
@@ -77,7 +77,7 @@ struct PeerRequestTests {
         let replies = ask(cluster, [1], timeoutTicks: 1_000)
         cluster.run(milliseconds: 20)
         cluster.loop(1).connectionLost(to: NodeID(3))
-        #expect(replies.all.isEmpty)
+        expectEmpty(replies.all)
         cluster.loop(1).connectionLost(to: NodeID(2))
         expectEqual(replies.all, [nil])
     }
@@ -87,9 +87,9 @@ struct PeerRequestTests {
         defer { cluster.end() }
         let unmet = ask(cluster, [1], timeoutTicks: 1_000)
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
-        #expect(unmet.all.isEmpty, "the request may have reached this incarnation")
+        expectEmpty(unmet.all, "the request may have reached this incarnation")
         cluster.loop(1).connected(to: NodeID(2), incarnation: 5)
-        #expect(unmet.all.isEmpty)
+        expectEmpty(unmet.all)
         cluster.loop(1).connected(to: NodeID(2), incarnation: 6)
         expectEqual(unmet.all, [nil])
     }
@@ -102,7 +102,7 @@ struct PeerRequestTests {
         var hasEnded = false
         cluster.loop(1).end { hasEnded = true }
         cluster.run(milliseconds: 5_000)
-        #expect(hasEnded)
+        expect(hasEnded)
         expectEqual(replies.all, [nil])
         expectEqual(ask(cluster, [2]).all, [nil])
     }
@@ -116,8 +116,8 @@ struct PeerRequestTests {
             cluster.loop(id).onTraced = { reported[id, default: []].append(($0, $1)) }
         }
         #expect(cluster.run(milliseconds: 5_000) { cluster.loop(1).store.leader(of: partition) != nil })
-        let leader = try #require(cluster.loop(1).store.leader(of: partition))
-        let caller = try #require(cluster.ids.first { $0 != leader })
+        let leader = try require(cluster.loop(1).store.leader(of: partition))
+        let caller = try require(cluster.ids.first { $0 != leader })
         var response: ExecutionResult?
         cluster.loop(caller.rawValue).execute(on: partition, patience: .seconds(5), trace: "r-1") {
             response = $0

@@ -18,8 +18,8 @@ import Testing
     @Test("A follower that does not need a snapshot declines it and learns the commit index")
     func nothingNeeded() throws {
         try trio.live(300)
-        let leader = try #require(trio.leader)
-        let follower = try #require(trio.nodes.first { $0 !== leader })
+        let leader = try require(trio.leader)
+        let follower = try require(trio.nodes.first { $0 !== leader })
         try trio.live(1)
         // Entries reach the follower, but its responses are lost.
         let isFromFollower: (StoreMessage) -> Bool = { $0.from == follower.id }
@@ -27,7 +27,7 @@ import Testing
             try leader.store?.submit(command(id, put("a", "\(id)")), to: partition, token: RequestToken(UInt64(id)))
         }
         try expectEqual(trio.live(5, isLost: isFromFollower).count, 5)
-        let status = try #require(leader.store?.status(of: partition))
+        let status = try require(leader.store?.status(of: partition))
         expectEqual(follower.store?.status(of: partition)?.last, status.last)
         try leader.engine?.flush()
         _ = try leader.store?.maintain()

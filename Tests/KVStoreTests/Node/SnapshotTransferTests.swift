@@ -20,9 +20,9 @@ import Testing
         init(_ options: StoreOptions, _ partitions: [PartitionID] = [partition]) throws {
             let trio = try StoreTrio(options, partitions)
             try trio.live(300)
-            let leader = try #require(trio.leader)
-            let follower = try #require(trio.nodes.first { $0 !== leader })
-            let store = try #require(leader.store)
+            let leader = try require(trio.leader)
+            let follower = try require(trio.nodes.first { $0 !== leader })
+            let store = try require(leader.store)
             for number: UInt128 in 1...60 {
                 let change = put("key \(number)", String(repeating: "x", count: 150))
                 try store.submit(command(number, change), to: partition, token: RequestToken(1))
@@ -51,7 +51,7 @@ import Testing
         /// Advances time until `count` chunks have been sent.
         func live(untilChunks count: Int) throws {
             for _ in 0..<2_000 where chunks.count < count { try live(1) }
-            #expect(chunks.count >= count)
+            expectComparison(chunks.count, >=, count)
         }
 
         var isWhole: Bool { trio.applied(follower) == trio.applied(leader) }
@@ -68,13 +68,13 @@ import Testing
     func secondWriter() throws {
         let pair = try Lagging(options)
         try pair.live(untilChunks: 30)
-        let store = try #require(pair.leader.store)
+        let store = try require(pair.leader.store)
         let before = pair.chunks.count
-        let base = try #require(store.status(of: partition)).base
+        let base = try require(store.status(of: partition)).base
         store.outgoing.add(SnapshotRequest(follower: pair.follower.id, minimumIndex: base.index), of: partition)
         // Either side would time out after 500 ticks and restart from the first chunk.
         try pair.live(300)
-        #expect(pair.isWhole)
+        expect(pair.isWhole)
         let after = pair.chunks[before...]
         expectEqual(after.first, 0)
         #expect(after.dropFirst().allSatisfy { $0 >= 28 })
@@ -84,8 +84,8 @@ import Testing
     func chunkPastTheEnd() throws {
         let pair = try Lagging(options)
         try pair.live(untilChunks: 20)
-        let store = try #require(pair.leader.store)
-        let position = try #require(store.outgoing.active.first).writer.metadata.position
+        let store = try require(pair.leader.store)
+        let position = try require(store.outgoing.active.first).writer.metadata.position
         store.receive(
             .snapshot(
                 SnapshotMessage(
@@ -103,9 +103,10 @@ import Testing
             if case .snapshot(let snapshot) = message, case .want = snapshot.content { true } else { false }
         }
         try pair.live(60)
-        #expect(pair.chunks[before...].contains(0) && pair.chunks[before...].contains(1))
+        expectContains(pair.chunks[before...], 0)
+        expectContains(pair.chunks[before...], 1)
         try pair.live(300)
-        #expect(pair.isWhole)
+        expect(pair.isWhole)
     }
 
     @Test("A lost snapshot is detected while another partition's is queued for the same follower")
@@ -121,12 +122,12 @@ import Testing
             return true
         }
         for _ in 0..<2_000 where !ordered { try pair.live(1, isLost: isOrder) }
-        #expect(ordered)
+        expect(ordered)
         pair.follower.crash(power: .nothing)
         try pair.follower.start()
         // The other partition's transfer has the only permit, and one for this follower is next.
-        let store = try #require(pair.leader.store)
-        let third = try #require(pair.trio.nodes.first { $0 !== pair.leader && $0 !== pair.follower })
+        let store = try require(pair.leader.store)
+        let third = try require(pair.trio.nodes.first { $0 !== pair.leader && $0 !== pair.follower })
         for node in [third, pair.follower] {
             store.outgoing.add(SnapshotRequest(follower: node.id, minimumIndex: .zero), of: Self.other)
         }
@@ -136,7 +137,7 @@ import Testing
         #expect(store.outgoing.isWaiting(Self.other, to: pair.follower.id))
         #expect(store.outgoing.isWaiting(partition, to: pair.follower.id))
         try pair.live(2_000)
-        #expect(pair.isWhole)
+        expect(pair.isWhole)
     }
 
     @Test func queuedTransfersGiveATurnNoWork() {

@@ -15,7 +15,7 @@ import Testing
         return node
     }
 
-    private func store(_ node: SimulatedNode) throws -> Store { try #require(node.store) }
+    private func store(_ node: SimulatedNode) throws -> Store { try require(node.store) }
 
     private func lead(_ node: SimulatedNode) throws {
         let store = try store(node)
@@ -99,11 +99,11 @@ import Testing
         for id in partitions { try store(node).submit(command(1, put("a", "1")), to: id, token: RequestToken(7)) }
         let before = node.disk.operations
         let turn = try store(node).prepare()
-        #expect(turn.needsSync)
+        expect(turn.needsSync)
         expectEqual(node.disk.operations, before)
         try store(node).sync()
         // The batch, its sync, the manifest record, and possibly preallocation or a new segment.
-        #expect(node.disk.operations - before <= 12)
+        expectComparison(node.disk.operations - before, <=, 12)
         try expectEqual(store(node).complete().answers.count, 20)
     }
 
@@ -129,9 +129,9 @@ import Testing
                 )
             )
             expectEqual(store.drops.destroyed, 1)
-            #expect(store.partitions.isEmpty)
-            #expect(throws: CreationRefusal.destroyed) { try store.create(partition, initial: alone) }
-            #expect(throws: RequestRefusal.unknownPartition) {
+            expectEmpty(store.partitions)
+            expectThrows(CreationRefusal.destroyed) { try store.create(partition, initial: alone) }
+            expectThrows(RequestRefusal.unknownPartition) {
                 try store.submit(command(3, put("a", "3")), to: partition, token: RequestToken(7))
             }
         }
@@ -145,24 +145,24 @@ import Testing
         let node = try node(options)
         let store = try store(node)
         try store.create(partition, initial: alone)
-        #expect(throws: RequestRefusal.notLeader(nil)) {
+        expectThrows(RequestRefusal.notLeader(nil)) {
             try store.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
         }
         try lead(node)
         for id in 1...2 {
             try store.submit(command(UInt128(id), put("a", "1")), to: partition, token: RequestToken(1))
         }
-        #expect(throws: RequestRefusal.overloaded) {
+        expectThrows(RequestRefusal.overloaded) {
             try store.submit(command(3, put("a", "1")), to: partition, token: RequestToken(1))
         }
         try store.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))
-        #expect(throws: RequestRefusal.overloaded) {
+        expectThrows(RequestRefusal.overloaded) {
             try store.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))
         }
         try expectEqual(node.settle().count, 3)
         try store.submit(command(3, put("a", "1")), to: partition, token: RequestToken(1))
         try store.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))
-        #expect(throws: RequestRefusal.self) {
+        expectThrows(RequestRefusal.self) {
             let long = [UInt8](repeating: 1, count: CommandLimits.keyBytes + 1)
             try store.read(partition, .value(of: long[...]), token: RequestToken(2))
         }

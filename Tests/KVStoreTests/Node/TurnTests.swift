@@ -16,7 +16,7 @@ import Testing
 
     @Test("A command acknowledged during a turn's write completes in that turn")
     func commands() throws {
-        let leader = try #require(trio.leader?.store)
+        let leader = try require(trio.leader?.store)
         try leader.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
         let replies = try trio.replies(to: try leader.takeTurn().messages, of: leader)
         try leader.submit(command(2, put("a", "2")), to: partition, token: RequestToken(2))
@@ -30,7 +30,7 @@ import Testing
 
     @Test("A read confirmed during a turn's write completes in that turn")
     func reads() throws {
-        let leader = try #require(trio.leader?.store)
+        let leader = try require(trio.leader?.store)
         try leader.read(partition, .value(of: bytes("a")[...]), token: RequestToken(1))
         let replies = try trio.replies(to: try leader.takeTurn().messages, of: leader)
         try leader.submit(command(1, put("a", "1")), to: partition, token: RequestToken(2))

@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import TestTier
 import Testing
 
@@ -30,12 +31,12 @@ import Testing
     func coverage() throws {
         var totals = World.Totals()
         for seed: UInt64 in 0..<40 { totals.add(try Self.run(seed)) }
-        #expect(totals.crashes > 60)
-        #expect(totals.decided > 1000)
-        #expect(totals.unknown > 10)
-        #expect(totals.values > 1000)
-        #expect(totals.chunks > 100)
-        #expect(totals.installs > 5)
-        #expect(totals.bundles > 1000)
+        expectComparison(totals.crashes, >, 60)
+        expectComparison(totals.decided, >, 1000)
+        expectComparison(totals.unknown, >, 10)
+        expectComparison(totals.values, >, 1000)
+        expectComparison(totals.chunks, >, 100)
+        expectComparison(totals.installs, >, 5)
+        expectComparison(totals.bundles, >, 1000)
     }
 }

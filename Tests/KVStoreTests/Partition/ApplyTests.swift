@@ -90,7 +90,7 @@ struct ApplyTests {
     @Test("A batch is one write, with position and configuration in it")
     func oneWrite() throws {
         let fixture = try EngineFixture(.memory)
-        let engine = try #require(fixture.memory)
+        let engine = try require(fixture.memory)
         let machine = try open(engine)
         let changed = Configuration(voters: [NodeID(7)])
         _ = try machine.apply([
@@ -133,7 +133,7 @@ struct ApplyTests {
         let position = state.position
         func entry(_ index: UInt64, _ term: UInt64) -> Entry { Entry(index, term: term) }
         func expect(_ error: StateMachineError, _ entries: Entry...) {
-            #expect(throws: error) { try machine.apply(entries) }
+            expectThrows(error) { try machine.apply(entries) }
             expectEqual(machine.state, state)
         }
         expect(.gap(expected: LogIndex(3), found: LogIndex(4)), entry(4, 3))
@@ -153,10 +153,10 @@ struct ApplyTests {
         let before = try fixture.engine.contents()
         let good = try Entry(2, command(2, put("a", "2")))
         let expected = StateMachineError.unreadableEntry(LogIndex(3), FieldError("command version", "must be complete"))
-        #expect(throws: expected) { try machine.apply([good, Entry(3, .command([]))]) }
+        expectThrows(expected) { try machine.apply([good, Entry(3, .command([]))]) }
         try forEachMutation(of: CommandEncodingTests.sample.encoded(), seed: 4) { bytes in
             if (try? Command(encoded: bytes)) != nil { return }
-            let error = #expect(throws: StateMachineError.self) {
+            let error = expectThrows(StateMachineError.self) {
                 try machine.apply([good, Entry(3, .command(bytes))])
             }
             guard case .unreadableEntry(LogIndex(3), _) = error else {
@@ -173,18 +173,18 @@ struct ApplyTests {
         let engine = try EngineFixture(kind).engine
         let machine = try open(engine)
         try machine.run(put("a", "1"))
-        let key = try #require(try engine.contents().first).key
+        let key = try require(try engine.contents().first).key
         try engine.put([Pair(key, [9])])
-        #expect(
-            throws: StateMachineError.damaged(
+        expectThrows(
+            StateMachineError.damaged(
                 FieldError("applied state version", "9 is newer than 1, the newest that this program reads")
             )
         ) {
             try open(engine)
         }
         try engine.flush()
-        #expect(throws: StateMachineError.self) { try machine.flushedIndex() }
-        #expect(throws: StateMachineError.self) { try machine.checksum() }
+        expectThrows(StateMachineError.self) { try machine.flushedIndex() }
+        expectThrows(StateMachineError.self) { try machine.checksum() }
     }
 
     @Test(
@@ -203,7 +203,7 @@ struct ApplyTests {
         default: try engine.put([Pair(stored[2].key + [1], first.value)])
         }
         let machine = try open(engine)
-        #expect(throws: StateMachineError.self) { try machine.run(put("a", "2")) }
+        expectThrows(StateMachineError.self) { try machine.run(put("a", "2")) }
         try expectEqual(machine.text("a"), "1")
     }
 }

@@ -50,7 +50,7 @@ struct CommandEncodingTests {
     func version() throws {
         var bytes = try Self.sample.encoded()
         bytes[0] = 3
-        let error = #expect(throws: FieldError.self) { try Command(encoded: bytes) }
+        let error = expectThrows(FieldError.self) { try Command(encoded: bytes) }
         expectEqual(error?.description, "command version: 3 is newer than 2, the newest that this program reads")
         bytes[0] = 0
         expectEqual(field { try Command(encoded: bytes) }, "command version")
@@ -111,7 +111,7 @@ struct CommandEncodingTests {
             let again = (try? command.encoded()).flatMap { try? Command(encoded: $0) }
             expectEqual(again, command)
         }
-        #expect(accepted > 0)
+        expectComparison(accepted, >, 0)
     }
 }
 

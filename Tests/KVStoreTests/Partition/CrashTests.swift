@@ -50,7 +50,7 @@ struct CrashTests {
             let floor = try machine.flushedIndex()
             try fixture.crash()
             machine = try open(fixture.engine)
-            #expect(machine.state.position.index >= floor)
+            expectComparison(machine.state.position.index, >=, floor)
         }
         try expectEqual(machine.checksum(), undisturbed.checksum())
     }
@@ -82,7 +82,7 @@ struct CrashTests {
         let state = machine.state
         let entry = try Entry(2, command(2, put("a", "2")))
         engine.failure = .noSpace("full")
-        #expect(throws: StateMachineError.engine(.noSpace("full"))) { try machine.apply([entry]) }
+        expectThrows(StateMachineError.engine(.noSpace("full"))) { try machine.apply([entry]) }
         expectEqual(machine.state, state)
         engine.failure = nil
         try expectEqual(

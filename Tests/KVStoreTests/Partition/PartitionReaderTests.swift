@@ -16,7 +16,7 @@ struct PartitionReaderTests {
         var next: [UInt8]? = []
         while let from = next {
             let page = try machine.reader.scan(from: from[...], limit: ScanLimit(entries: count))
-            #expect(page.entries.count <= count)
+            expectComparison(page.entries.count, <=, count)
             read += page.entries.map { Pair($0.key, $0.value) }
             next = page.next
         }
@@ -53,7 +53,7 @@ struct PartitionReaderTests {
             { _ = try machine.reader.scan(limit: ScanLimit(entries: ScanLimit.mostEntries + 1)) },
             { _ = try machine.reader.scan(limit: ScanLimit(bytes: ScanLimit.mostBytes + 1)) },
         ] as [() throws -> Void] {
-            let error = #expect(throws: StateMachineError.self) { try body() }
+            let error = expectThrows(StateMachineError.self) { try body() }
             guard case .limit = error else {
                 Issue.record("a limit was refused with \(String(describing: error))")
                 continue

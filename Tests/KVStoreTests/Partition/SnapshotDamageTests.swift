@@ -28,7 +28,7 @@ struct SnapshotDamageTests {
         let receiver = machine.receiveSnapshot()
         for (number, chunk) in all.enumerated() {
             forEachMutation(of: chunk, seed: UInt64(number)) { bytes in
-                if bytes != chunk { #expect(refuses(receiver, bytes) != nil) }
+                if bytes != chunk { expect(refuses(receiver, bytes) != nil) }
             }
             expectEqual(receiver.wanted, UInt64(number))
             try receiver.receive(chunk)
@@ -45,7 +45,7 @@ struct SnapshotDamageTests {
         let later = try chunks(of: source, chunkBytes: 1_000)
         let neighbour = try open(EngineFixture(kind).engine, PartitionID(1))
         try neighbour.run(put("more", "1"))
-        let foreign = try #require(try chunks(of: neighbour, chunkBytes: 1_000).first)
+        let foreign = try require(try chunks(of: neighbour, chunkBytes: 1_000).first)
         let machine = try open(EngineFixture(kind).engine)
         let receiver = machine.receiveSnapshot()
         for (number, chunk) in all.enumerated() {
@@ -59,10 +59,10 @@ struct SnapshotDamageTests {
                 expectEqual(refuses(receiver, all[number + 1]), .early(number: wanted + 1, wanted: wanted))
             }
             expectEqual(refuses(receiver, foreign), .otherPartition(PartitionID(1)))
-            #expect(refuses(receiver, []) != nil)
+            expect(refuses(receiver, []) != nil)
             try receiver.receive(chunk)
         }
-        #expect(receiver.isComplete)
+        expect(receiver.isComplete)
         expectEqual(refuses(receiver, all[all.count - 1]), .finished)
     }
 
@@ -86,7 +86,7 @@ struct SnapshotDamageTests {
         let source = try SnapshotTests.source(.memory)
         let all = try chunks(of: source, chunkBytes: 1_000)
         try expectEqual(SnapshotReceiver.metadata(ofFirst: all[0]), source.state.metadata)
-        #expect(throws: SnapshotError.early(number: 1, wanted: 0)) { try SnapshotReceiver.metadata(ofFirst: all[1]) }
+        expectThrows(SnapshotError.early(number: 1, wanted: 0)) { try SnapshotReceiver.metadata(ofFirst: all[1]) }
         forEachMutation(of: all[0], seed: 1) { bytes in _ = try? SnapshotReceiver.metadata(ofFirst: bytes) }
     }
 
@@ -144,7 +144,7 @@ struct SnapshotDamageTests {
             let packed = try PackedChunk(chunk)
             let body = try packed.unpack()
             for other in [SnapshotChunk.Kind.head, .entries, .end] where other != packed.kind {
-                #expect(refuses(receiver, sealed(UInt64(number), other, body, total)) != nil)
+                expect(refuses(receiver, sealed(UInt64(number), other, body, total)) != nil)
             }
             try forEachMutation(of: body, seed: UInt64(number)) { bytes in
                 // Uses a fresh receiver, because some mutations are valid: other values, extension fields.
@@ -159,7 +159,7 @@ struct SnapshotDamageTests {
             try receiver.receive(chunk)
             total = packed.total
         }
-        #expect(accepted > 0)
+        expectComparison(accepted, >, 0)
         try machine.install(receiver)
         try expectEqual(machine.checksum(), source.checksum())
     }

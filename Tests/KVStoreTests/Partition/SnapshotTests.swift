@@ -97,7 +97,7 @@ struct SnapshotTests {
     func resuming(kind: EngineKind) throws {
         let source = try Self.source(kind, entries: 120)
         let all = try chunks(of: source, chunkBytes: 200)
-        #expect(all.count > SnapshotWriter.bookmarkCount + 2)
+        expectComparison(all.count, >, SnapshotWriter.bookmarkCount + 2)
         let writer = try source.makeSnapshot(chunkBytes: 200)
         let machine = try open(EngineFixture(kind).engine)
         let receiver = machine.receiveSnapshot()
@@ -146,7 +146,7 @@ struct SnapshotTests {
         let all = [try Self.source(.memory), try Self.source(.rocks)].map { try? chunks(of: $0, chunkBytes: 500) }
         let machine = try open(EngineFixture(.rocks).engine)
         let receiver = machine.receiveSnapshot()
-        for number in 0..<(all[0]?.count ?? 0) { try receiver.receive(try #require(all[number % 2])[number]) }
+        for number in 0..<(all[0]?.count ?? 0) { try receiver.receive(try require(all[number % 2])[number]) }
         try machine.install(receiver)
         try expectEqual(machine.checksum(), Self.source(.memory).checksum())
     }
@@ -157,19 +157,19 @@ struct SnapshotTests {
         let machine = try open(EngineFixture(kind).engine)
         let partial = machine.receiveSnapshot()
         for chunk in try chunks(of: source, chunkBytes: 1_000).dropLast() {
-            #expect(throws: StateMachineError.snapshotIncomplete) { try machine.install(partial) }
+            expectThrows(StateMachineError.snapshotIncomplete) { try machine.install(partial) }
             try partial.receive(chunk)
         }
-        #expect(throws: StateMachineError.snapshotIncomplete) { try machine.install(partial) }
+        expectThrows(StateMachineError.snapshotIncomplete) { try machine.install(partial) }
         let complete = try transfer(from: source, to: machine)
         let foreign = try open(try EngineFixture(kind).engine, PartitionID(3))
-        #expect(throws: StateMachineError.snapshotIncomplete) { try foreign.install(complete) }
+        expectThrows(StateMachineError.snapshotIncomplete) { try foreign.install(complete) }
         try machine.install(complete)
-        #expect(throws: StateMachineError.snapshotIncomplete) { try machine.install(complete) }
+        expectThrows(StateMachineError.snapshotIncomplete) { try machine.install(complete) }
         try machine.run(put("x", "1"))
         let behind = try transfer(from: source, to: machine)
-        #expect(
-            throws: StateMachineError.snapshotBehind(applied: machine.state.position, snapshot: source.state.position)
+        expectThrows(
+            StateMachineError.snapshotBehind(applied: machine.state.position, snapshot: source.state.position)
         ) {
             try machine.install(behind)
         }
@@ -182,14 +182,14 @@ struct SnapshotTests {
         let machine = try open(engine)
         try machine.run(put("old", "1"))
         let receiver = machine.receiveSnapshot()
-        let first = try #require(try chunks(of: source, chunkBytes: 1_000).first)
+        let first = try require(try chunks(of: source, chunkBytes: 1_000).first)
         engine.failure = .noSpace("full")
-        #expect(throws: SnapshotError.engine(.noSpace("full"))) { try receiver.receive(first) }
-        #expect(throws: SnapshotError.finished) { try receiver.receive(first) }
+        expectThrows(SnapshotError.engine(.noSpace("full"))) { try receiver.receive(first) }
+        expectThrows(SnapshotError.finished) { try receiver.receive(first) }
         engine.failure = nil
         let complete = try transfer(from: source, to: machine)
         engine.failure = .noSpace("full")
-        #expect(throws: StateMachineError.engine(.noSpace("full"))) { try machine.install(complete) }
+        expectThrows(StateMachineError.engine(.noSpace("full"))) { try machine.install(complete) }
         try expectEqual(machine.contents(), [Pair("old", "1")])
     }
 }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -30,7 +31,7 @@ struct WrittenKeysTests {
         }
         let recent = LogIndex(Self.start.rawValue + 1_980)
         let mistaken = (1_000_000..<1_010_000 as Range<UInt64>).count { written.mayHave(key($0), after: recent) }
-        #expect(mistaken < 200, "one place of ten has one of 200 keys, and one of two hundred has two")
+        expectComparison(mistaken, <, 200, "one place of ten has one of 200 keys, and one of two hundred has two")
     }
 
     @Test("Tracking continues across index gaps too large for its counters")

@@ -63,9 +63,9 @@ struct LeadershipTests {
         cluster.loop(1).orderDraining(true, of: NodeID(2), patienceTicks: 300) { outcome = $0 }
         #expect(cluster.run(milliseconds: 5_000) { outcome != nil })
         expectEqual(outcome, .done)
-        #expect(cluster.loop(2).isDraining)
+        expect(cluster.loop(2).isDraining)
         cluster.run(milliseconds: 5_000)
-        let counts = try #require(leaderships(cluster))
+        let counts = try require(leaderships(cluster))
         expectNil(counts[2])
         expectEqual(abs((counts[1] ?? 0) - (counts[3] ?? 0)), 1)
         expectEqual(cluster.loop(3).state(of: NodeID(2))?.isDraining, true)
@@ -93,7 +93,7 @@ struct LeadershipTests {
         let cluster = try started()
         defer { cluster.end() }
         let partition = PartitionID(5)
-        let leader = try #require(cluster.loop(1).store.leader(of: partition)).rawValue
+        let leader = try require(cluster.loop(1).store.leader(of: partition)).rawValue
         let others = (1...3).filter { $0 != leader }
         func order(_ requested: UInt64, _ partition: UInt64, to target: UInt64?) -> AdminOutcome? {
             var outcome: AdminOutcome?
@@ -110,7 +110,7 @@ struct LeadershipTests {
         expectEqual(order(leader, 5, to: others[1]), .done, "it leads already")
         expectEqual(order(others[1], 5, to: nil), .done)
         expectEqual(order(leader, 99, to: nil), .notFound("there is no partition 99"))
-        let now = try #require(cluster.loop(1).store.leader(of: partition)).rawValue
+        let now = try require(cluster.loop(1).store.leader(of: partition)).rawValue
         let requested = (1...3).first { $0 != now } ?? now
         expectEqual(order(requested, 5, to: 9), .refused("node 9 has no vote in partition 5"))
         cluster.node(requested).kill()

@@ -39,13 +39,13 @@ struct NodeRequestTests {
         let state = NodeState(levels: NodeLevels(program: 3, log: 2, cluster: 1))
         expectEqual(NodeResponse.state(state).encoded, [1, 1, 0, 1, 3, 3, 2, 1])
         try expectEqual(NodeResponse(encoded: [1, 1, 0, 1, 3, 3, 2, 1]), .state(state))
-        #expect(throws: FieldError.self) { try NodeResponse(encoded: [1, 1, 0, 1, 3, 3, 2, 0]) }
+        expectThrows(FieldError.self) { try NodeResponse(encoded: [1, 1, 0, 1, 3, 3, 2, 0]) }
     }
 
     @Test func malformedInputIsRejected() {
         for (_, bytes) in Self.requests {
             for count in bytes.indices {
-                #expect(throws: FieldError.self) { try NodeRequest(encoded: Array(bytes[..<count])) }
+                expectThrows(FieldError.self) { try NodeRequest(encoded: Array(bytes[..<count])) }
             }
             forEachMutation(of: bytes, seed: 1) { bytes in
                 guard let read = try? NodeRequest(encoded: bytes) else { return }
@@ -54,20 +54,20 @@ struct NodeRequestTests {
         }
         for (_, bytes) in Self.responses {
             for count in bytes.indices {
-                #expect(throws: FieldError.self) { try NodeResponse(encoded: Array(bytes[..<count])) }
+                expectThrows(FieldError.self) { try NodeResponse(encoded: Array(bytes[..<count])) }
             }
         }
         expectEqual(field { try NodeRequest(encoded: [2, 1]) }, "request version")
         expectEqual(field { try NodeRequest(encoded: [1, 9]) }, "kind")
         expectEqual(field { try NodeResponse(encoded: [1, 2, 9, 0]) }, "outcome")
         let longest = String(repeating: "a", count: 2_000)
-        #expect((try? NodeResponse(encoded: NodeResponse.outcome(.refused(longest)).encoded)) != nil)
+        expect((try? NodeResponse(encoded: NodeResponse.outcome(.refused(longest)).encoded)) != nil)
     }
 
     @Test func aNodeIsEligibleToLeadByDefault() {
-        #expect(NodeState().mayLead)
-        #expect(!NodeState(isDraining: true).mayLead)
-        #expect(!NodeState(shedsWrites: true).mayLead)
-        #expect(!NodeState(isEnding: true).mayLead)
+        expect(NodeState().mayLead)
+        expect(!NodeState(isDraining: true).mayLead)
+        expect(!NodeState(shedsWrites: true).mayLead)
+        expect(!NodeState(isEnding: true).mayLead)
     }
 }

@@ -48,11 +48,11 @@ struct PartitionLayoutTests {
         let home = 65_536 / KeySpace.homes
         if descriptors.count <= KeySpace.homes {
             #expect(begins.allSatisfy { $0 % home == 0 })
-            #expect((sizes.max() ?? 0) - (sizes.min() ?? 0) <= home)
+            expectComparison((sizes.max() ?? 0) - (sizes.min() ?? 0), <=, home)
         } else {
             // Every home is at the beginning of a partition.
             #expect(Set(begins).isSuperset(of: (0..<KeySpace.homes).map { $0 * home }))
-            #expect((sizes.max() ?? 0) <= 2 * (sizes.min() ?? 0) + 1)
+            expectComparison((sizes.max() ?? 0), <=, 2 * (sizes.min() ?? 0) + 1)
         }
     }
 

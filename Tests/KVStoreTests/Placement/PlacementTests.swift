@@ -81,7 +81,7 @@ struct PlacementTests {
         expectEqual(cluster.loop(2).routing.epoch(of: PartitionID(2)), 1, "it has not been notified")
         cluster.loop(2).learnEpoch(9, of: PartitionID(2))
         #expect(cluster.run(milliseconds: 1_000) { cluster.loop(2).routing.epoch(of: PartitionID(2)) == 9 })
-        #expect(cluster.loop(2).routing.isComplete)
+        expect(cluster.loop(2).routing.isComplete)
     }
 
     @Test func leadersAssignPartitionsTheirRanges() throws {

@@ -14,7 +14,7 @@ struct RoutingTableTests {
 
     @Test func aNewTableIsEmpty() {
         let table = RoutingTable()
-        #expect(!table.isComplete)
+        expect(!table.isComplete)
         expectNil(table.partition(of: [5]))
         expectNil(table.descriptors(of: KeyRange([1], [2])))
         expectEqual(table.descriptors(of: KeyRange([1], [1]))?.isEmpty, true)
@@ -23,14 +23,14 @@ struct RoutingTableTests {
 
     @Test func rangesAreSplitAtPartitionBoundaries() throws {
         let table = RoutingTable([descriptor(3, 0x40, 0xFF, 7), descriptor(2, 1, 0x40, 1)])
-        #expect(table.isComplete)
+        expect(table.isComplete)
         expectEqual(table.partition(of: [1]), PartitionID(2))
         expectEqual(table.partition(of: [0x3F, 0xFF]), PartitionID(2))
         expectEqual(table.partition(of: [0x40]), PartitionID(3))
         expectNil(table.partition(of: []))
         expectNil(table.partition(of: [0xFF]))
         expectEqual(table.epoch(of: PartitionID(3)), 7)
-        let parts = try #require(table.descriptors(of: KeyRange([2], [0x50])))
+        let parts = try require(table.descriptors(of: KeyRange([2], [0x50])))
         expectEqual(parts.map(\.descriptor.id), [PartitionID(2), PartitionID(3)])
         expectEqual(parts.map(\.part), [KeyRange([2], [0x40]), KeyRange([0x40], [0x50])])
         expectEqual(table.descriptors(of: KeyRange([0x40], [0x41]))?.map(\.part), [KeyRange([0x40], [0x41])])
@@ -42,11 +42,11 @@ struct RoutingTableTests {
         let empty = PartitionDescriptor(id: PartitionID(4), range: KeyRange([9], [9]), epoch: 9)
         for old in [descriptor(2, 1, 9, 3), descriptor(2, 1, 9, 2), descriptor(3, 5, 9, 3), empty] {
             let isNews = table.learn(old)
-            #expect(!isNews)
+            expect(!isNews)
         }
         expectEqual(table.partition(of: [6]), PartitionID(2))
         let isNews = table.learn(descriptor(3, 5, 9, 4))
-        #expect(isNews)
+        expect(isNews)
         expectEqual(table.descriptors, [descriptor(3, 5, 9, 4)])
     }
 
@@ -84,7 +84,7 @@ struct RoutingTableTests {
             }
         }
         expectEqual(table.descriptors, current)
-        #expect(table.isComplete)
+        expect(table.isComplete)
     }
 }
 
@@ -110,9 +110,9 @@ struct PlacementRecordTests {
     }
 
     @Test func malformedRecordsAreRejected() {
-        #expect(throws: FieldError.self) { try PlacementRecord(key: [1], encoded: bytes) }
+        expectThrows(FieldError.self) { try PlacementRecord(key: [1], encoded: bytes) }
         for count in bytes.indices {
-            #expect(throws: FieldError.self) { try PlacementRecord(key: record.key, encoded: Array(bytes[..<count])) }
+            expectThrows(FieldError.self) { try PlacementRecord(key: record.key, encoded: Array(bytes[..<count])) }
         }
         expectEqual(field { try PlacementRecord(key: record.key, encoded: [2] + bytes.dropFirst()) }, "record version")
         expectEqual(field { try PlacementRecord(key: record.key, encoded: [1, 1, 5, 1, 5, 1, 0]) }, "upper")

@@ -27,7 +27,7 @@ struct UpgradeTests {
                     && loop.store.partitions.allSatisfy { loop.store.leader(of: $0) != nil }
             }
         }
-        #expect(isWhole)
+        expect(isWhole)
         return cluster
     }
 
@@ -86,11 +86,12 @@ struct UpgradeTests {
             ]
         )
         let old = refusal(cluster, at: 1)
-        #expect(old.contains("node 2 runs a program that knows levels up to 1") && old.contains("node 3"))
+        expectContains(old, "node 2 runs a program that knows levels up to 1")
+        expectContains(old, "node 3")
         try restart(cluster, 2, .newest)
         cluster.node(3).kill()
         cluster.run(milliseconds: 2_000)
-        #expect(refusal(cluster, at: 1).contains("node 3 is down"))
+        expectContains(refusal(cluster, at: 1), "node 3 is down")
         // A refusal has changed nothing: the old program opens every log.
         for node: UInt64 in [1, 2, 3] { try restart(cluster, node, .first) }
         for node: UInt64 in [1, 2, 3] { try restart(cluster, node, .newest) }
@@ -100,7 +101,7 @@ struct UpgradeTests {
         expectEqual(levels(cluster), [.newest, .newest, .newest])
         for node: UInt64 in [1, 2, 3] {
             cluster.node(node).kill()
-            #expect(throws: StoreLoopError.log(.unknownLevel(.newest, known: .first))) {
+            expectThrows(StoreLoopError.log(.unknownLevel(.newest, known: .first))) {
                 try cluster.node(node).start(options(.first))
             }
             cluster.node(node).kill()
@@ -131,7 +132,7 @@ struct UpgradeTests {
         // Node 3 has reported support for the level, but does not receive the order.
         cluster.loop(1).orderUpgrade(patienceTicks: 1_000) { _ in }
         let isAgreed = cluster.run(milliseconds: 5_000) { cluster.loop(1).nextLevel == .newest }
-        #expect(isAgreed)
+        expect(isAgreed)
         cluster.node(3).kill()
         try cluster.node(3).start(options(.first))
         cluster.run(milliseconds: 10_000)
@@ -185,10 +186,10 @@ struct UpgradeTests {
         expectEqual(record.encoded, bytes)
         expectEqual(record.raised(to: 3).encoded, [1, 8, 3, 0, 1, 2, 0xAA, 0xBB])
         for count in 0..<4 {
-            #expect(throws: FieldError.self) { try ClusterRecord(encoded: Array(bytes[..<count])) }
+            expectThrows(FieldError.self) { try ClusterRecord(encoded: Array(bytes[..<count])) }
         }
-        #expect(throws: FieldError.self) { try ClusterRecord(encoded: [1, 7, 0, 3]) }
-        #expect(throws: FieldError.self) { try ClusterRecord(encoded: [2, 7, 2, 0]) }
+        expectThrows(FieldError.self) { try ClusterRecord(encoded: [1, 7, 0, 3]) }
+        expectThrows(FieldError.self) { try ClusterRecord(encoded: [2, 7, 2, 0]) }
     }
 }
 

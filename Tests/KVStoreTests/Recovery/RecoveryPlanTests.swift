@@ -42,7 +42,7 @@ import Testing
     @Test func theLongestLogOfTheLatestTermTakesOver() throws {
         let short = replica(NodeID(1), committed: position(2, 8))
         let long = replica(NodeID(2), committed: position(1, 3), termEnds: [position(1, 5), position(2, 10)])
-        let takeover = try #require(Takeover(among: [short, long]))
+        let takeover = try require(Takeover(among: [short, long]))
         expectEqual(takeover.successor, long)
         expectEqual(takeover.report.undecidedEntries, 2)
         expectEqual("\(takeover.configuration)", "voters 2 learners 1 retired 3,4,5")
@@ -86,14 +86,14 @@ import Testing
     @Test func stepsAndSurveysSurviveEncodingAndCutOnesAreRejected() throws {
         let declaration = RecoveryDeclaration(code: 0xAB, lost: [NodeID(2)], revision: 4, floor: Timestamp(9))
         let replicas = [replica(NodeID(1), committed: position(1, 3), termEnds: [position(2, 4)])]
-        let takeovers = [try #require(Takeover(among: replicas))]
+        let takeovers = [try require(Takeover(among: replicas))]
         let steps: [RecoveryStep] = [
             .survey(lost: [NodeID(2)]), .declare(declaration), .promise(takeovers), .takeOver(takeovers),
             .record(topology),
         ]
         for step in steps {
             try expectEqual(NodeRequest(encoded: NodeRequest.recovery(step).encoded), .recovery(step))
-            for count in step.encoded.indices { #expect((try? RecoveryStep(encoded: step.encoded[..<count])) == nil) }
+            for count in step.encoded.indices { expectNil((try? RecoveryStep(encoded: step.encoded[..<count]))) }
         }
         let survey = NodeSurvey(
             node: NodeID(1),

@@ -25,8 +25,8 @@ import Testing
 
     @Test func operatorKeysAreCutAfterTheirCommonPrefix() throws {
         let keys = (100..<200).map { [KeySpace.operators] + Array("customers/\($0)".utf8) }
-        let found = try #require(cut(keys, .home))
-        #expect(KeyWeights(in: KeySpace.everything, samples: keys).lighterSide(of: found) >= 45)
+        let found = try require(cut(keys, .home))
+        expectComparison(KeyWeights(in: KeySpace.everything, samples: keys).lighterSide(of: found), >=, 45)
         expectNil(cut([keys[0], keys[0], keys[0]], .home))
     }
 

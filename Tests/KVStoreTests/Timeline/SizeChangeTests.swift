@@ -83,7 +83,7 @@ extension StateMachine {
 
     fileprivate func checkSizes(after: Timestamp, through: Timestamp) throws {
         let limit = ScanLimit(entries: 100, valueBytes: 0)
-        var followed = try #require(try sizeChange(after: after, through: through))
+        var followed = try require(try sizeChange(after: after, through: through))
         var scanned = TableSizes(boundaries: boundaries)
         for item in try entries(in: watched, at: after, limit: limit).entries { followed.add(item) }
         for item in try entries(in: watched, at: through, limit: limit).entries { scanned.add(item) }

@@ -71,20 +71,20 @@ struct TimelineTests {
         try parent.take(.split(Handover(child: right, nodes: [NodeID(1)]), configurationIndex: .zero))
         expect(try early.copyRows(maxBytes: .max))
         try early.copy(changes.take(), from: engine)
-        try early.finish(#require(parent.facts.handover))
+        try early.finish(require(parent.facts.handover))
         try parent.step(once(at: 60, epoch: 1, draft(.put(key("c"), "1"))))
         try replica.install(transfer(from: parent, to: replica))
         let late = try ChildCopy(of: right, from: replica.keys, in: other)
         expect(try late.copyRows(maxBytes: .max))
-        try late.finish(#require(replica.facts.handover))
+        try late.finish(require(replica.facts.handover))
         let child = try open(engine, right.id)
         try expectEqual(child.checksum(), open(other, right.id).checksum())
 
         try child.step(once(at: 70, epoch: 1, draft(.delete(key("x")))))
         try child.take(.fence(right))
         let whole = PartitionDescriptor(id: partition, range: KeyRange([1], bytes("z")), epoch: 3)
-        let page = try #require(try child.mergePage(from: [], maxBytes: .max))
-        try parent.take(.release(right.id), .absorb(page, into: #require(parent.facts.descriptor), making: whole))
+        let page = try require(try child.mergePage(from: [], maxBytes: .max))
+        try parent.take(.release(right.id), .absorb(page, into: require(parent.facts.descriptor), making: whole))
         expectEqual(parent.facts.timeline, .complete(after: 5))
         try expectEqual(parent.writes(after: 40), ["x@41", "b@50", "y@50", "c@60", "x@70"])
     }
@@ -164,7 +164,7 @@ struct TimelineTests {
             var response: Result<CommitBounds, TransactionError>?
             loop.transactions.findBounds(request, until: loop.ticks + 500) { response = $0 }
             started.cluster.run(milliseconds: 10_000) { response != nil }
-            return try #require(response).get().last
+            return try require(response).get().last
         }
         let unindexed = try started.committed([.put(key("a"), "1")])
         try expectComparison(lastCommit(at: 1), >=, unindexed)
@@ -181,7 +181,7 @@ extension StateMachine {
     fileprivate func bounds(around timestamp: Timestamp) throws -> CommitBounds {
         var request = ChangesRequest(range: watched, after: timestamp, through: 1_000, limit: ScanLimit())
         request.includesEveryWrite = true
-        return try #require(try reader.commits(of: bytes(namespace), for: request, facts))
+        return try require(try reader.commits(of: bytes(namespace), for: request, facts))
     }
 
     fileprivate func writes(after: Timestamp) throws -> [String] {

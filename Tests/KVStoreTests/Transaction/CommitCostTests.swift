@@ -16,13 +16,13 @@ import Testing
         let started = try StartedCluster(options: options)
         started.cluster.loop(1).orderUpgrade(patienceTicks: 500) { _ in }
         started.cluster.run(milliseconds: 10_000)
-        try #require(started.cluster.ids.allSatisfy { started.cluster.loop($0.rawValue).level == level })
+        try require(started.cluster.ids.allSatisfy { started.cluster.loop($0.rawValue).level == level })
         return started
     }
 
     private func machine(of key: [UInt8], _ started: StartedCluster) throws -> StateMachine {
         let loop = started.cluster.loop(1)
-        return try #require(loop.routing.partition(of: key).flatMap { loop.store.machine(of: $0) })
+        return try require(loop.routing.partition(of: key).flatMap { loop.store.machine(of: $0) })
     }
 
     private func entries(_ started: StartedCluster) throws -> UInt64 {
@@ -44,7 +44,7 @@ import Testing
                 draft.checks.append(.init(key: prefix + [0], .isAbsent))
                 for key: UInt8 in 1...4 { draft.changes.append(.init(key: prefix + [number, key], .insert([1]))) }
             }
-            _ = try #require(started.commit(draft)).get()
+            _ = try require(started.commit(draft)).get()
             started.cluster.run(milliseconds: 700)
         }
         try commit(1)
@@ -87,7 +87,7 @@ import Testing
     @Test func batchingDoesNotDelayTheReaderOfATotal() throws {
         let started = try started()
         let partition = try machine(of: Self.other, started).keys.partition
-        let node = try #require(started.cluster.loop(1).store.leader(of: partition)).rawValue
+        let node = try require(started.cluster.loop(1).store.leader(of: partition)).rawValue
         let loop = started.cluster.loop(node)
         let draft = TransactionDraft(changes: [
             .init(key: Self.primary, .put([1])), .init(key: Self.other, .add(.init(1))),

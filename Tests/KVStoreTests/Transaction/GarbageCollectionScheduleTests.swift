@@ -19,7 +19,7 @@ struct GarbageCollectionScheduleTests {
     func passes() {
         var schedule = GarbageCollectionSchedule(options, at: 10)
         let early = schedule.isDue(at: 109)
-        #expect(!early)
+        expect(!early)
         let first = schedule.isDue(at: 110)
         let again = schedule.isDue(at: 111)
         #expect(first && !again, "one piece at a time")
@@ -61,7 +61,7 @@ struct GarbageCollectionScheduleTests {
         var shortOfSpace = schedule
         shortOfSpace.hurry(toWait: 10)
         let isHurried = shortOfSpace.isDue(at: tick + 10)
-        #expect(isHurried)
+        expect(isHurried)
         let next = (schedule.isDue(at: tick + rest - 1), schedule.isDue(at: tick + rest))
         #expect(next == (false, true))
     }
@@ -72,7 +72,7 @@ struct GarbageCollectionScheduleTests {
         let first = schedule.isDue(at: 100)
         schedule.failed(options, at: 130)
         let next = (schedule.isDue(at: 229), schedule.isDue(at: 230))
-        #expect(first)
+        expect(first)
         #expect(next == (false, true))
     }
 }

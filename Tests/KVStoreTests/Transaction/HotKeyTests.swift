@@ -37,7 +37,7 @@ import Testing
                 results[index] = $0
             }
         }
-        try #require(cluster.run(milliseconds: 20_000) { results.count == changes.count })
+        try require(cluster.run(milliseconds: 20_000) { results.count == changes.count })
         return (try results.sorted { $0.key < $1.key }.map { try $0.value.get() }, operations() - before)
     }
 
@@ -47,8 +47,8 @@ import Testing
         started.cluster.run(milliseconds: 3_000)
         let spread = try commit((0..<120).map { Self.counted($0, at: Self.key + [$0]) }, started)
         let hot = try commit((0..<120).map { Self.counted($0) }, started)
-        #expect(hot.diskOperations <= 2 * spread.diskOperations)
-        #expect(hot.diskOperations < 120)
+        expectComparison(hot.diskOperations, <=, 2 * spread.diskOperations)
+        expectComparison(hot.diskOperations, <, 120)
         let ordered = hot.versions.enumerated().sorted { $0.element < $1.element }
         for (earlier, (number, version)) in ordered.enumerated() {
             let created = earlier == 0 ? .zero : ordered[0].element

@@ -33,9 +33,9 @@ import Testing
     /// A node that does not lead the keys' partition.
     private func caller() throws -> UInt64 {
         let loop = started.cluster.loop(1)
-        let home = try #require(loop.routing.partition(of: Self.keys[0]))
-        let leader = try #require(loop.store.leader(of: home))
-        return try #require(started.cluster.ids.first { $0 != leader }).rawValue
+        let home = try require(loop.routing.partition(of: Self.keys[0]))
+        let leader = try require(loop.store.leader(of: home))
+        return try require(started.cluster.ids.first { $0 != leader }).rawValue
     }
 
     private static func value(_ number: Int) -> [UInt8] {
@@ -56,7 +56,7 @@ import Testing
             var result: Result<EntryPage, TransactionError>?
             loop.scan(range, at: timestamp, limit: ScanLimit(), patience: .seconds(5)) { result = $0 }
             started.cluster.run(milliseconds: 20_000) { result != nil }
-            let page = try #require(result).get()
+            let page = try require(result).get()
             found += page.entries
             guard let next = page.next else { return found }
             range = KeyRange(next, range.upper)
@@ -75,8 +75,8 @@ import Testing
             let expected: StoredEntry.Content? = place % 2 == 0 ? .bytes(Self.value(place / 2)) : nil
             expectEqual(entry?.content, expected, "key \(place)")
         }
-        #expect(responses.longest > WireLimits.readBytes)
-        #expect(responses.longest <= WireLimits.responseBytes)
+        expectComparison(responses.longest, >, WireLimits.readBytes)
+        expectComparison(responses.longest, <=, WireLimits.responseBytes)
         started.cluster.end()
     }
 
@@ -118,16 +118,16 @@ import Testing
         cluster.run(milliseconds: 5_000) { arrivals.count == count }
         expectEqual(arrivals.count, count)
         let mostAtOnce = Dictionary(grouping: arrivals, by: \.self).values.map(\.count).max() ?? 0
-        #expect(mostAtOnce <= count / 4)
+        expectComparison(mostAtOnce, <=, count / 4)
         cluster.end()
     }
 
     @Test func onlySmallValuesAreReadOnALoopThatHasSpentItsBudget() throws {
         try write { $0 == 0 ? [7] : Self.value($0) }
         let (cluster, moment) = (started.cluster, try started.timestamp())
-        let home = try #require(cluster.loop(1).routing.partition(of: Self.keys[0]))
-        let leader = cluster.loop(try #require(cluster.loop(1).store.leader(of: home)).rawValue)
-        let contents = try #require(leader.transactions.contents(of: home))
+        let home = try require(cluster.loop(1).routing.partition(of: Self.keys[0]))
+        let leader = cluster.loop(try require(cluster.loop(1).store.leader(of: home)).rawValue)
+        let contents = try require(leader.transactions.contents(of: home))
         let count = ScanLimit.counting
         for _ in 0..<2 { _ = contents.scan(KeyRange(Self.keys[0], Self.keys[5]), at: moment, limit: count) }
         for timestamp in [moment, nil] {
@@ -147,8 +147,8 @@ import Testing
         let found = try scan(at: moment)
         expectEqual(found.map(\.key), Self.keys)
         for (number, entry) in found.enumerated() { expectEqual(entry.entry.content, .bytes(Self.value(number))) }
-        #expect(responses.longest > WireLimits.readBytes)
-        #expect(responses.longest <= WireLimits.responseBytes)
+        expectComparison(responses.longest, >, WireLimits.readBytes)
+        expectComparison(responses.longest, <=, WireLimits.responseBytes)
         let now = try scan(at: started.timestamp())
         expectEqual(now.count, Self.keys.count)
         #expect(now.allSatisfy { $0.entry.content == .bytes([]) })

@@ -17,14 +17,14 @@ import Testing
         var response: Result<VersionedValue?, KeyValueError>?
         started.cluster.loop(node).value(of: key, consistency) { response = $0 }
         started.cluster.run(milliseconds: 20_000) { response != nil }
-        return try #require(response).get()?.bytes
+        return try require(response).get()?.bytes
     }
 
     private func write(_ value: [UInt8]?, at key: [UInt8]) throws -> KeyVersion {
         var response: Result<KeyVersion, KeyValueError>?
         started.cluster.loop(1).write(value, at: key, if: .none, patience: .seconds(5)) { response = $0 }
         started.cluster.run(milliseconds: 20_000) { response != nil }
-        return try #require(response).get()
+        return try require(response).get()
     }
 
     private func lockingRead(_ key: [UInt8]) throws -> StoredEntry? {
@@ -32,7 +32,7 @@ import Testing
         let loop = started.cluster.loop(1)
         loop.readLocking(key, loop.transactionAttempt(age: nil), patience: .seconds(5)) { response = $0 }
         started.cluster.run(milliseconds: 20_000) { response != nil }
-        let (entry, attempt) = try #require(response).get()
+        let (entry, attempt) = try require(response).get()
         loop.abandon(attempt)
         return entry
     }
@@ -46,7 +46,7 @@ import Testing
         }
         for text in ["one", "two"] {
             let version = try write(Array(text.utf8), at: Self.key)
-            let moment = try #require(version.timestamp)
+            let moment = try require(version.timestamp)
             for node in started.cluster.ids.map(\.rawValue) {
                 try expectEqual(value(Self.key, .linearizable, at: node), Array(text.utf8))
                 try expectEqual(
@@ -73,13 +73,13 @@ import Testing
     @Test func aLongerKeyIsRejectedOnSubmission() throws {
         let longer = Self.key + [1]
         for consistency in [ReadConsistency.linearizable, .stale] {
-            let error = #expect(throws: KeyValueError.self) { try value(longer, consistency, at: 1) }
+            let error = expectThrows(KeyValueError.self) { try value(longer, consistency, at: 1) }
             guard case .invalid(field: "key", rule: _)? = error else {
                 Issue.record("refused with \(String(describing: error))")
                 continue
             }
         }
-        #expect(throws: KeyValueError.self) { try write([1], at: longer) }
+        expectThrows(KeyValueError.self) { try write([1], at: longer) }
         started.cluster.end()
     }
 }

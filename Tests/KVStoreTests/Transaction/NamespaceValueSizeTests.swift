@@ -14,8 +14,8 @@ import Testing
             try TransactionDraft(changes: [.init(key: [space, 1], .put(value))]).validate()
         }
         try validate(largest, in: KeySpace.namespaces)
-        #expect(throws: FieldError.self) { try validate(largest + [0], in: KeySpace.namespaces) }
-        #expect(throws: FieldError.self) { try validate(largest, in: KeySpace.operators) }
+        expectThrows(FieldError.self) { try validate(largest + [0], in: KeySpace.namespaces) }
+        expectThrows(FieldError.self) { try validate(largest, in: KeySpace.operators) }
     }
 
     @Test func versionsAndIntentsSurviveASnapshot() throws {

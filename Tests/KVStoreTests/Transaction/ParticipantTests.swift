@@ -275,7 +275,7 @@ struct ParticipantTests {
         _ = receive(oneRound(2, putting("a")))
         contents.entries[bytes("a")] = StoredEntry(.bytes([1]), version: 20)
         let entry = contents.entries[bytes("a")]
-        #expect(applied(writer, .committed(20)).contains(.respond(reader, .entries([entry]))))
+        expectContains(applied(writer, .committed(20)), .respond(reader, .entries([entry])))
     }
 
     @Test("A read at a timestamp waits only for writers that may have an earlier one")
@@ -286,7 +286,7 @@ struct ParticipantTests {
         expectEqual(confirmed(early), [.respond(early, Self.nothing)])
         let (late, _) = receive(read("a", at: 21))
         expectEqual(confirmed(late), [])
-        #expect(applied(writer, .committed(20)).contains(.respond(late, Self.nothing)))
+        expectContains(applied(writer, .committed(20)), .respond(late, Self.nothing))
     }
 
     @Test("A read at a timestamp waits for a writer without one, which may still get an earlier one")
@@ -295,7 +295,7 @@ struct ParticipantTests {
         let (reader, _) = receive(read("a", at: 21))
         expectEqual(confirmed(reader), [])
         _ = fetched(20, for: writer)
-        #expect(applied(writer, .committed(20)).contains(.respond(reader, Self.nothing)))
+        expectContains(applied(writer, .committed(20)), .respond(reader, Self.nothing))
     }
 
     @Test("A scan waits for changes inside its range, and not for others")
@@ -307,7 +307,7 @@ struct ParticipantTests {
         let page = PartitionResponse.page(EntryPage(entries: [], next: nil))
         expectEqual(confirmed(outside), [.respond(outside, page)])
         _ = fetched(20, for: writer)
-        #expect(applied(writer, .committed(20)).contains(.respond(inside, page)))
+        expectContains(applied(writer, .committed(20)), .respond(inside, page))
     }
 
     @Test("No read is served before leadership is confirmed")
@@ -334,7 +334,7 @@ struct ParticipantTests {
         expectEqual(next, .resolve(9, anchor: bytes("a"), .committed(18)))
         contents.held = []
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .committed(18)))
-        #expect(applied(resolution, .done).contains(.respond(late, Self.nothing)))
+        expectContains(applied(resolution, .done), .respond(late, Self.nothing))
     }
 
     @Test("A transaction ended by another leader's entry blocks for at most one tick")
@@ -379,17 +379,17 @@ struct ParticipantTests {
         contents.held = [.init(holder: holder(9, age: 5), key: bytes("a"), mode: .exclusive)]
         let (younger, _) = receive(prepareRequest(1, putting("a"), age: 6))
         let (older, _) = receive(prepareRequest(2, putting("a"), age: 4))
-        #expect(tick(participant.options.waitDieTicks).contains(.respond(younger, .died(key: bytes("a")))))
-        #expect(!tick(participant.options.waitDieTicks).contains(.respond(older, .died(key: bytes("a")))))
+        expectContains(tick(participant.options.waitDieTicks), .respond(younger, .died(key: bytes("a"))))
+        expectNotContains(tick(participant.options.waitDieTicks), .respond(older, .died(key: bytes("a"))))
     }
 
     @Test("A transaction of one round holds nothing while it waits, and so need not die")
     mutating func oneRoundWaits() {
         contents.held = [.init(holder: holder(9, age: 1), key: bytes("a"), mode: .exclusive)]
         let (number, _) = receive(oneRound(1, putting("a"), age: 9))
-        #expect(!tick(participant.options.waitDieTicks * 2).contains(.respond(number, .died(key: bytes("a")))))
+        expectNotContains(tick(participant.options.waitDieTicks * 2), .respond(number, .died(key: bytes("a"))))
         let response = Participant.Action.respond(number, .timedOut(key: bytes("a")))
-        #expect(tick(participant.options.timeoutTicks).contains(response))
+        expectContains(tick(participant.options.timeoutTicks), response)
     }
 
     @Test("Waiting behind an entry that is not applied is no conflict")
@@ -412,9 +412,9 @@ struct ParticipantTests {
         expectEqual(actions, [])
         contents.held = []
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .rolledBack))
-        #expect(applied(resolution, .done).contains(.fetchTimestamp(writer)))
+        expectContains(applied(resolution, .done), .fetchTimestamp(writer))
         _ = fetched(20, for: writer)
-        #expect(applied(writer, .committed(20)).contains(.fetchTimestamp(reader)))
+        expectContains(applied(writer, .committed(20)), .fetchTimestamp(reader))
     }
 
     // MARK: Decisions

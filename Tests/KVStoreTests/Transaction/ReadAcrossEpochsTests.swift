@@ -46,6 +46,6 @@ import Testing
         begin(.read(keys: [bytes("a")], at: nil, attempt: nil), ScriptedContents(held: [left]))
         let next = ScriptedContents.Held(holder: holder(3), key: bytes("a"), mode: .exclusive)
         let waits = isWaiting(with: ScriptedContents(held: [next]))
-        #expect(!waits)
+        expect(!waits)
     }
 }

@@ -48,12 +48,12 @@ struct TimestampOracleTests {
         let reserved = Timestamp(milliseconds: 500)
         expectEqual(sendRequest(1), [.confirm])
         let actions = oracle.roundEnded(reserved: reserved, now: now)
-        #expect(answers(actions).isEmpty)
+        expectEmpty(answers(actions))
         guard case .reserve(let below)? = actions.only else {
             Issue.record("\(actions)")
             return
         }
-        #expect(below > reserved)
+        expectComparison(below, >, reserved)
         let first = answers(oracle.reserved(below: below, now: now))[1]
         expectEqual(first.map { $0 > reserved && $0 < below }, true)
     }
@@ -65,7 +65,7 @@ struct TimestampOracleTests {
         expectEqual(sendRequest(2), [])
         let first = oracle.roundEnded(reserved: .zero, now: now)
         expectEqual(answers(first).keys.sorted(), [1])
-        #expect(first.contains(.confirm))
+        expectContains(first, .confirm)
         expectEqual(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted(), [2])
     }
 
@@ -102,7 +102,7 @@ struct TimestampOracleTests {
                 Issue.record("\(number) got no response")
                 return
             }
-            #expect(first > last)
+            expectComparison(first, >, last)
             last = Timestamp(first.rawValue + UInt64(count - 1))
         }
     }
@@ -173,7 +173,7 @@ struct TimestampBatcherTests {
         expectEqual(batcher.given(40, to: 1), [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 41)])
         expectEqual(batcher.send(), .init(batch: 2, count: 1))
         expectEqual(batcher.given(50, to: 2), [.init(caller: 3, timestamp: 50)])
-        #expect(batcher.isIdle)
+        expect(batcher.isIdle)
         expectNil(batcher.send())
     }
 
@@ -193,7 +193,7 @@ struct TimestampBatcherTests {
     func endOfTime() throws {
         for first in [Timestamp.mintedEnd, .max] {
             let response = PartitionResponse.timestamps(first: first).encoded
-            #expect(throws: FieldError.self) { try PartitionResponse(encoded: response) }
+            expectThrows(FieldError.self) { try PartitionResponse(encoded: response) }
         }
         let first = Timestamp(Timestamp.mintedEnd.rawValue - 1)
         let response = PartitionResponse.timestamps(first: first)
@@ -201,12 +201,12 @@ struct TimestampBatcherTests {
         var batcher = TimestampBatcher<UInt64>()
         for caller in 0..<UInt64(TimestampOracle.maxTimestamps) { batcher.want(caller) }
         let sent = batcher.send()
-        let given = batcher.given(first, to: try #require(sent).batch)
-        let last = try #require(given.last).timestamp
+        let given = batcher.given(first, to: try require(sent).batch)
+        let last = try require(given.last).timestamp
         expectEqual(last.rawValue, first.rawValue + UInt64(TimestampOracle.maxTimestamps) - 1)
         var clock = ClusterClock()
         clock.observe(last, at: .zero)
-        #expect(clock.now(.zero + .seconds(9_000_000_000)) > last)
+        expectComparison(clock.now(.zero + .seconds(9_000_000_000)), >, last)
     }
 }
 
@@ -215,7 +215,7 @@ struct ClusterClockTests {
     @Test("The clock advances from its last observation and ignores small steps back")
     func advances() {
         var clock = ClusterClock()
-        #expect(!clock.isSet)
+        expect(!clock.isSet)
         expectEqual(clock.now(.zero), .zero)
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .milliseconds(30)

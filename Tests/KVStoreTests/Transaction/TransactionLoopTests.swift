@@ -33,7 +33,7 @@ import Testing
         var results: [Result<Timestamp, TransactionError>] = []
         started.cluster.loop(1).timestamp(patience: .seconds(1)) { results.append($0) }
         started.cluster.run(milliseconds: 900)
-        #expect(results.isEmpty)
+        expectEmpty(results)
         started.cluster.run(milliseconds: 200)
         expectEqual(results, [.failure(.noLeader)])
         started.cluster.loses = { _ in false }
@@ -69,8 +69,8 @@ import Testing
             ]
         )
         let counts = started.cluster.loop(1).transactionCounts
-        #expect(counts.rounds >= 2)
-        #expect(counts.committed >= 1)
+        expectComparison(counts.rounds, >=, 2)
+        expectComparison(counts.committed, >=, 1)
         started.cluster.end()
     }
 
@@ -93,15 +93,15 @@ import Testing
                 loop.page(prefix: [], from: nil, at: nil, limit: 10, .linearizable) { page = $0 }
             }
             #expect(cluster.run(milliseconds: 20_000) { page != nil })
-            _ = try #require(page).get()
-            for (descriptor, _) in try #require(loop.routing.descriptors(of: range)) {
-                let leader = try #require(loop.store.leader(of: descriptor.id))
+            _ = try require(page).get()
+            for (descriptor, _) in try require(loop.routing.descriptors(of: range)) {
+                let leader = try require(loop.store.leader(of: descriptor.id))
                 if leader == asker { continue }
                 others += 1
                 expectEqual(reported[leader]?.contains("r-\(asker)"), true)
             }
         }
-        #expect(others > 0)
+        expectComparison(others, >, 0)
         cluster.end()
     }
 
@@ -154,10 +154,10 @@ import Testing
         for round in 0..<4 {
             for node in started.cluster.ids where started.cluster.nodes[node]?.loop != nil {
                 let next = try started.timestamp(at: node.rawValue)
-                #expect(next > last)
+                expectComparison(next, >, last)
                 last = next
             }
-            let leader = try #require(
+            let leader = try require(
                 started.cluster.loop(UInt64(round % 3 + 1)).store.leader(of: StoreLoop.metaPartition)
             )
             started.cluster.node(leader.rawValue).kill()
@@ -169,9 +169,9 @@ import Testing
 
     @Test func lostRequestsAreRetried() throws {
         let started = try Started()
-        let home = try #require(started.cluster.loop(1).routing.partition(of: Self.c))
-        let leader = try #require(started.cluster.loop(1).store.leader(of: home))
-        let other = try #require(started.cluster.ids.first { $0 != leader })
+        let home = try require(started.cluster.loop(1).routing.partition(of: Self.c))
+        let leader = try require(started.cluster.loop(1).store.leader(of: home))
+        let other = try require(started.cluster.ids.first { $0 != leader })
         var lost = 0
         started.cluster.loses = { message in
             guard lost < 3, case .forwarded(let forwarded) = message, case .request(home, _) = forwarded.content else {
@@ -183,7 +183,7 @@ import Testing
         let began = started.cluster.nanoseconds
         _ = try started.committed([.init(key: Self.c, .put([1]))], at: other.rawValue)
         expectEqual(lost, 3)
-        #expect(started.cluster.nanoseconds - began < 4_000_000_000)
+        expectComparison(started.cluster.nanoseconds - began, <, 4_000_000_000)
         try expectEqual(started.latest(Self.c)?.content, .bytes([1]))
         started.cluster.end()
     }
@@ -195,8 +195,8 @@ import Testing
         let cluster = started.cluster
         let balance = Self.c
         _ = try started.committed([.init(key: balance, .add(.init(100)))])
-        let home = try #require(cluster.loop(1).routing.partition(of: balance))
-        let stale = try #require(cluster.loop(1).store.leader(of: home))
+        let home = try require(cluster.loop(1).routing.partition(of: balance))
+        let stale = try require(cluster.loop(1).store.leader(of: home))
         let others = cluster.ids.filter { $0 != stale }
         cluster.loses = { $0.from == stale || $0.to == stale }
         cluster.run(milliseconds: 2)
@@ -206,7 +206,7 @@ import Testing
                 others.contains(cluster.loop(others[0].rawValue).store.leader(of: partition) ?? stale)
             }
         }
-        #expect(haveLeaders)
+        expect(haveLeaders)
         _ = try started.committed([.init(key: balance, .add(.init(-40)))], at: others[0].rawValue)
 
         cluster.node(stale.rawValue).goOn()
@@ -223,8 +223,8 @@ import Testing
             }
         }
         cluster.run(milliseconds: 20_000) { latest != nil && snapshot != nil }
-        #expect(throws: TransactionError.self) { try latest?.get() }
-        #expect(throws: TransactionError.self) { try snapshot?.get() }
+        expectThrows(TransactionError.self) { try latest?.get() }
+        expectThrows(TransactionError.self) { try snapshot?.get() }
 
         // Once it reaches the other nodes, it returns the current value.
         cluster.loses = { _ in false }
@@ -263,7 +263,7 @@ import Testing
         let ranges = [Self.c, Self.a, Self.b].map { KeyRange($0, $0 + [0]) }
         loop.scan(ranges, at: moment, limit: ScanLimit(entries: 5), patience: .seconds(5)) { pages = $0 }
         started.cluster.run(milliseconds: 20_000) { pages != nil }
-        try expectEqual(#require(pages).get().map { $0.entries.map(\.key) }, [[Self.c], [Self.a], [Self.b]])
+        try expectEqual(require(pages).get().map { $0.entries.map(\.key) }, [[Self.c], [Self.a], [Self.b]])
         // Warms every node's routing table.
         for key in [Self.a, Self.b, Self.c] {
             expectEqual(loop.view.partitionRange(of: key), loop.routing.descriptor(of: key)?.range)
@@ -292,8 +292,8 @@ import Testing
     @Test func callersShareTheNextTimestampRequestWhileFourAreInFlight() throws {
         let started = try Started()
         let cluster = started.cluster
-        let leader = try #require(cluster.loop(1).store.leader(of: StoreLoop.metaPartition))
-        let other = try #require(cluster.ids.first { $0 != leader })
+        let leader = try require(cluster.loop(1).store.leader(of: StoreLoop.metaPartition))
+        let other = try require(cluster.ids.first { $0 != leader })
         _ = try started.timestamp(at: other.rawValue)
         let transactions = cluster.loop(other.rawValue).transactions
         let before = transactions.counts.timestampBatches
@@ -355,7 +355,7 @@ import Testing
         for id in started.cluster.ids {
             let store = started.cluster.loop(id.rawValue).store
             for partition in store.partitions where partition != StoreLoop.metaPartition {
-                let machine = try #require(store.machine(of: partition))
+                let machine = try require(store.machine(of: partition))
                 let keys = machine.reader.keys
                 for space in [PartitionKeys.Space.history, PartitionKeys.Space.records] {
                     try expectEqual(machine.reader.reader.iterator(over: keys.all(space)).seekToFirst(), false)
@@ -373,12 +373,12 @@ import Testing
         let cluster = started.cluster
         let version = try started.committed([.init(key: Self.c, .put([1]))])
         let moment = try started.timestamp()
-        let home = try #require(cluster.loop(1).routing.partition(of: Self.c))
-        let leader = try #require(cluster.loop(1).store.leader(of: home))
-        let other = try #require(cluster.ids.first { $0 != leader })
+        let home = try require(cluster.loop(1).routing.partition(of: Self.c))
+        let leader = try require(cluster.loop(1).store.leader(of: home))
+        let other = try require(cluster.ids.first { $0 != leader })
         let broken = cluster.node(leader.rawValue)
         broken.mayFail = true
-        let engine = try #require(broken.failing)
+        let engine = try require(broken.failing)
         engine.unreadable = (PartitionKeys(home).all(PartitionKeys.Space.current), failure)
         // A cached version would bypass the engine.
         cluster.loop(leader.rawValue).store.versions.removeAll()
@@ -398,7 +398,7 @@ import Testing
         expectNil(response)
         broken.kill()
         #expect(cluster.run(milliseconds: 20_000) { response != nil })
-        let entry = try #require(response).get()
+        let entry = try require(response).get()
         expectEqual(entry, StoredEntry(.bytes([1]), version: version))
         cluster.end()
     }
@@ -413,12 +413,12 @@ import Testing
             let started = try Started(options: options)
             let cluster = started.cluster
             let loop = cluster.loop(1)
-            let home = try #require(loop.routing.partition(of: OperatorKeys.stored(key)))
-            let leader = try #require(loop.store.leader(of: home))
+            let home = try require(loop.routing.partition(of: OperatorKeys.stored(key)))
+            let leader = try require(loop.store.leader(of: home))
             // Any node reads old versions; only the leader scans records.
             let broken = cluster.node(space == PartitionKeys.Space.records ? leader.rawValue : 1)
             broken.mayFail = true
-            let engine = try #require(broken.failing)
+            let engine = try require(broken.failing)
             // A later read would succeed.
             engine.heals = true
             engine.unreadable = (PartitionKeys(home).all(space), .corruption("block"))

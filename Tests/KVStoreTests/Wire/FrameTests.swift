@@ -79,7 +79,7 @@ struct FrameTests {
                 bytes[place] ^= 1 << bit
                 var decoder = FrameDecoder.open
                 var frames: [Frame] = []
-                #expect(throws: FrameError.self, "byte \(place), bit \(bit)") {
+                expectThrows(FrameError.self, "byte \(place), bit \(bit)") {
                     try decoder.decode(bytes[...], into: &frames)
                 }
                 expectEqual(frames, Array(sample.frames.prefix(frames.count)))
@@ -95,7 +95,7 @@ struct FrameTests {
             var frames: [Frame] = []
             try decoder.decode(sample.bytes[..<count], into: &frames)
             expectEqual(frames, Array(sample.frames.prefix(frames.count)))
-            #expect(frames.count < sample.frames.count)
+            expectComparison(frames.count, <, sample.frames.count)
             try decoder.decode(sample.bytes[count...], into: &frames)
             expectEqual(frames, sample.frames)
         }
@@ -106,7 +106,7 @@ struct FrameTests {
         func refused(_ bodyBytes: Int, by decoder: FrameDecoder) -> FrameError? {
             var decoder = decoder
             var frames: [Frame] = []
-            return #expect(throws: FrameError.self) {
+            return expectThrows(FrameError.self) {
                 try decoder.decode(header(2, bodyBytes: bodyBytes)[...], into: &frames)
             }
         }
@@ -126,11 +126,11 @@ struct FrameTests {
         var decoder = FrameDecoder.open
         var frames: [Frame] = []
         let garbage = [UInt8](repeating: 0xA5, count: 16)
-        #expect(throws: FrameError.corruptHeader) { try decoder.decode(garbage[...], into: &frames) }
-        #expect(throws: FrameError.corruptHeader) { try decoder.decode(sample.bytes[...], into: &frames) }
-        #expect(throws: FrameError.corruptHeader) { try decoder.decode([], into: &frames) }
+        expectThrows(FrameError.corruptHeader) { try decoder.decode(garbage[...], into: &frames) }
+        expectThrows(FrameError.corruptHeader) { try decoder.decode(sample.bytes[...], into: &frames) }
+        expectThrows(FrameError.corruptHeader) { try decoder.decode([], into: &frames) }
         expectEqual(decoder.failure, .corruptHeader)
-        #expect(frames.isEmpty)
+        expectEmpty(frames)
     }
 
     @Test("Kinds and flags of later versions")
@@ -143,7 +143,7 @@ struct FrameTests {
         expectEqual(decoder.skipped, 2)
         func refused(_ bytes: [UInt8], by decoder: FrameDecoder = .open) -> FrameError? {
             var decoder = decoder
-            return #expect(throws: FrameError.self) { try decoder.decode(bytes[...], into: &frames) }
+            return expectThrows(FrameError.self) { try decoder.decode(bytes[...], into: &frames) }
         }
         expectEqual(refused(frame(3, [], requiredFlags: 4)), .requiredFlags(4))
         expectEqual(refused(frame(2, [], version: 2)), .version(2))
@@ -181,7 +181,7 @@ struct FrameTests {
         let bytes = encoder.takeBytes()
         let frames = try frames(in: bytes)
         expectEqual(encoder.waitingBytes, 0)
-        #expect(encoder.takeBytes().isEmpty)
+        expectEmpty(encoder.takeBytes())
         for case .messages(let batch) in frames.dropLast() {
             #expect((1_000 - FrameHeader.bytes..<4_000).contains(batch.remainingBytes))
         }

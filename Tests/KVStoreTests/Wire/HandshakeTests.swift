@@ -82,8 +82,8 @@ struct HandshakeTests {
             _ = try handshake.receive(.hello(b))
         }
         for (a, b) in [(old, ready), (ready, old), (ready, raised), (raised, ready)] { try meet(a, b) }
-        #expect(throws: HandshakeError.peerOutdated(1, cluster: 2)) { try meet(raised, old) }
-        #expect(throws: HandshakeError.outdated(cluster: 2, own: 1)) { try meet(old, raised) }
+        expectThrows(HandshakeError.peerOutdated(1, cluster: 2)) { try meet(raised, old) }
+        expectThrows(HandshakeError.outdated(cluster: 2, own: 1)) { try meet(old, raised) }
     }
 
     @Test("A listener accepts any node of the cluster except itself")
@@ -93,7 +93,7 @@ struct HandshakeTests {
             try expectEqual(handshake.receive(.hello(hello(node))).peer.node, NodeID(node))
         }
         var handshake = Handshake(hello(1), expecting: nil)
-        #expect(throws: HandshakeError.connectedToItself) { try handshake.receive(.hello(hello(1))) }
+        expectThrows(HandshakeError.connectedToItself) { try handshake.receive(.hello(hello(1))) }
     }
 
     @Test("A connection allows one hello")
@@ -101,9 +101,9 @@ struct HandshakeTests {
         var handshake = Handshake(hello(1), expecting: NodeID(2))
         expectEqual(handshake.state, .awaiting)
         _ = try handshake.receive(.hello(hello(2)))
-        #expect(throws: HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
+        expectThrows(HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
         expectEqual(handshake.state, .failed(.over))
-        #expect(throws: HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
+        expectThrows(HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
     }
 
     @Test("The peer receives the reason for a rejection")

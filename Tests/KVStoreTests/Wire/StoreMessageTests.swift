@@ -52,11 +52,11 @@ struct StoreMessageTests {
         for kind in 1...RandomMessages<SplitMix>.kinds {
             let bytes = try encode([messages.next(kind: kind).untraced])
             for count in 1..<bytes.count {
-                #expect(throws: FieldError.self, "kind \(kind), \(count) bytes") { try decode(Array(bytes[..<count])) }
+                expectThrows(FieldError.self, "kind \(kind), \(count) bytes") { try decode(Array(bytes[..<count])) }
             }
             let fields = fields(of: bytes)
             for count in fields.indices {
-                #expect(throws: FieldError.self, "kind \(kind), \(count) bytes") {
+                expectThrows(FieldError.self, "kind \(kind), \(count) bytes") {
                     try StoreMessage(fields: fields[..<count])
                 }
             }
@@ -79,7 +79,7 @@ struct StoreMessageTests {
             }
             expectEqual(batch.remainingBytes, 0)
         }
-        #expect(accepted > 0)
+        expectComparison(accepted, >, 0)
     }
 
     @Test("Extension fields of a known kind are skipped; other trailing bytes are rejected", arguments: 1...26)
@@ -145,7 +145,7 @@ struct StoreMessageTests {
         let wrong: [UInt8] = [2, MessageKind.heartbeats.rawValue, 1]
         var batch = MessageBatch((try encode([sent]) + wrong + encode([sent]))[...])
         try expectEqual(batch.next(), sent)
-        let error = #expect(throws: FieldError.self) { try batch.next() }
+        let error = expectThrows(FieldError.self) { try batch.next() }
         expectEqual(error, FieldError("to", "must be complete"))
         try expectNil(batch.next())
         expectEqual(batch.remainingBytes, 0)

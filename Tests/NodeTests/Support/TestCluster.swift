@@ -125,7 +125,7 @@ final class TestCluster {
             found = try await self.leader()
             return found != nil
         }
-        return try #require(found)
+        return try require(found)
     }
 
     /// Retries at the current leader until the outcome is known.
@@ -143,7 +143,7 @@ final class TestCluster {
 
     /// Retries at one node until the read is confirmed.
     func read(_ key: String, at id: NodeID) async throws -> String? {
-        let node = try #require(nodes[id])
+        let node = try require(nodes[id])
         var value: [UInt8]?
         try await eventually("\(key) is read at \(id)") {
             let answer = try? await node.read(Self.partition, key: Array(key.utf8))

@@ -22,10 +22,10 @@ struct HeartbeatBundleTests {
         let reply = envelope(9, .heartbeatReply(HeartbeatReply(readRound: ReadRound(4))))
         for message in heartbeats + [reply] {
             let isTaken = bundle.add(message)
-            #expect(isTaken)
+            expect(isTaken)
         }
         expectEqual(bundle.envelopes, heartbeats + [reply])
-        #expect(!bundle.isEmpty)
+        expect(!bundle.isEmpty)
     }
 
     @Test("Other message kinds and other recipients are not bundled")

@@ -27,7 +27,7 @@ struct CommitTraps {
         let early = leader.takeSent().filter {
             if case .heartbeat(let beat) = $0.message { beat.readRound != .none } else { false }
         }
-        #expect(early.isEmpty, "no round begins before the leader knows the commit index")
+        expectEmpty(early, "no round begins before the leader knows the commit index")
         leader.acknowledge(2)
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 2)
         leader.settle()
@@ -64,7 +64,7 @@ struct CommitTraps {
             from: 1,
             term: 1
         )
-        #expect(voter.takeSent().isEmpty)
+        expectEmpty(voter.takeSent())
         expectEqual(voter.writes.map(\.hardState), [HardState(term: Term(1), vote: NodeID(1), commit: .zero)])
         voter.sync()
         expectEqual(voter.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
@@ -78,7 +78,7 @@ struct CommitTraps {
         expectEqual(follower.writes.count, 1)
         expectEqual(follower.writes.first?.hardState.term, Term(3))
         expectEqual(follower.writes.first?.entries, [entry(3, 1)])
-        #expect(follower.sent.isEmpty, "the acknowledgement waits")
+        expectEmpty(follower.sent, "the acknowledgement waits")
     }
 
     @Test("4. A candidate requests votes only once its own is durable")
@@ -87,7 +87,7 @@ struct CommitTraps {
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 1), from: 2, term: 0)
         let early = candidate.takeSent().filter { if case .voteRequest = $0.message { true } else { false } }
-        #expect(early.isEmpty)
+        expectEmpty(early)
         candidate.sync()
         expectEqual(candidate.sent.count, 2)
     }
@@ -169,7 +169,7 @@ struct CommitTraps {
         _ = try leader.core.propose([[1], [2], [3], [4]])
         _ = leader.takeSent()  // Lost, all of them.
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: .none)), from: 2, term: 1)
-        let probe = try #require(leader.takeSent().last { $0.to == NodeID(2) })
+        let probe = try require(leader.takeSent().last { $0.to == NodeID(2) })
         expectEqual(
             probe.message,
             .append(after: at(1, 3), commit: 1),
@@ -192,13 +192,13 @@ struct CommitTraps {
         var leader = Replica(1, options: options)
         leader.lead(votes: [2])
         _ = try? leader.core.propose([[UInt8](repeating: 0, count: 90)])
-        #expect(throws: RaftCore.ProposalRefusal.overloaded(uncommittedBytes: 90 + EntryPayload.overheadBytes)) {
+        expectThrows(RaftCore.ProposalRefusal.overloaded(uncommittedBytes: 90 + EntryPayload.overheadBytes)) {
             try leader.core.propose([[UInt8](repeating: 0, count: 20)])
         }
         leader.sync()
         leader.receive(.staleTerm(StaleTermNotice()), from: 2, term: 5)
         leader.lead(votes: [2])
-        #expect(throws: RaftCore.ProposalRefusal.overloaded(uncommittedBytes: 90 + EntryPayload.overheadBytes)) {
+        expectThrows(RaftCore.ProposalRefusal.overloaded(uncommittedBytes: 90 + EntryPayload.overheadBytes)) {
             try leader.core.propose([[UInt8](repeating: 0, count: 20)])
         }
         leader.acknowledge(2)
@@ -211,7 +211,7 @@ struct CommitTraps {
         options.maxUncommittedBytes = 100 + EntryPayload.overheadBytes
         var leader = Replica(1, options: options, restoring: restored([1, 1], uncommittedBytes: 95))
         leader.lead(votes: [2])
-        #expect(throws: RaftCore.ProposalRefusal.overloaded(uncommittedBytes: 95)) {
+        expectThrows(RaftCore.ProposalRefusal.overloaded(uncommittedBytes: 95)) {
             try leader.core.propose([[UInt8](repeating: 0, count: 10)])
         }
         leader.acknowledge(2)

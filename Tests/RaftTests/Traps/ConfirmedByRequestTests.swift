@@ -69,7 +69,7 @@ struct ReadRoundTests {
     func witness() throws {
         var leader = Self.leader
         try leader.core.requestRead(ReadToken(1), witness: NodeID(2), in: Term(1))
-        #expect(Self.heartbeats(&leader).isEmpty)
+        expectEmpty(Self.heartbeats(&leader))
         try leader.core.requestRead(ReadToken(2), witness: NodeID(2), in: Term(2))
         try leader.core.requestRead(ReadToken(3), witness: NodeID(4), in: Term(1))
         expectEqual(Self.heartbeats(&leader), [2, 3])
@@ -89,7 +89,7 @@ struct ReadRoundTests {
         try leader.core.requestRead(ReadToken(2))
         expectEqual(Self.heartbeats(&leader), [3])
         leader.tick()
-        #expect(Self.heartbeats(&leader).isEmpty)
+        expectEmpty(Self.heartbeats(&leader))
         expectEqual(leader.reads.count, 1)
         leader.tick()
         expectEqual(Self.heartbeats(&leader), [2, 3])

@@ -69,7 +69,7 @@ struct EarlyCampaignTests {
             DeadLeader(voters: voters, latencyTicks: latencyTicks, seed: seed).ticksUntilSucceeded(limit: 400)
         }
         let median = ticks.map { $0 ?? .max }.sorted()[20]
-        #expect(median <= 6 * latencyTicks + 10)
+        expectComparison(median, <=, 6 * latencyTicks + 10)
     }
 }
 

@@ -25,7 +25,7 @@ struct ElectionTraps {
         leader.reads.removeAll()
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 1)
         leader.settle()
-        #expect(leader.reads.isEmpty, "round 1 of term 1 is not round 1 of term 5")
+        expectEmpty(leader.reads, "round 1 of term 1 is not round 1 of term 5")
         leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(1))), from: 2, term: 5)
         leader.settle()
         expectEqual(leader.reads, [.ready(ReadToken(2), index: LogIndex(2))])
@@ -51,7 +51,7 @@ struct ElectionTraps {
         voter.receive(preVote(8), from: 3, term: 7)
         voter.take()
         expectEqual(voter.core.term, .zero)
-        #expect(voter.writes.isEmpty)
+        expectEmpty(voter.writes)
         expectEqual(voter.sent.map(\.message), [.granted(preVote: 8)])
     }
 
@@ -159,7 +159,7 @@ struct ElectionTraps {
         target.receive(.quiesce(Quiesce(lastEntry: at(6, 2))), from: 1, term: 6)
         target.settle()
         expectEqual(target.core.role, .follower)
-        #expect(target.core.isQuiet)
+        expect(target.core.isQuiet)
         expectEqual(target.core.appliedIndex, LogIndex(2))
     }
 
@@ -214,7 +214,7 @@ struct ElectionTraps {
         leader.sent.removeAll()
         try leader.core.transferLeadership(to: NodeID(2))
         #expect(!leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) })
-        #expect(throws: RaftCore.ProposalRefusal.transferring(to: NodeID(2))) { try leader.core.propose([[2]]) }
+        expectThrows(RaftCore.ProposalRefusal.transferring(to: NodeID(2))) { try leader.core.propose([[2]]) }
         leader.acknowledge(2)
         #expect(leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) && $0.to == NodeID(2) })
     }
@@ -230,7 +230,7 @@ struct ElectionTraps {
             leader.receive(.heartbeatReply(HeartbeatReply(readRound: .none)), from: 2, term: 1)
         }
         leader.take()
-        #expect(leader.notices.contains(.transferAborted(NodeID(3))))
+        expectContains(leader.notices, .transferAborted(NodeID(3)))
         #expect(throws: Never.self) { try leader.core.propose([[2]]) }
     }
 

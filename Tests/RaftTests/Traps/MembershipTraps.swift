@@ -75,7 +75,7 @@ struct MembershipTraps {
         leader.settle()
         leader.acknowledge(2)
         leader.settle()
-        #expect(!leader.core.configuration.isJoint)
+        expect(!leader.core.configuration.isJoint)
         expectEqual(leader.core.configuration.retired, [NodeID(3)])
     }
 
@@ -118,7 +118,7 @@ struct MembershipTraps {
         newcomer.receive(.installSnapshot(InstallSnapshot(metadata: metadata)), from: 1, term: 2)
         newcomer.take()
         expectEqual(newcomer.writes.first?.snapshot, metadata)
-        #expect(newcomer.sent.isEmpty, "nothing is acknowledged before the snapshot is installed")
+        expectEmpty(newcomer.sent, "nothing is acknowledged before the snapshot is installed")
         newcomer.sync()
         expectEqual(newcomer.core.configuration, joint)
         expectEqual(newcomer.sent.map(\.message), [.appended(AppendAcknowledgement(match: LogIndex(9)))])
@@ -142,7 +142,7 @@ struct MembershipTraps {
         leader.sent.removeAll()
         leader.settle()
         expectEqual(leader.core.role, .follower)
-        #expect(leader.notices.contains(.steppedDown(Term(1), .removed)))
+        expectContains(leader.notices, .steppedDown(Term(1), .removed))
         expectEqual(leader.sent.last?.message, .campaignNow(CampaignNow()), "the group need not wait for a time-out")
         leader.tick(100)
         leader.take()
@@ -152,7 +152,7 @@ struct MembershipTraps {
     @Test("19. The id of a member that was removed is never admitted again")
     func retiredIDsStayOut() throws {
         let changed = try Configuration.voters(1, 2, 3).applying(MembershipChange([.remove(NodeID(3))])).leavingJoint()
-        #expect(throws: MembershipError.retired(NodeID(3))) {
+        expectThrows(MembershipError.retired(NodeID(3))) {
             try changed.applying(MembershipChange([.add(NodeID(3))]))
         }
         #expect(throws: Never.self) { try changed.applying(MembershipChange([.add(NodeID(4))])) }
@@ -173,14 +173,14 @@ struct MembershipTraps {
         leader.acknowledge(3)
         leader.tick()
         leader.settle()
-        #expect(leader.core.configuration.isJoint)
+        expect(leader.core.configuration.isJoint)
         leader.acknowledge(2, 3)
         leader.settle()
         expectEqual(leader.core.configuration, .voters(1, 2, 3))
-        #expect(!leader.notices.contains(.configurationSettled(.voters(1, 2, 3))))
+        expectNotContains(leader.notices, .configurationSettled(.voters(1, 2, 3)))
         leader.acknowledge(2)
         leader.settle()
-        #expect(leader.notices.contains(.configurationSettled(.voters(1, 2, 3))), "a quorum could go on without it")
+        expectContains(leader.notices, .configurationSettled(.voters(1, 2, 3)), "a quorum could go on without it")
     }
 
     @Test("20. A newcomer that is alive and lags is waited for, even right after a quorum check")
@@ -204,7 +204,7 @@ struct MembershipTraps {
         var follower = Replica(2, restoring: restored([1, 1], commit: 1, applied: 1, configurations: [entry]))
         follower.receive(.heartbeat(commit: 2), from: 1, term: 1)
         follower.take()
-        #expect(follower.writes.isEmpty)
+        expectEmpty(follower.writes)
         follower.core.applied(through: LogIndex(2))
         follower.take()
         expectEqual(follower.writes.last?.hardState.commit, LogIndex(2))
@@ -215,13 +215,13 @@ struct MembershipTraps {
         var leader = Replica(1)
         leader.lead(votes: [2])
         let change = MembershipChange([.add(NodeID(4))])
-        #expect(throws: RaftCore.MembershipRefusal.pending(until: LogIndex(1))) {
+        expectThrows(RaftCore.MembershipRefusal.pending(until: LogIndex(1))) {
             try leader.core.proposeMembership(change)
         }
         leader.acknowledge(2)
         leader.settle()
         _ = try leader.core.proposeMembership(change)
-        #expect(throws: RaftCore.MembershipRefusal.pending(until: LogIndex(2))) {
+        expectThrows(RaftCore.MembershipRefusal.pending(until: LogIndex(2))) {
             try leader.core.proposeMembership(MembershipChange([.add(NodeID(5))]))
         }
     }

@@ -36,10 +36,10 @@ struct SleepTests {
 
     @Test("With leases, quiescence does not slow failover when the leader restarts")
     func restartedLeader() throws {
-        let asleep = try #require(try ticksUntilSucceeded("quiesce 4"))
-        let awake = try #require(try ticksUntilSucceeded(""))
-        #expect(awake <= 2 * 10)
-        #expect(asleep <= 2 * 10, "an awake group needs two election time-outs at most")
+        let asleep = try require(try ticksUntilSucceeded("quiesce 4"))
+        let awake = try require(try ticksUntilSucceeded(""))
+        expectComparison(awake, <=, 2 * 10)
+        expectComparison(asleep, <=, 2 * 10, "an awake group needs two election time-outs at most")
     }
 
     @Test(

@@ -1,3 +1,4 @@
+import Synchronization
 import TestAssertions
 import Testing
 
@@ -40,6 +41,61 @@ import Testing
         } matching: { issue in
             issue.comments.first?.rawValue.hasSuffix("\nleft:  2\nright: 3") == true
         }
+    }
+
+    @Test func aMissingValueOrAFalseConditionEndsTheTest() throws {
+        expectEqual(try require(Int("7")), 7)
+        try require(true)
+        expectEqual(issues { expectNil(try? require(Int("none"))) }.count, 1)
+        expectEqual(issues { expectNil(try? require(false)) }.count, 1)
+    }
+
+    @Test func aFailedCheckOfACollectionShowsItsElements() {
+        expectContains("gala", "al")
+        expectContains([1, 2], 2)
+        expectNotContains("gala", "x")
+        expectNotContains([1, 2], 3)
+        expectEmpty([Int]())
+        let failures = issues {
+            expectContains("gala", "x")
+            expectContains([1, 2], 3)
+            expectNotContains("gala", "al")
+            expectNotContains([1, 2], 2)
+            expectEmpty([1, 2])
+        }
+        expectEqual(failures.count, 5)
+        expect(failures.allSatisfy { $0.contains("left:  \"gala\"") || $0.contains(" [1, 2]") }, "\(failures)")
+    }
+
+    @Test func onlyTheExpectedErrorPasses() async {
+        enum Failure: Error { case first, second }
+        func fail() throws { throw Failure.first }
+        func failLater() async throws { throw Failure.first }
+
+        expectEqual(expectThrows(Failure.self) { try fail() }, .first)
+        expectEqual(expectThrows(Failure.first) { try fail() }, .first)
+        expectEqual(await expectThrows(Failure.self) { try await failLater() }, .first)
+        expectEqual(await expectThrows(Failure.first) { try await failLater() }, .first)
+        withKnownIssue { expectThrows(Failure.self) {} }
+        withKnownIssue { expectThrows(Failure.first) {} }
+        withKnownIssue { expectThrows(Failure.second) { try fail() } }
+        withKnownIssue { expectThrows(CancellationError.self) { try fail() } }
+        await withKnownIssue { await expectThrows(Failure.self) { await Task.yield() } }
+        await withKnownIssue { await expectThrows(Failure.first) { await Task.yield() } }
+        await withKnownIssue { await expectThrows(Failure.second) { try await failLater() } }
+        await withKnownIssue { await expectThrows(CancellationError.self) { try await failLater() } }
+    }
+
+    /// Returns the text of each failure that `body` records.
+    private func issues(_ body: () -> Void) -> [String] {
+        let recorded = Mutex<[String]>([])
+        withKnownIssue {
+            body()
+        } matching: { issue in
+            recorded.withLock { $0 += issue.comments.map(\.rawValue) }
+            return true
+        }
+        return recorded.withLock { $0 }
     }
 
     @Test func anUnexpectedValueIsShown() {

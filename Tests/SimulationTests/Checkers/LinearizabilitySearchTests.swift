@@ -108,7 +108,7 @@ struct RegisterConflictTests {
             if orderable == false { counts.broken += 1 }
             if conflict != nil { counts.conflicts += 1 }
         }
-        #expect(counts.conflicts > 200, "\(counts)")
-        #expect(counts.conflicts * 2 > counts.broken, "\(counts)")
+        expectComparison(counts.conflicts, >, 200, "\(counts)")
+        expectComparison(counts.conflicts * 2, >, counts.broken, "\(counts)")
     }
 }

@@ -17,7 +17,7 @@ struct ListAppendPropertyTests {
             unknownPercent: seed % 3 * 5
         )
         let judgement = ListAppendSerializability(of: lists.history(using: &random))
-        #expect(judgement.isSerializable, "\(judgement.anomalies.map(\.description).joined(separator: "\n"))")
+        expect(judgement.isSerializable, "\(judgement.anomalies.map(\.description).joined(separator: "\n"))")
     }
 
     @Test("fail if one of them does not", arguments: 0..<60)
@@ -29,7 +29,7 @@ struct ListAppendPropertyTests {
             clientCount: 1 + seed % 6,
             corruption: seed % 3
         )
-        #expect(!ListAppendSerializability(of: lists.history(using: &random)).isSerializable)
+        expect(!ListAppendSerializability(of: lists.history(using: &random)).isSerializable)
     }
 
     @Test("round-trip through JSON Lines")
@@ -40,17 +40,17 @@ struct ListAppendPropertyTests {
         let read = try ListAppendHistory(jsonLines: history.jsonLines)
         expectEqual(read.jsonLines, history.jsonLines)
         expectEqual(read.transactions.count, history.transactions.count)
-        #expect(ListAppendSerializability(of: read).isSerializable)
+        expect(ListAppendSerializability(of: read).isSerializable)
     }
 
     @Test("are checked at any length, including cycles")
     func long() {
         var random = SplitMix(seed: 6)
         let right = SimulatedLists(transactionCount: 10_000, keyCount: 200, clientCount: 20).history(using: &random)
-        #expect(ListAppendSerializability(of: right).isSerializable)
+        expect(ListAppendSerializability(of: right).isSerializable)
         let wrong = SimulatedLists(transactionCount: 10_000, keyCount: 200, clientCount: 20, corruption: 0)
             .history(using: &random)
-        #expect(!ListAppendSerializability(of: wrong).isSerializable)
+        expect(!ListAppendSerializability(of: wrong).isSerializable)
     }
 }
 

@@ -62,14 +62,14 @@ struct ListAppendSerializabilityTests {
             txn(2, 3, read("x", [1]), append("x", 2)),
             txn(4, 5, read("x", [1, 2]), read("y", [10]))
         )
-        #expect(judgement.isSerializable)
+        expect(judgement.isSerializable)
         expectEqual(judgement.committedCount, 3)
         expectEqual(judgement.keyCount, 2)
     }
 
     @Test("holds for concurrent transactions in any order")
     func concurrent() {
-        #expect(
+        expect(
             check(
                 txn(0, 10, append("x", 1)),
                 txn(0, 10, append("x", 2)),
@@ -81,7 +81,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("holds if a transaction reads its own appends")
     func ownAppends() {
-        #expect(
+        expect(
             check(
                 txn(0, 1, append("x", 1)),
                 txn(2, 3, append("x", 2), append("x", 3), read("x", [1, 2, 3])),
@@ -92,16 +92,14 @@ struct ListAppendSerializabilityTests {
 
     @Test("holds whether an unknown transaction took effect, did not, or did so late")
     func unknownOutcomes() {
-        #expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", []))).isSerializable)
-        #expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", [1]))).isSerializable)
-        #expect(
-            check(unknown(0, append("x", 1)), txn(1, 2, read("x", [])), txn(3, 4, read("x", [1]))).isSerializable
-        )
+        expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", []))).isSerializable)
+        expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", [1]))).isSerializable)
+        expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", [])), txn(3, 4, read("x", [1]))).isSerializable)
     }
 
     @Test("holds for unread appends in any order")
     func unread() {
-        #expect(
+        expect(
             check(
                 txn(0, 1, append("x", 1)),
                 txn(2, 3, read("x", [1])),
@@ -125,7 +123,7 @@ struct ListAppendSerializabilityTests {
 
     @Test("is broken by an aborted read")
     func abortedRead() {
-        #expect(names(check(failed(0, 1, append("x", 1)), txn(2, 3, read("x", [1])))).contains("G1a"))
+        expectContains(names(check(failed(0, 1, append("x", 1)), txn(2, 3, read("x", [1])))), "G1a")
     }
 
     @Test("is broken by an intermediate read")
@@ -135,7 +133,7 @@ struct ListAppendSerializabilityTests {
             txn(0, 9, read("x", [1])),
             txn(10, 11, read("x", [1, 2]))
         )
-        #expect(names(judgement).contains("G1b"))
+        expectContains(names(judgement), "G1b")
     }
 
     @Test("is broken by circular information flow")
@@ -171,7 +169,7 @@ struct ListAppendSerializabilityTests {
             txn(2, 9, read("x", [1]), append("x", 2)),
             txn(2, 9, read("x", [1]), append("x", 3))
         )
-        #expect(!unseen.isSerializable)
+        expect(!unseen.isSerializable)
     }
 
     @Test("is broken by write skew")
@@ -207,7 +205,7 @@ struct ListAppendSerializabilityTests {
             txn(1, 2, read("x", [1]), append("y", 1)),
             txn(3, 4, read("y", [1]), read("x", []))
         )
-        #expect(!judgement.isSerializable)
+        expect(!judgement.isSerializable)
     }
 
     @Test("is broken by two lists of which neither is a prefix of the other")
@@ -218,12 +216,12 @@ struct ListAppendSerializabilityTests {
             txn(0, 9, read("x", [1, 2])),
             txn(0, 9, read("x", [2]))
         )
-        #expect(names(judgement).contains("incompatible-order"))
+        expectContains(names(judgement), "incompatible-order")
     }
 
     @Test("is broken by a duplicate append")
     func duplicate() {
-        #expect(names(check(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [1, 1])))).contains("duplicate"))
+        expectContains(names(check(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [1, 1])))), "duplicate")
     }
 
     @Test("is broken by an element that was never appended")
@@ -239,7 +237,7 @@ struct ListAppendSerializabilityTests {
             txn(4, 5, append("x", 3)),
             txn(6, 7, read("x", [1, 3]))
         )
-        #expect(names(judgement).contains("lost-append"))
+        expectContains(names(judgement), "lost-append")
     }
 
     @Test("is broken by half of an unknown transaction")
@@ -249,14 +247,14 @@ struct ListAppendSerializabilityTests {
             txn(1, 2, read("x", [1]), read("y", [])),
             txn(3, 4, read("x", [1]), read("y", []))
         )
-        #expect(!judgement.isSerializable)
+        expect(!judgement.isSerializable)
     }
 
     @Test("is broken by a transaction that misses its own append")
     func inconsistentWithin() {
         expectEqual(names(check(txn(0, 1, append("x", 1), read("x", [])))), ["internal"])
         let twice = check(txn(0, 1, append("x", 1)), txn(0, 9, read("x", []), read("x", [1])))
-        #expect(names(twice).contains("internal"))
+        expectContains(names(twice), "internal")
     }
 
     @Test("explains the order of the transactions")

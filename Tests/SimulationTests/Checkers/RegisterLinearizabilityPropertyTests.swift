@@ -25,8 +25,8 @@ struct RegisterLinearizabilityPropertyTests {
             #expect(found == (expected ? .linearizable : .notLinearizable), "round \(round): \(history.entries)")
             if expected { counts.linearizable += 1 } else { counts.broken += 1 }
         }
-        #expect(counts.linearizable > 5000, "the histories are one-sided: \(counts)")
-        #expect(counts.broken > 2500, "the histories are one-sided: \(counts)")
+        expectComparison(counts.linearizable, >, 5000, "the histories are one-sided: \(counts)")
+        expectComparison(counts.broken, >, 2500, "the histories are one-sided: \(counts)")
     }
 
     @Test("matches brute force on random steps")
@@ -39,8 +39,8 @@ struct RegisterLinearizabilityPropertyTests {
             #expect(verdict(entries) == (expected ? .linearizable : .notLinearizable), "round \(round): \(entries)")
             if expected { counts.linearizable += 1 } else { counts.broken += 1 }
         }
-        #expect(counts.linearizable > 2000, "the histories are one-sided: \(counts)")
-        #expect(counts.broken > 2000, "the histories are one-sided: \(counts)")
+        expectComparison(counts.linearizable, >, 2000, "the histories are one-sided: \(counts)")
+        expectComparison(counts.broken, >, 2000, "the histories are one-sided: \(counts)")
     }
 
     private func noise(using random: inout SplitMix) -> Entry {

@@ -140,7 +140,7 @@ struct TransactionSerializabilityTests {
         expectNil(history.entries[1].completion)
         expectEqual(history.entries[1].operation.actions, [.add(key: "a", delta: -80, floor: nil)])
         expectEqual(history.entries[2].completion?.response, .refused(isBound: true))
-        #expect(throws: HistoryFormatError.self) {
+        expectThrows(HistoryFormatError.self) {
             try TransactionHistory(
                 jsonLines: Array(#"{"p":0,"call":0,"ret":1,"op":{"t":[["x","a"]]},"out":{"ok":true}}"#.utf8)
             )

@@ -75,7 +75,7 @@ import Testing
         try cluster.run {
             try await withThrowingTaskGroup(of: Int.self) { group in
                 for _ in 0..<60 { group.addTask { try await Self.increment(in: database) } }
-                for try await attempts in group { #expect(attempts <= 2) }
+                for try await attempts in group { expectComparison(attempts, <=, 2) }
             }
             try await expectEqual(database.transact { try await $0.bytes(Self.domain[0]) }.value, [60])
         }
@@ -122,7 +122,7 @@ import Testing
         try cluster.run {
             var first = RetryPermit()
             try await first.acquire(for: key, from: cluster, until: cluster.now + .seconds(1))
-            await #expect(throws: TransactionError.conflict(key: key)) {
+            await expectThrows(TransactionError.conflict(key: key)) {
                 var second = RetryPermit()
                 try await second.acquire(for: key, from: cluster, until: cluster.now + .seconds(1))
             }
@@ -135,7 +135,7 @@ import Testing
         let cluster = try MeteredCluster()
         let database = Database(cluster)
         try cluster.run {
-            await #expect(throws: TransactionError.overloaded) {
+            await expectThrows(TransactionError.overloaded) {
                 _ = try await database.transact(patience: .seconds(1)) { _ -> Int in
                     await cluster.sleep(.milliseconds(600))
                     throw TransactionError.interrupted
@@ -148,7 +148,7 @@ import Testing
         let cluster = try MeteredCluster()
         let database = Database(cluster)
         try cluster.run {
-            await #expect(throws: TransactionError.conflict(key: Self.domain[1])) {
+            await expectThrows(TransactionError.conflict(key: Self.domain[1])) {
                 try await Self.contended(database, on: Self.domain[0], timeout: .seconds(1)) { transaction in
                     _ = try await transaction.get(Self.domain[0])
                     if !transaction.attempt.locked.isEmpty { await cluster.sleep(.seconds(1)) }

@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -39,7 +40,7 @@ final class MeteredCluster: @unchecked Sendable {
         try cluster.startAll(options)
         cluster.create(StoreLoop.metaPartition)
         let isReady = cluster.run(milliseconds: 20_000) { leader != nil && loop.clusterTime > .zero }
-        try #require(isReady)
+        try require(isReady)
         cluster.run(milliseconds: 2_000)
         caller = leader == NodeID(1) ? 2 : 1
         cluster.loses = { [unowned self] message in
@@ -55,7 +56,7 @@ final class MeteredCluster: @unchecked Sendable {
     }
 
     /// Lets later calls enter at the leader, which does the namespaces' background work.
-    func enterAtLeader() throws { caller = try #require(leader).rawValue }
+    func enterAtLeader() throws { caller = try require(leader).rawValue }
 
     /// Runs the cluster until `body` returns, and then stops it.
     func run(_ body: @escaping @Sendable () async throws -> Void) throws {
@@ -64,7 +65,7 @@ final class MeteredCluster: @unchecked Sendable {
             do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
         }
         cluster.run(milliseconds: 120_000) { outcome != nil }
-        try #require(outcome).get()
+        try require(outcome).get()
     }
 
     func sleep(_ duration: Duration) async {

@@ -43,7 +43,7 @@ import Testing
                 let snapshot = try await database.snapshot()
                 let before = cluster.rowsRead
                 try await expectEqual(snapshot.scan(Self.range, limit: 1).entries.map(\.key), [keys[250]])
-                #expect(rows.contains(cluster.rowsRead - before))
+                expectContains(rows, cluster.rowsRead - before)
             }
         }
     }

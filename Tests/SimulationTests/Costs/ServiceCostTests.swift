@@ -24,7 +24,7 @@ import Testing
         for dimension in CostScene.Dimension.allCases {
             let scaled = try costs(tenfold: dimension)
             for (name, before) in usual {
-                let after = try #require(scaled[name])
+                let after = try require(scaled[name])
                 let grows = after.exceeds(before)
                 let isException = Self.exceptions[name]?.contains(dimension) == true
                 expectEqual(grows, isException, "\(name), with ten times the \(dimension): \(before), then \(after)")
@@ -146,7 +146,7 @@ extension CostScene {
         try await measure("list locks") { try await shop.locks(after: nil, limit: 1) }
         let state = try await measure("show a lock") { try await shop.lockState(key("busy")) }
         var fenced = TransactionRequest()
-        fenced.lockChecks = [(key("busy"), try #require(state).holder.token)]
+        fenced.lockChecks = [(key("busy"), try require(state).holder.token)]
         fenced.writes = [.init(key: key("own"), .put([1]))]
         try await measure("check a token") { try await shop.keys.execute(fenced) }
     }
@@ -186,7 +186,7 @@ extension CostScene {
         try await measure("count again") {
             try await etcd.read(at: nil) { source, _ in try await source.count(prefix("")) }
         }
-        let revision = try #require(version)
+        let revision = try require(version)
         try await measure("count a new range") {
             try await etcd.read(at: nil) { source, _ in try await source.count(KeySelection(start: key("\(revision)")))
             }

@@ -24,7 +24,7 @@ import Testing
 
             await verification.pin.release()
             await cluster.sleep(.seconds(2))
-            await #expect(throws: TransactionError.snapshotTooOld) { try await snapshot.get([KeySpace.namespaces]) }
+            await expectThrows(TransactionError.snapshotTooOld) { try await snapshot.get([KeySpace.namespaces]) }
         }
     }
 }

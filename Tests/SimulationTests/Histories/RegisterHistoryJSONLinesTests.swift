@@ -95,7 +95,7 @@ struct RegisterHistoryJSONLinesTests {
     )
     func malformedFields(line: String, field: String) throws {
         let good = #"{"p":9,"call":1,"ret":null,"op":{"f":"get","k":"x"}}"#
-        let error = #expect(throws: HistoryFormatError.self) { try read("\(good)\n\n\(line)\n\(good)\n") }
+        let error = expectThrows(HistoryFormatError.self) { try read("\(good)\n\n\(line)\n\(good)\n") }
         expectEqual(error?.line, 3)
         expectEqual(error?.location, .field(field))
         expectEqual(error?.description.hasPrefix("line 3, field \(field): "), true)
@@ -111,14 +111,14 @@ struct RegisterHistoryJSONLinesTests {
         ]
     )
     func malformedJSON(line: String, column: Int) throws {
-        let error = #expect(throws: HistoryFormatError.self) { try read("\n\(line)") }
+        let error = expectThrows(HistoryFormatError.self) { try read("\n\(line)") }
         expectEqual(error?.line, 2)
         expectEqual(error?.location, .column(column), "\(String(describing: error))")
     }
 
     @Test("are refused where a string is not UTF-8")
     func notUTF8() throws {
-        let error = #expect(throws: HistoryFormatError.self) { try RegisterHistory(jsonLines: [0x22, 0xC3, 0x22]) }
+        let error = expectThrows(HistoryFormatError.self) { try RegisterHistory(jsonLines: [0x22, 0xC3, 0x22]) }
         expectEqual(error?.reason, "invalid UTF-8 in a string")
     }
 }

@@ -49,7 +49,7 @@ import Testing
 
     @Test("A copy that was taken while the node ran is recognized by its batch number")
     func copyOfTheSameRun() throws {
-        cluster[2].takeCopy(at: try #require(try cluster.loop(2).watermark))
+        cluster[2].takeCopy(at: try require(try cluster.loop(2).watermark))
         expect(try cluster.write(6, at: 1))
         cluster.run(seconds: 2)
         try writeWithoutNode3()
@@ -64,7 +64,7 @@ import Testing
         cluster.start(2)
         expect(try cluster.write(7, at: 1))
         cluster.run(seconds: 1)
-        let original = try #require(try cluster.loop(2).watermark)
+        let original = try require(try cluster.loop(2).watermark)
         cluster.kill(1)
         cluster.kill(2)
         cluster.lose(2, .olderCopy) { $0.restore($0.copy) }
@@ -83,7 +83,7 @@ import Testing
 
     @Test("A node whose acknowledged entries are contradicted stops")
     func contradiction() throws {
-        let (process, status) = try #require(cluster.world.leader(of: cluster.partition))
+        let (process, status) = try require(cluster.world.leader(of: cluster.partition))
         let follower: UInt64 = process.node == NodeID(1) ? 2 : 1
         cluster[follower].losses.append(.olderCopy)
         cluster[follower].mayContradict = true
@@ -123,7 +123,7 @@ import Testing
 
     @Test("A full set of copies from different times starts only if it is declared a copy", arguments: [true, false])
     func fullSetOfCopies(isDeclared: Bool) throws {
-        cluster[1].takeCopy(at: try #require(try cluster.loop(1).watermark))
+        cluster[1].takeCopy(at: try require(try cluster.loop(1).watermark))
         expect(try cluster.write(7, at: 2))
         cluster.run(seconds: 2)
         for node: UInt64 in [2, 3] { try cluster.copy(node) }

@@ -33,7 +33,7 @@ import Testing
             }
             try #require(result == .decided(.applied))
         }
-        return try #require(cluster.world.leader(of: cluster.partition)).1.committed
+        return try require(cluster.world.leader(of: cluster.partition)).1.committed
     }
 
     private func ticks(until node: UInt64, has index: LogIndex, _ cluster: ScriptedCluster) throws -> Int {
@@ -67,10 +67,10 @@ import Testing
         let cluster = cluster(nodes: 3)
         cluster.join(1)
         cluster.settle()
-        let voters = try #require(try cluster.topology.group(cluster.partition)).members.map(\.id.node)
-        let lagging = try #require(voters.last { $0 != NodeID(1) })
-        let source = try #require(voters.first { $0 != lagging })
-        let target = try #require((1...4).map { NodeID($0) }.first { !voters.contains($0) })
+        let voters = try require(try cluster.topology.group(cluster.partition)).members.map(\.id.node)
+        let lagging = try require(voters.last { $0 != NodeID(1) })
+        let source = try require(voters.first { $0 != lagging })
+        let target = try require((1...4).map { NodeID($0) }.first { !voters.contains($0) })
         cluster.kill(lagging.rawValue)
         cluster.run(seconds: 2)
         let end = try fill(cluster)

@@ -69,20 +69,20 @@ import Testing
     @Test("A learner is not destroyed while a leader with an earlier record can promote it")
     func destroyedLearner() throws {
         let cluster = ScriptedCluster(nodes: 3)
-        let (_, status) = try #require(cluster.world.leader(of: cluster.partition))
-        var earlier = try #require(try cluster.topology.group(cluster.partition))
+        let (_, status) = try require(cluster.world.leader(of: cluster.partition))
+        var earlier = try require(try cluster.topology.group(cluster.partition))
         earlier.addLearner(on: NodeID(4))
-        let learner = try #require(earlier.member(on: NodeID(4))).id
+        let learner = try require(earlier.member(on: NodeID(4))).id
         var later = earlier
         later.setGoal(.absent, of: learner)
         // The id is not in the group, yet it stays in the record, and so its node keeps the replica.
         #expect(!later.observing(status).hasRemoved(learner))
-        let added = try status.configuration.applying(try #require(later.nextChange(status, silent: [])))
+        let added = try status.configuration.applying(try require(later.nextChange(status, silent: [])))
         #expect(added.isLearner(learner))
         // Once the group has retired it, no leader can bring it back.
         let retired = try added.applying(MembershipChange([.remove(learner)]))
-        #expect(throws: MembershipError.retired(learner)) {
-            try retired.applying(try #require(earlier.nextChange(status, silent: [])))
+        expectThrows(MembershipError.retired(learner)) {
+            try retired.applying(try require(earlier.nextChange(status, silent: [])))
         }
     }
 
@@ -95,8 +95,8 @@ import Testing
         cluster.world.strike(cluster[3], .lostData)
         cluster.run { cluster.world.nodes.casualty == nil }
         let loop = try cluster.loop(3)
-        let successor = try #require(loop.store.replicaID(of: cluster.partition))
-        #expect(successor.generation > 0)
+        let successor = try require(loop.store.replicaID(of: cluster.partition))
+        expectComparison(successor.generation, >, 0)
         loop.betweenTurns.append(.remove(ReplicaName(partition: cluster.partition, id: NodeID(3))))
         loop.learn(earlier)
         cluster.run(seconds: 1)
@@ -117,7 +117,7 @@ import Testing
         let sameAddress = MembershipOrder.join(NodeLocation(address: "host-1:1"), ticket: 2)
         expectEqual(cluster.order(sameAddress).refusal?.contains("in use by node 4"), true)
         // A node that has not started cannot take over.
-        #expect(cluster.order(.decommission(NodeID(3))).refusal != nil)
+        expect(cluster.order(.decommission(NodeID(3))).refusal != nil)
         expectEqual(cluster.order(.decommission(NodeID(4))), .success(NodeID(4)))
         expectEqual(cluster.state(of: 4), .gone)
         expectEqual(cluster.order(.replace(NodeID(4), ticket: 9)).refusal?.contains("is gone"), true)

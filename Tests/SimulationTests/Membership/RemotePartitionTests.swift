@@ -18,8 +18,8 @@ import Testing
     }
 
     private func outsider(_ cluster: ScriptedCluster) throws -> UInt64 {
-        let group = try #require(try cluster.topology.group(cluster.partition))
-        return try #require((1...5).first { group.member(on: NodeID($0)) == nil })
+        let group = try require(try cluster.topology.group(cluster.partition))
+        return try require((1...5).first { group.member(on: NodeID($0)) == nil })
     }
 
     @Test("A node without a replica commits after the partition has forgotten its first commands")
@@ -29,7 +29,7 @@ import Testing
             try outsider(cluster), try cluster.loop(1).routing.descriptor(ofPartition: cluster.partition)
         )
         try expectNil(cluster.loop(node).store.replicaID(of: cluster.partition))
-        let leader = try #require(cluster.world.leader(of: cluster.partition)?.0.loop)
+        let leader = try require(cluster.world.leader(of: cluster.partition)?.0.loop)
         var applied = 0
         for round in 1...(CommandLimits.rememberedCommands / 100 + 5) {
             for _ in 0..<100 {
@@ -41,7 +41,7 @@ import Testing
             }
             cluster.run { applied == round * 100 }
         }
-        let key = try #require(range).range.lower + [7]
+        let key = try require(range).range.lower + [7]
         var result: Result<Timestamp, TransactionError>?
         let loop = try cluster.loop(node)
         let draft = TransactionDraft(start: nil, changes: [.init(key: key, .put([1]))])
@@ -56,7 +56,7 @@ import Testing
         let cluster = grown()
         let node = try outsider(cluster)
         for _ in 0..<3 {
-            let old = try #require(cluster.world.leader(of: cluster.partition)).0.node.rawValue
+            let old = try require(cluster.world.leader(of: cluster.partition)).0.node.rawValue
             cluster.kill(old)
             cluster.run { cluster.world.leader(of: cluster.partition) != nil }
             cluster.run(seconds: 0.05)
@@ -73,8 +73,8 @@ import Testing
     func move() throws {
         let cluster = grown()
         expect(try cluster.write(7, at: 1))
-        let (source, target) = (try #require(cluster.world.leader(of: cluster.partition)).0.node, try outsider(cluster))
-        let before = try #require(try cluster.loop(source.rawValue).store.replicaID(of: cluster.partition))
+        let (source, target) = (try require(cluster.world.leader(of: cluster.partition)).0.node, try outsider(cluster))
+        let before = try require(try cluster.loop(source.rawValue).store.replicaID(of: cluster.partition))
         expectEqual(cluster.order(.move(cluster.partition, from: source, to: NodeID(target))), .success(NodeID(target)))
         cluster.run { cluster[source.rawValue].process?.loop?.store.replicaID(of: cluster.partition) != before }
         try expectEqual(cluster.value(at: target), 7)

@@ -19,7 +19,7 @@ import Testing
         expect(try cluster.write(8, at: 1))
         cluster.finish()
         let store = try cluster.loop(3).store
-        #expect(store.recovery.failures.isEmpty)
+        expectEmpty(store.recovery.failures)
         expectEqual(store.replicaID(of: cluster.partition), NodeID(node: NodeID(3), generation: 1))
         try expectEqual(cluster.value(at: 3), 8)
         try expectEqual(cluster.topology.nodes.count, 3)
@@ -42,7 +42,7 @@ import Testing
         cluster.run { isWritten }
         cluster.run(seconds: 0.02)
         cluster.kill(3)
-        let found = try #require(find())
+        let found = try require(find())
         cluster.lose(3, .flippedByte) { $0.disk.corrupt("log", found.name, at: found.offset, mask: 1) }
         try expectRepairOfNode3()
     }
@@ -50,7 +50,7 @@ import Testing
     @Test("A log whose old end is unknown")
     func lostSegment() throws {
         cluster.kill(3)
-        let name = try #require(segments(of: cluster[3]).last)
+        let name = try require(segments(of: cluster[3]).last)
         cluster.lose(3, .lostFile) { $0.disk.delete("log", name) }
         try expectRepairOfNode3()
     }

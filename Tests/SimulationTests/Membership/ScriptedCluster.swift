@@ -53,9 +53,9 @@ final class ScriptedCluster {
 
     subscript(node: UInt64) -> SimulatedMachine { world.machine(NodeID(node)) }
 
-    func loop(_ node: UInt64) throws -> StoreLoop { try #require(self[node].process?.loop) }
+    func loop(_ node: UInt64) throws -> StoreLoop { try require(self[node].process?.loop) }
 
-    var topology: Topology { get throws { try #require(world.nodes.topology) } }
+    var topology: Topology { get throws { try require(world.nodes.topology) } }
 
     func state(of node: UInt64) -> NodeRecord.State? { world.nodes.topology?.node(NodeID(node))?.state }
 
@@ -103,7 +103,7 @@ final class ScriptedCluster {
 
     /// Kills a node and keeps a copy of its disks.
     func copy(_ node: UInt64) throws {
-        let watermark = try #require(try loop(node).watermark)
+        let watermark = try require(try loop(node).watermark)
         kill(node)
         self[node].takeCopy(at: watermark)
     }

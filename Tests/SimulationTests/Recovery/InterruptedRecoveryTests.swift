@@ -61,13 +61,13 @@ private final class RandomRecovery {
         cluster.run(seconds: 0.5)
         workUntilLoss()
         let committed = committedEntries()
-        let code = try #require(report()).code
+        let code = try require(report()).code
         crashWhileConfirming(code)
-        try #require(try confirm(code), "\(world.statusReport)")
-        let survivor = try #require(running.first)
+        try require(try confirm(code), "\(world.statusReport)")
+        let survivor = try require(running.first)
         for (partition, entry) in committed {
             cluster.run { world.leader(of: partition) != nil }
-            let log = try #require(world.leader(of: partition)?.0.loop?.store.replicas[partition]?.core.termHistory)
+            let log = try require(world.leader(of: partition)?.0.loop?.store.replicas[partition]?.core.termHistory)
             #expect(entry.index < log.base.index || log.term(at: entry.index) == entry.term)
         }
         expect(try cluster.readPair(at: survivor).allSatisfy { $0 != nil })

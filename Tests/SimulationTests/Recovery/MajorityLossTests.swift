@@ -111,10 +111,10 @@ import Testing
         cluster.settle()
         // Two voters of a partition that has moved, of which at most one votes in the meta partition.
         let voters = cluster.voters
-        let moved = try #require(voters.first { $0 != voters[0] })
+        let moved = try require(voters.first { $0 != voters[0] })
         let lost = Array((moved.filter { !voters[0].contains($0) } + moved.filter(voters[0].contains)).prefix(2))
         // It has no replica of that partition.
-        let survivor = try #require((1...5).first { !moved.contains($0) })
+        let survivor = try require((1...5).first { !moved.contains($0) })
         let before = try cluster.commit(1, at: survivor)
         cluster.run(seconds: 0.5)
         cluster.loseForGood(lost)

@@ -46,12 +46,12 @@ import Testing
         cluster.settle()
         // The meta partition keeps its majority.
         let meta = cluster.voters[0]
-        let index = try #require(cluster.voters.firstIndex { $0 != meta })
+        let index = try require(cluster.voters.firstIndex { $0 != meta })
         let voters = cluster.voters[index].sorted { !meta.contains($0) && meta.contains($1) }
         for node in voters.prefix(2) { cluster.kill(node) }
         cluster.run(seconds: 2)
         let result = try cluster.order(.merge(PartitionID(2)), at: voters[2])
-        #expect("\(result)".contains("has no majority"))
+        expectContains("\(result)", "has no majority")
         try expectNil(cluster.loop(voters[2]).topology?.change)
     }
 
@@ -106,9 +106,9 @@ import Testing
         var topology = try cluster.topology
         let change = try topology.order(merging: ranges[1], ranges[2])
         try #require(change.right.id == child)
-        try #require(survivor.store.replicas[child]).nextApplication = .max
+        try require(survivor.store.replicas[child]).nextApplication = .max
         if isLocked { try cluster.prepare([key], of: survivor.transactionAttempt(age: nil), primary: key) }
-        leader.propose(.fence(change.right), try #require(leader.transactions.served[child]))
+        leader.propose(.fence(change.right), try require(leader.transactions.served[child]))
         cluster.run { survivor.store.loggedState(of: child).epoch > change.right.epoch }
         var survey = try cluster.survey(1)
         try RecoveryPlan.checkRanges(ranges, topology, [survey])
@@ -137,6 +137,6 @@ import Testing
         case .reopening: topology.partitionChanges.abandonment = .leftIsReopened
         }
         let sent = try NodeSurvey(encoded: survey.encoded)
-        #expect(throws: RecoveryObstacle.self) { try RecoveryPlan.checkRanges(ranges, topology, [sent]) }
+        expectThrows(RecoveryObstacle.self) { try RecoveryPlan.checkRanges(ranges, topology, [sent]) }
     }
 }

@@ -40,7 +40,7 @@ extension ScriptedCluster {
         var result: RecoveryResult?
         orderRecovery(of: lost, code: code, at: node) { result = $0 }
         run { result != nil }
-        return try #require(result)
+        return try require(result)
     }
 
     /// Gets a report, confirms it, and returns it.
@@ -79,7 +79,7 @@ extension ScriptedCluster {
         var results: [Timestamp?] = []
         beginCommit(value, at: node) { results.append($0) }
         run { !results.isEmpty }
-        return try #require(results.first ?? nil)
+        return try require(results.first ?? nil)
     }
 
     /// Reads the latest values of ``pair``.
@@ -88,7 +88,7 @@ extension ScriptedCluster {
             var result: Result<StoredEntry?, TransactionError>?
             try loop(node).latest(of: key, patience: .seconds(10)) { result = $0 }
             run { result != nil }
-            guard case .bytes(let bytes)? = try #require(result).get()?.content else { return nil }
+            guard case .bytes(let bytes)? = try require(result).get()?.content else { return nil }
             return bytes.first
         }
     }

@@ -76,7 +76,7 @@ extension ScriptedCluster {
         _ = try cluster.order(.split(parent, at: ScriptedCluster.cut)).get()
         cluster.run { cluster.world.nodes.topology?.group(child) != nil }
         var topology = try cluster.topology
-        #expect(throws: OrderFailure.self) { try topology.order(abandoning: parent) }
+        expectThrows(OrderFailure.self) { try topology.order(abandoning: parent) }
         cluster.run { cluster.world.hasSettledPartitions }
         try expectEqual(cluster.order(.abandon(parent)).refusal?.contains("No split or merge"), true)
         cluster.finish()
@@ -112,7 +112,7 @@ extension ScriptedCluster {
                 + merging.replicas.filter { $0.partition != child },
             partitionsWithPages: merging.partitionsWithPages
         )
-        #expect(throws: RecoveryObstacle.self) { try RecoveryPlan.checkRanges(ranges, topology, [survey]) }
+        expectThrows(RecoveryObstacle.self) { try RecoveryPlan.checkRanges(ranges, topology, [survey]) }
         survey.partitionsWithPages = []
         try RecoveryPlan.checkRanges(ranges, topology, [survey])
     }
@@ -124,7 +124,7 @@ extension ScriptedCluster {
         cluster.lead(parent, at: leader)
         try cluster.beginMerge()
         cluster.run { cluster.facts(of: child, at: 3)?.isFenced == true }
-        try #require(try cluster.loop(3).store.replicas[child]).nextApplication = .max
+        try require(try cluster.loop(3).store.replicas[child]).nextApplication = .max
         try cluster.abandon()
         try cluster.put(2, at: [right])
         try #require(cluster.facts(of: child, at: 3)?.isFenced == true)

@@ -46,7 +46,7 @@ import Testing
 
     @Test func anOperatorKeepsACutByOrderingIt() throws {
         let cluster = try splitCluster()
-        let cut = try #require(try cluster.loop(1).routing.descriptor(ofPartition: ScriptedCluster.child)).range.lower
+        let cut = try require(try cluster.loop(1).routing.descriptor(ofPartition: ScriptedCluster.child)).range.lower
         _ = try cluster.order(.split(ScriptedCluster.parent, at: cut)).get()
         try expectEqual(partitionsAfterRest(cluster), [1, 2, 3, 4])
     }

@@ -54,7 +54,7 @@ import Testing
         loop.scan(range, at: time, limit: ScanLimit(entries: 65), patience: .seconds(5)) { result = $0 }
         cluster.run { loop.readPool.runningCount == 1 }
         cluster.run { result != nil }
-        let page = try #require(result).get()
+        let page = try require(result).get()
         expectEqual(page.entries.map(\.key), [right] + keys)
         expectNil(page.next)
         #expect(page.entries.allSatisfy { $0.entry.content == .bytes([1]) })

@@ -57,12 +57,12 @@ extension ScriptedCluster {
         try cluster.split()
         _ = try cluster.send(.commitOnce(cluster.addition(to: counter, in: child, epoch: 2)), to: child)
         cluster.run { cluster.world.hasSettledPartitions }
-        let follower = try #require(try cluster.loop(3).store.replicas[parent])
+        let follower = try require(try cluster.loop(3).store.replicas[parent])
         follower.nextApplication = .max
         // The follower takes this entry at once, and all later ones together.
         try cluster.put(2, at: [left])
         try cluster.merge(parent)
-        let epoch = try #require(cluster.facts(of: parent, at: 1)).epoch
+        let epoch = try require(cluster.facts(of: parent, at: 1)).epoch
         _ = try cluster.send(.commitOnce(cluster.addition(to: counter, in: parent, epoch: epoch)), to: parent)
         cluster.run(seconds: 1)
         expectEqual(cluster.facts(of: parent, at: 3)?.epoch, 2)

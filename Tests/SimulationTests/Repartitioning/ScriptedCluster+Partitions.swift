@@ -31,7 +31,7 @@ extension ScriptedCluster {
         var result: Value?
         call(try loop(node)) { result = $0 }
         run { result != nil }
-        return try #require(result)
+        return try require(result)
     }
 
     @discardableResult
@@ -110,7 +110,7 @@ extension ScriptedCluster {
 
     /// Prepares writes of the value 2 for a transaction whose coordinator the test plays.
     func prepare(_ keys: [[UInt8]], of attempt: TransactionAttempt, primary: [UInt8]) throws {
-        let owner = try #require(try loop(1).routing.descriptor(of: keys[0]))
+        let owner = try require(try loop(1).routing.descriptor(of: keys[0]))
         let later = try loop(1).clusterTime.advanced(by: .seconds(25))
         let prepare = TransactionPrepare(
             epoch: owner.epoch,
@@ -132,7 +132,7 @@ extension ScriptedCluster {
         return OneRoundRequest(
             id: attempt.id,
             age: attempt.age,
-            mintedAt: try #require(try loop(1).appliedIndex(of: partition)),
+            mintedAt: try require(try loop(1).appliedIndex(of: partition)),
             epoch: epoch,
             deadline: try loop(1).clusterTime.advanced(by: .seconds(25)),
             draft: Self.addition(to: counter)

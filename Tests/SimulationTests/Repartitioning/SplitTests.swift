@@ -47,8 +47,8 @@ import Testing
         let cluster = try ScriptedCluster.withKeys()
         cluster.join(4)
         cluster.settle()
-        let voters = try #require(try cluster.topology.group(parent)).wantedVoters.map(\.node)
-        let spare = try #require(cluster.world.machines.map(\.id).first { !voters.contains($0) })
+        let voters = try require(try cluster.topology.group(parent)).wantedVoters.map(\.node)
+        let spare = try require(cluster.world.machines.map(\.id).first { !voters.contains($0) })
         // A transaction on both sides of the cut holds the split up.
         let attempt = try cluster.loop(1).transactionAttempt(age: nil)
         try cluster.prepare([left, right], of: attempt, primary: left)
@@ -218,7 +218,7 @@ import Testing
             cluster.send(.resolve(attempt.id, anchor: right, .committed(time)), to: parent),
             .outcome(.done)
         )
-        let leader = try #require(cluster.world.leader(of: child)?.0.loop)
+        let leader = try require(cluster.world.leader(of: child)?.0.loop)
         expectEqual(leader.store.machine(of: child)?.intents.isEmpty, true)
         expectEqual(cluster.stored(right, in: child, at: leader.node.rawValue), .bytes([2]))
         cluster.finish()

@@ -100,10 +100,10 @@ import Testing
 
     @Test func anOrganizationsKeyReachesOnlyTheRoutesOfItsScope() async throws {
         try await Scene.run { scene in
-            let organization = try #require(scene.resources.ids["organizations"])
+            let organization = try require(scene.resources.ids["organizations"])
             for scope in APIKeyScope.ofOrganizations {
                 let key = try await scene.client.apiKey(of: organization, [scope], as: scene.owner)
-                let allowed = try #require(Self.routesOfScopes[scope])
+                let allowed = try require(Self.routesOfScopes[scope])
                 try await scene.expectRefused(key) { route, _ in allowed.contains(route.description) }
                 for (route, _) in scene.routes where allowed.contains(route.description) {
                     // The bodies of the two POST routes are not valid.
@@ -121,12 +121,12 @@ import Testing
             let (client, owner) = (scene.client, scene.owner)
             let other = try await client.send(.post, "/v1/organizations", as: owner, body: #"{"name": "Other"}"#)
             let key = try await client.apiKey(
-                of: #require(other.json["id"].string),
+                of: require(other.json["id"].string),
                 APIKeyScope.ofOrganizations,
                 as: owner
             )
             let ticket = try await client.send(.get, "/v1/tickets/\(scene.resources.ids["tickets"] ?? "")", as: owner)
-            let scan = #"{"code": "\#(try #require(ticket.json["code"].string))", "gate": "A", "nonce": "1"}"#
+            let scan = #"{"code": "\#(try require(ticket.json["code"].string))", "gate": "A", "nonce": "1"}"#
             let scoped = Self.routesOfScopes.values.joined().filter { $0 != "POST /v1/check-ins" }
             let before = scene.server.backend.contents
             for (route, _) in scene.routes where scoped.contains(route.description) {
@@ -142,7 +142,7 @@ import Testing
         try await Scene.run { scene in
             for scope in APIKeyScope.ofCluster {
                 let key = try await scene.client.clusterKey(scope)
-                let allowed = try #require(Self.routesOfClusterScopes[scope])
+                let allowed = try require(Self.routesOfClusterScopes[scope])
                 try await scene.expectRefused(key) { route, _ in allowed.contains(route.description) }
                 let routes = scene.routes.map(\.0).filter { allowed.contains($0.description) }
                 expectEqual(routes.map(\.description).sorted(), allowed.sorted())

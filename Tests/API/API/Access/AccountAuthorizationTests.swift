@@ -21,12 +21,12 @@ import Testing
     @Test func accountRoutesRequireAToken() async throws {
         try await TestServer().test { client async throws in
             for (method, uri) in Self.own + Self.admins {
-                let method = try #require(HTTPRequest.Method(method))
+                let method = try require(HTTPRequest.Method(method))
                 for authorization in ["", "Bearer", "Bearer a.b.c", "Basic YTpi"] {
                     let answer = try await client.send(method, uri, [.authorization: authorization], body: "{}")
                     expectEqual(answer.status, 401, "\(method) \(uri)")
                     expectEqual(answer.code, "unauthenticated")
-                    #expect(answer.headers[.wwwAuthenticate] != nil)
+                    expect(answer.headers[.wwwAuthenticate] != nil)
                 }
             }
         }
@@ -39,7 +39,7 @@ import Testing
         try await server.test { client async throws in
             _ = try await client.user("amelie")
             for (method, uri) in Self.own + Self.admins {
-                let method = try #require(HTTPRequest.Method(method))
+                let method = try require(HTTPRequest.Method(method))
                 try await expectEqual(client.send(method, uri, as: foreign, body: "{}").status, 401)
             }
         }
@@ -50,7 +50,7 @@ import Testing
         try await server.test { client async throws in
             let user = try await client.user("amelie")
             for (method, uri) in Self.admins {
-                let method = try #require(HTTPRequest.Method(method))
+                let method = try require(HTTPRequest.Method(method))
                 let answer = try await client.send(method, uri, as: user, ifMatch: "\"1\"", body: "{}")
                 expectEqual(answer.status, 403)
                 expectEqual(answer.code, "forbidden")
@@ -65,7 +65,7 @@ import Testing
             _ = try await client.user("berta")
             let list = try await client.send(.get, "/v1/users?limit=1")
             expectEqual(list.json["items"].array?.map { $0["username"].string }, ["berta"])
-            let cursor = try #require(list.json["nextCursor"].string)
+            let cursor = try require(list.json["nextCursor"].string)
             let rest = try await client.send(.get, "/v1/users?limit=1&cursor=\(cursor)")
             expectEqual(rest.json["items"].array?.map { $0["username"].string }, ["amelie"])
             expectEqual(rest.json["nextCursor"], .null)
@@ -75,7 +75,7 @@ import Testing
             expectEqual(found.json["items"].array?.first?["id"].string, user.id)
 
             let uri = "/v1/users/\(user.id)"
-            let tag = try #require(try await client.send(.get, uri).headers[.eTag])
+            let tag = try require(try await client.send(.get, uri).headers[.eTag])
             let headers: HTTPFields = [.ifMatch: tag]
             for wrong in ["{}", #"{"roles": []}"#, #"{"roles": ["root"]}"#, #"{"roles": "admin"}"#, #"{"roles": [1]}"#]
             {
@@ -90,7 +90,7 @@ import Testing
             try await expectEqual(client.send(.put, uri + "/roles", headers, body: body).status, 412)
             // The old token lacks the new role, and is revoked.
             try await expectEqual(client.send(.get, "/v1/users", as: user).status, 401)
-            let token = try #require(try await client.refresh(user.refreshToken).json["accessToken"].string)
+            let token = try require(try await client.refresh(user.refreshToken).json["accessToken"].string)
             try await expectEqual(client.send(.get, "/v1/users", [.authorization: "Bearer \(token)"]).status, 200)
         }
     }
@@ -101,8 +101,8 @@ import Testing
             let guest = try await client.user("gus")
             let made = try await client.send(.post, "/v1/organizations", as: owner, body: #"{"name": "Clean Water"}"#)
             expectEqual(made.status, 201)
-            #expect(made.headers[.eTag] != nil)
-            let uri = "/v1/organizations/" + (try #require(made.json["id"].string))
+            expect(made.headers[.eTag] != nil)
+            let uri = "/v1/organizations/" + (try require(made.json["id"].string))
             let keyed: HTTPFields = [.authorization: owner.authorization, .idempotencyKey: "k"]
             let once = try await client.send(.post, "/v1/organizations", keyed, body: #"{"name": "Once"}"#)
             let again = try await client.send(.post, "/v1/organizations", keyed, body: #"{"name": "Once"}"#)
@@ -177,7 +177,7 @@ import Testing
         let limiter = RateLimiter(.init(name: "a", quota: 4, windowSeconds: 2), now: { clock.nanoseconds })
         let take = { limiter.take("x").isGranted }
         expectEqual((0..<6).map { _ in take() }, [true, true, true, true, false, false])
-        #expect(limiter.take("y").isGranted)
+        expect(limiter.take("y").isGranted)
         clock.advance(500_000_000)
         expectEqual((0..<2).map { _ in take() }, [true, false])
         clock.advance(60_000_000_000)
@@ -214,6 +214,6 @@ import Testing
             clock.advance(1)
             _ = limiter.take("\(number)")
         }
-        #expect(limiter.buckets <= 100_000)
+        expectComparison(limiter.buckets, <=, 100_000)
     }
 }

@@ -24,7 +24,7 @@ import Testing
         let authorization = try await credential.header(server)
         try await server.test { client async throws in
             for (method, uri) in Self.guarded {
-                let method = try #require(HTTPRequest.Method(method))
+                let method = try require(HTTPRequest.Method(method))
                 let answer = try await client.send(method, uri, [.authorization: authorization], body: "")
                 expectEqual(answer.status, credential.status, "\(method) \(uri)")
                 #expect((answer.headers[.wwwAuthenticate] != nil) == (credential.status == 401))
@@ -46,9 +46,9 @@ import Testing
 
     @Test func oldTokensStayValidDuringKeyRotation() async throws {
         let server = try await TestServer()
-        let old = try #require(ReadJSON([UInt8](server.keys.text))["keys"].array?.first)
-        let new = try #require(ReadJSON([UInt8](TokenKeys.generate().text))["keys"].array?.first)
-        let text = try #require(
+        let old = try require(ReadJSON([UInt8](server.keys.text))["keys"].array?.first)
+        let new = try require(ReadJSON([UInt8](TokenKeys.generate().text))["keys"].array?.first)
+        let text = try require(
             [new, old].map { #"{"kid": "\#($0["kid"].string ?? "")", "d": "\#($0["d"].string ?? "")"}"# } as [String]?
         ).joined(separator: ", ")
         let both = try TokenKeys(text: Data(#"{"keys": [\#(text)]}"#.utf8))

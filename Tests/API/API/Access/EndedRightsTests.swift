@@ -41,8 +41,10 @@ import Testing
             let mailed = try await world.invite("berta", as: "owner", by: world.owner)
             let list = try await world.get(world.uri + "/invitations", as: carl)
             let page = try await world.browser(carl).open("/organizations/\(world.organization)/team")
-            let read = try #require(list.json["items"].array?.first?["token"].string)
-            #expect(!list.text.contains(mailed) && !page.html.contains(mailed) && page.html.contains(read))
+            let read = try require(list.json["items"].array?.first?["token"].string)
+            expectNotContains(list.text, mailed)
+            expectNotContains(page.html, mailed)
+            expectContains(page.html, read)
             try await world.end(ending, for: carl)
 
             for suffix in ["", "-\(world.owner.id)"] {
@@ -200,7 +202,7 @@ import Testing
             try await expectEqual(site.admin("/v1/organizations/5/hide"), 404)
             let admin = try await site.browser("admin", "secret")
             let page = try await admin.open("/console/moderation/organizations?q=\(site.olga.id)")
-            #expect(try await admin.send(page.form(), ["step": "hide"]).text.contains("Personal organization of olga"))
+            expectContains(try await admin.send(page.form(), ["step": "hide"]).text, "Personal organization of olga")
             try await site.runJobs()
             try await expectEqual(site.give().status, 422)
             try await expectEqual(site.reserve(as: site.dora).status, 422)
@@ -224,12 +226,10 @@ import Testing
             )
             expectEqual(moved.status, 200)
             let message = #"{"audience": "ticket-holders", "eventId": "\#(site.event)", "subject": "A", "text": "B"}"#
-            #expect(
-                try await site.post(organization + "/messages", message, as: site.olga).text.contains("hidden-event")
-            )
-            #expect(try await site.reserve(as: site.olga, more: present).text.contains("hidden-event"))
+            expectContains(try await site.post(organization + "/messages", message, as: site.olga).text, "hidden-event")
+            expectContains(try await site.reserve(as: site.olga, more: present).text, "hidden-event")
             let before = try await site.notifications(of: site.dora)
-            #expect(!before.contains("event-moved"))
+            expectNotContains(before, "event-moved")
 
             try await expectEqual(site.admin(event + "/show"), 200)
             site.server.backend.advance(by: .seconds(601))
@@ -255,7 +255,7 @@ import Testing
                 body: #"{"name": "Merger"}"#
             )
             let export = try await world.get("/v1/users/me/export", as: carl).text
-            #expect(export.contains(id))
+            expectContains(export, id)
             #expect(export.contains("Merger") == (ending == nil))
         }
     }
@@ -283,7 +283,7 @@ import Testing
             try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
             for user in [berta, carl] { try await world.end(.removal, for: user) }
             try await expectEqual(world.mails("role-ended", to: "carl").count, 1)
-            #expect(try await world.mails("role-ended", to: "berta").isEmpty)
+            expectEmpty(try await world.mails("role-ended", to: "berta"))
         }
     }
 }
@@ -305,7 +305,7 @@ extension CharityWorld {
 
     fileprivate func invite(_ name: String, as role: String, by user: TestUser) async throws -> String {
         let body = #"{"email": "\#(name)@example.org", "role": "\#(role)"}"#
-        return try #require(try await post(uri + "/invitations", body, as: user).json["token"].string)
+        return try require(try await post(uri + "/invitations", body, as: user).json["token"].string)
     }
 
     fileprivate func accept(_ token: String, as user: TestUser) async throws -> Int {

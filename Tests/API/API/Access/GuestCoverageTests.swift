@@ -30,7 +30,7 @@ import Testing
             #expect(Set(Self.forAccounts.keys).isSubset(of: rows))
             for row in rows.sorted() {
                 let (parts, body) = (row.split(separator: " "), Self.forAccounts[row])
-                let method = try #require(HTTPRequest.Method(String(parts[0])))
+                let method = try require(HTTPRequest.Method(String(parts[0])))
                 let isForAdmins = if case .admins = RouteAccess.table[row] { true } else { false }
                 #expect(
                     body != nil || isForAdmins || [.get, .delete].contains(method),
@@ -53,7 +53,7 @@ import Testing
                 try await expectEqual(send("\(guest)").status, send("5").status, "\(row)")
                 guard body != nil else { continue }
                 let accepted = try await send(account)
-                #expect(accepted.status < 300, "\(row): \(accepted.text)")
+                expectComparison(accepted.status, <, 300, "\(row): \(accepted.text)")
             }
         }
     }

@@ -70,13 +70,13 @@ import Testing
                         case .object, .outcome: [404]
                         case .confirmedObject: intruder == .stranger ? [403] : [404]
                         }
-                    #expect(expected.contains(answer.status), "\(name): \(answer.text)")
+                    expectContains(expected, answer.status, "\(name): \(answer.text)")
                     // An object that does not exist looks the same.
                     try await expectEqual(send("Bearer \(token)", [:]).code, answer.code, "\(name)")
                     refused += 1
                 }
             }
-            #expect(refused > 200)
+            expectComparison(refused, >, 200)
             expectEqual(scene.server.backend.contents, before)
         }
     }
@@ -128,14 +128,14 @@ import Testing
             }
             let before = scene.server.backend.contents
             let pages = scene.server.service.pages.filter { $0.method == .get || $0.method == .post }
-            #expect(pages.count > 200)
+            expectComparison(pages.count, >, 200)
             for (method, pattern) in pages {
                 let uri = Self.uri(pattern, ids)
                 let answer = try await request(method, uri, token)
-                for secret in Self.secrets { #expect(!answer.text.contains(secret), "\(method) \(uri)") }
+                for secret in Self.secrets { expectNotContains(answer.text, secret, "\(method) \(uri)") }
                 switch GuestAccessTests.pages[pattern] {
                 case .filtered:
-                    #expect(!answer.text.contains("/me/recurring/\(ids["gift"] ?? "")/"), "\(method) \(uri)")
+                    expectNotContains(answer.text, "/me/recurring/\(ids["gift"] ?? "")/", "\(method) \(uri)")
                     #expect(answer.status == (method == .get ? 200 : 404), "\(method) \(uri)")
                 case .visit: break
                 case nil, .object, .address:
@@ -145,7 +145,7 @@ import Testing
             expectEqual(scene.server.backend.contents, before)
             // The same requests do show the owner's records to the owner.
             let receipt = try await request(.get, "/me/gifts/\(ids["donation"] ?? "")/receipt", owner)
-            #expect(receipt.text.contains(Self.secrets[0]))
+            expectContains(receipt.text, Self.secrets[0])
             expect(
                 try await request(.get, "/me/recurring", owner).text.contains("/me/recurring/\(ids["gift"] ?? "")/")
             )
@@ -160,12 +160,12 @@ import Testing
                 let answer = try await scene.send(.post, "/v1/guests", "", #"{"name": "M", "email": "\#(address)"}"#)
                 expectEqual(answer.status, 201)
                 expectEqual(answer.json.object?.keys.sorted(), ["accessToken"])
-                let token = try #require(answer.json["accessToken"].string)
-                let pass = try #require(scene.server.tokens.guests.pass(in: token[...]))
+                let token = try require(answer.json["accessToken"].string)
+                let pass = try require(scene.server.tokens.guests.pass(in: token[...]))
                 // A minted id would reveal the age of the guest user.
-                #expect(pass.user.isGuest)
+                expect(pass.user.isGuest)
                 expectEqual(pass.mark.name, "M")
-                #expect(!pass.mark.isConfirmed)
+                expect(!pass.mark.isConfirmed)
                 let asked = try await scene.send(.post, "/v1/guests/sign-in-links", "", #"{"email": "x\#(address)"}"#)
                 expectEqual(asked.status, 202)
             }
@@ -201,7 +201,7 @@ import Testing
             }
             expect(try await scene.links("/guest/sign-in").isEmpty)
             let free = try await scene.make("/v1/reservations", scene.places(scene.free, 3), scene.visit())
-            let link = try #require(try await scene.links("/guest/sign-in").last)
+            let link = try require(try await scene.links("/guest/sign-in").last)
             let signedIn = try await scene.token(of: link)
             let issued = try await scene.send(.post, "/v1/reservations/\(free)/payment", signedIn, "{}")
             expectEqual(issued.json["tickets"].array?.count, 3, "\(issued.text)")
@@ -215,8 +215,8 @@ import Testing
             let typed = ["name": "Mallory", "email": GuestScene.address, "places1": "1", "code": "WRONG"]
             let page = try await browser.send(browser.open("/events/\(scene.event)").form(), typed)
             expectEqual(page.status, 422)
-            #expect(!page.html.contains(held))
-            #expect(!page.text.contains("held for you"))
+            expectNotContains(page.html, held)
+            expectNotContains(page.text, "held for you")
         }
     }
 
@@ -267,7 +267,7 @@ import Testing
             let given = try await scene.send(.post, "/v1/donations", owner, scene.gift(), key: "first")
             expectEqual(given.status, 201, "\(given.text)")
             expectNil(given.headers[.idempotentReplayed], "\(given.text)")
-            _ = try await scene.link(to: try #require(given.json["id"].string))
+            _ = try await scene.link(to: try require(given.json["id"].string))
             _ = try await scene.make("/v1/reservations", scene.places(scene.seat, 3), owner)
             try await expectEqual(scene.send(.post, "/v1/reservations", owner, guess).status, 422)
             let free = try await scene.make("/v1/reservations", scene.places(scene.free, 3), owner)
@@ -281,7 +281,7 @@ import Testing
         try await GuestScene.run { scene in
             let (owner, stranger) = (try await scene.visit(), try await scene.visit("Mallory"))
             try await expectEqual(scene.send(.post, "/v1/donations", owner, scene.gift(), key: "k").status, 201)
-            let pass = try #require(scene.server.tokens.guests.pass(in: owner[...]))
+            let pass = try require(scene.server.tokens.guests.pass(in: owner[...]))
             let key = RequestKey(caller: pass.user, route: "POST /v1/donations", key: "k", fingerprint: [])
             let path = OutcomeURL.path(key.scoped(to: pass.mark))
             try await expectEqual(scene.send(.get, path, owner).json["status"].string, "completed")

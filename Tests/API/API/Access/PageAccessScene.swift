@@ -3,6 +3,7 @@ import Foundation
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -38,10 +39,10 @@ struct PageAccessScene {
         for name in ["owner", "stranger", "former", "staff", "colleague"] {
             users[name] = try await client.user("the" + name)
         }
-        let owner = try #require(users["owner"])
+        let owner = try require(users["owner"])
         ids = try await RouteAccessTests.resources(of: owner, client, isEventPersonal: false).ids
         users["requester"] = try await client.again("requester", id: "")
-        ids["sessions"] = try #require(await server.tokens.caller(owner.accessToken)?.session).description
+        ids["sessions"] = try require(await server.tokens.caller(owner.accessToken)?.session).description
         ids["pages"] = "list"
         for (name, role) in [("former", "owner"), ("staff", "member"), ("colleague", "member")] {
             ids[name] = users[name]?.id
@@ -71,10 +72,10 @@ struct PageAccessScene {
             browser.open("/sign-in").form(),
             ["username": username, "password": password]
         )
-        people[name] = Person(name: name, browser: browser, token: try #require(page.form("/sign-out").fields["token"]))
+        people[name] = Person(name: name, browser: browser, token: try require(page.form("/sign-out").fields["token"]))
     }
 
-    func person(_ name: String) throws -> Person { try #require(people[name]) }
+    func person(_ name: String) throws -> Person { try require(people[name]) }
 
     mutating func addUser(_ username: String, as role: String) async throws {
         users[role] = try await client.user(username)
@@ -97,10 +98,10 @@ struct PageAccessScene {
     @discardableResult
     private func send(_ user: String, _ method: String, _ uri: String, _ body: String? = nil) async throws -> ReadJSON {
         var headers: HTTPFields = [.idempotencyKey: UUID().uuidString]
-        if user != "operator" { headers[.authorization] = try #require(users[user]).authorization }
-        let verb = try #require(HTTPRequest.Method(method))
+        if user != "operator" { headers[.authorization] = try require(users[user]).authorization }
+        let verb = try require(HTTPRequest.Method(method))
         let response = try await client.send(verb, filled(uri), headers, body: filled(body ?? "{}"))
-        #expect(response.status < 300, "\(method) \(uri): \(response.text)")
+        expectComparison(response.status, <, 300, "\(method) \(uri): \(response.text)")
         return response.json
     }
 

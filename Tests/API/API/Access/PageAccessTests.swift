@@ -30,7 +30,7 @@ import Testing
         let differences = try Self.differences(routes)
         expectEqual(differences, [], "update Tests/Support/PageAccess/pages.txt")
         let scratch = PageRoute(sendingTo: "/raffles/{raffle}/draw") { _ in .redirect("/") }
-        #expect(try Self.differences(routes + [scratch]).contains("POST /raffles/{raffle}/draw"))
+        expectContains(try Self.differences(routes + [scratch]), "POST /raffles/{raffle}/draw")
     }
 
     @Test func theWrongUserSeesAndChangesNothing() async throws {

@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 /// The parsed `Tests/Support/PageAccess/pages.txt`, whose head explains the format. `PAGE_MATRIX` names another file.
@@ -52,7 +53,7 @@ struct PageMatrix {
     private static func row(_ line: Substring) throws -> Row {
         let parts = line.components(separatedBy: " | ")
         let words = parts[0].components(separatedBy: " ")
-        let access = try #require(words.count == 3 ? Access(rawValue: words[0]) : nil, "\(line)")
+        let access = try require(words.count == 3 ? Access(rawValue: words[0]) : nil, "\(line)")
         return Row(
             access: access,
             methods: words[1].components(separatedBy: ","),

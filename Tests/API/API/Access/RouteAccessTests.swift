@@ -88,7 +88,7 @@ import Testing
         }
         resources.ids["organizations"] = try await post("/v1/organizations", #"{"name": "Clean Water"}"#)["id"].string
         let owner = isEventPersonal ? "" : #", "organizationId": "\#(resources.ids["organizations"] ?? "")""#
-        let event = try #require(
+        let event = try require(
             try await post("/v1/events", #"{"name": "A", "currency": "USD"\#(owner)}"#)["id"].string
         )
         let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
@@ -142,7 +142,7 @@ import Testing
         let found = Set(routes.map(\.description))
         expectEqual(found.subtracting(known), [], "routes without a row in RouteAccess.table")
         expectEqual(known.subtracting(found), [], "rows without a route")
-        #expect(found.count > 40)
+        expectComparison(found.count, >, 40)
     }
 
     @Test(arguments: ["", "Bearer", "Bearer a.b.c", "Basic YTpi"])
@@ -165,7 +165,7 @@ import Testing
                 expectEqual(answer.status, expected, "\(route)")
                 guard expected == 401 else { continue }
                 expectEqual(answer.code, "unauthenticated", "\(route)")
-                #expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
+                expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
             }
             expectEqual(server.backend.contents, before)
             Self.expectUntouched(server)
@@ -179,7 +179,7 @@ import Testing
         try await server.test { client async throws in
             let user = try await client.user("amelie")
             let resources = try await Self.resources(of: user, client)
-            let owner = try #require(await server.tokens.caller(user.accessToken))
+            let owner = try require(await server.tokens.caller(user.accessToken))
             let before = server.backend.contents
             for route in try await Self.routes(server) {
                 let caller: Caller?
@@ -195,7 +195,7 @@ import Testing
                 let answer = try await client.send(route.method, resources.uri(route), headers, body: route.body)
                 expectEqual(answer.status, 401, "\(route)")
                 expectEqual(answer.code, "unauthenticated", "\(route)")
-                #expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
+                expect(answer.headers[.wwwAuthenticate] != nil, "\(route)")
             }
             expectEqual(server.backend.contents, before)
             Self.expectUntouched(server)
@@ -260,7 +260,7 @@ import Testing
                 ]
                 let answer = try await client.send(route.method, uri, headers, body: route.body)
                 expectEqual(answer.status, foreign, "\(route): \(answer.text)")
-                #expect(!answer.text.contains("\"\(owner.id)\""), "\(route)")
+                expectNotContains(answer.text, "\"\(owner.id)\"", "\(route)")
                 switch foreign {
                 case 403: expectEqual(answer.code, "forbidden", "\(route)")
                 case 404: expectEqual(answer.code, "not-found", "\(route)")
@@ -293,7 +293,7 @@ import Testing
                     let get = try await client.send(.get, resources.uri(route), headers)
                     let head = try await client.send(.head, resources.uri(route), headers)
                     expectEqual(head.status, get.status, "\(route)")
-                    #expect(head.bytes.isEmpty, "\(route)")
+                    expectEmpty(head.bytes, "\(route)")
                 }
             }
         }

@@ -17,8 +17,8 @@ import Testing
     @Test(arguments: sources) func theIDsNextToAPublicTransactionAre404ForAllButTheDonor(source: String) async throws {
         try await Site.test { site async throws in
             let given = try await site.give(source: source, more: #", "anonymous": true"#).json
-            let transaction = try #require(given["transactions"][0]["id"].string.flatMap { UInt64($0) })
-            let donation = try #require(given["id"].string)
+            let transaction = try require(given["transactions"][0]["id"].string.flatMap { UInt64($0) })
+            let donation = try require(given["id"].string)
             let secret = [donation] + [given["paymentId"].string].compactMap(\.self)
             for id in (0..<UInt64(64)).map({ "\(transaction & ~63 | $0)" }) + secret {
                 for path in ["/v1/donations/\(id)", "/v1/donations/\(id)/receipt", "/v1/payments/\(id)"] {
@@ -43,7 +43,7 @@ import Testing
                 as: site.olga
             )
             let given = try await site.give(source: source, more: #", "anonymous": true"#).json
-            let transaction = try #require(given["transactions"][0]["id"].string)
+            let transaction = try require(given["transactions"][0]["id"].string)
             var texts = [try await site.post("/v1/transactions/\(transaction)/refunds", as: site.olga).text]
             try await site.runJobs()
             texts += outside.posts.withLockedValue { $0.map { String(decoding: $0.body, as: UTF8.self) } }
@@ -61,7 +61,7 @@ import Testing
             for page in ["", "/gifts", "/gifts/\(transaction)", "/money"] {
                 let window = try await browser.open("/organize/\(site.event)" + page)
                 expectEqual(window.status, 200)
-                #expect(!window.text.contains("dora"))
+                expectNotContains(window.text, "dora")
             }
         }
     }

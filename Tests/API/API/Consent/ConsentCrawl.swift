@@ -5,6 +5,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -62,7 +63,7 @@ struct ConsentCrawl {
 
     /// Also follows links, which lead to ids and query parameters that the scene does not know.
     private mutating func readPages() async throws {
-        let session = try #require(try await scene.browser("mia").session)
+        let session = try require(try await scene.browser("mia").session)
         var pending = api.server.service.pages.filter { $0.method == .get }.flatMap { page in
             paths(page.path).map { (address: $0, source: page.path) }
         }
@@ -115,7 +116,7 @@ struct ConsentCrawl {
     private mutating func read(_ uri: String, _ headers: HTTPFields, as source: String) async throws -> String {
         let raw = try await api.client.client.executeRequest(uri: uri, method: .get, headers: headers, body: nil)
         let response = APIResponse(response: raw)
-        #expect(![429, 500].contains(response.status), "\(uri)")
+        expectNotContains([429, 500], response.status, "\(uri)")
         try inspect(Array(response.headers.map(\.value).joined().utf8), from: source, isSuccess: false)
         try inspect(response.bytes, from: source, isSuccess: response.status == 200)
         return response.status == 200 ? response.text : ""

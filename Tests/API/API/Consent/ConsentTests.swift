@@ -41,7 +41,7 @@ import Testing
         try await ConsentScene.run { scene in
             try await scene.invite(.engagement)
             let page = try await scene.browser(ConsentScene.username).open("/me/invitations")
-            #expect(page.text.contains("also shows where you are"))
+            expectContains(page.text, "also shows where you are")
         }
     }
 
@@ -63,7 +63,7 @@ import Testing
             try await expectEqual(scene.api.list("consent", "/v1/organizations", as: scene.zelda), ["invited"])
             let browser = try await scene.browser(ConsentScene.username)
             let page = try await browser.open("/me/invitations")
-            #expect(page.text.contains("Helping Hands You were added to this team."))
+            expectContains(page.text, "Helping Hands You were added to this team.")
             expect(try await browser.send(page.form(), ["step": step]).text.contains("You have no open invitations."))
             let left = try await scene.api.list("consent", "/v1/organizations", as: scene.zelda)
             #expect(left == (step == "accept" ? ["accepted"] : []))
@@ -129,7 +129,7 @@ import Testing
             try await scene.create("ticket", "/v1/tickets/\(ticket)/transfer", "{\(email)}")
             try await Self.recordCheque(from: #"{"name": "A donor", \#(email)}"#, &scene)
             let found = try await ConsentCrawl(scene).found
-            #expect(!found.isEmpty)
+            expect(!found.isEmpty)
             expectEqual(found.filter { !$0.value.isSubset(of: ["windmill", "lamancha"]) }, [:])
         }
     }
@@ -139,7 +139,7 @@ import Testing
             let api = scene.api
             try await Self.recordCheque(from: #"{"name": "Carl", "address": "1 Mill Lane"}"#, &scene)
             let donors = try await api.get(api.organization + "/donors", as: api.mia).json["items"].array
-            let contact = try #require(donors?.first?["donor"]["id"].string)
+            let contact = try require(donors?.first?["donor"]["id"].string)
             let statement = "\(api.organization)/contacts/\(contact)/statement?year=2020"
             try await expectEqual(api.get(statement, as: api.mia).status, 200)
             try await expectEqual(api.client.send(.get, statement).status, 403)

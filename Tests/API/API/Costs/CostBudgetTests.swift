@@ -31,14 +31,14 @@ import Testing
             let form = try await browser.open("/causes/\(scene.event)").form()
             let typed = ["name": "Vera Verity", "email": "vera@example.org", "amount": "3"]
             let path = try await browser.send(form, typed).address
-            let session = try #require(scene.sessions.last)
+            let session = try require(scene.sessions.last)
             func expectNoRepeats(_ address: String) async throws {
                 var seen: Set<[UInt8]> = []
                 for trip in try await scene.server.backend.trips({ _ = try await browser.open(address) }) {
                     guard case .read(let keys) = trip else { continue }
                     #expect(keys.allSatisfy { seen.insert($0).inserted }, "\(address)")
                 }
-                #expect(!seen.isEmpty)
+                expect(!seen.isEmpty)
             }
             try await expectNoRepeats(path)
             scene.world.pay(session: session.id, at: scene.now)
@@ -69,12 +69,12 @@ import Testing
                     "guest": nonce,
                 ]
                 _ = try await browser.send(browser.open("/causes/\(world.event)").form(), typed)
-                let session = try #require(gateway.sessions.last)
+                let session = try require(gateway.sessions.last)
                 gateway.world.pay(session: session.id, at: gateway.now)
                 try await requireComparison(gateway.callBack(session), ==, 200)
                 let path = session.parameters.successURL.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }
                 let thanks = try await browser.open(String(path))
-                #expect(thanks.text.contains("Your $3 has arrived"), "\(thanks.text)")
+                expectContains(thanks.text, "Your $3 has arrived")
             }
         }
         expectEqual(world.mails("donation-receipt").count, 2)
@@ -121,7 +121,7 @@ import Testing
         var path = "/v1/imports/"
         try await scene.measure("the upload of 200 gifts from 100 new donors") {
             let preview = try await world.upload((["Name,Email,Amount,Date"] + rows).joined(separator: "\n").utf8)
-            path += try #require(preview.json["id"].string, "\(preview.text)")
+            path += try require(preview.json["id"].string, "\(preview.text)")
         }
         try await scene.measure("the import of that file") {
             let begun = try await world.post(path + "/confirm")
@@ -168,7 +168,7 @@ import Testing
     /// Returns a user with a confirmed address and money in their wallet.
     private static func donor(_ name: String, _ world: DonorWorld) async throws -> TestUser {
         let user = try await world.client.user(name)
-        let id = try #require(UserID(user.id))
+        let id = try require(UserID(user.id))
         try await world.server.users.accounts.confirm(FoldedAddress("\(name)@example.org"), of: id)
         let topUp = #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#
         try await post("/v1/wallet/top-ups", topUp, 0, as: user, world)

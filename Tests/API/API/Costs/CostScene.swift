@@ -67,10 +67,10 @@ struct CostScene {
         return try await server.test { client async throws in
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             var world = DonorWorld(server: server, client: client, outside: outside, tess: tess, organization: id)
             let cause = #"{"name": "A well", "currency": "USD", "organizationId": "\#(id)"}"#
-            world.event = try #require(try await world.post("/v1/events", cause).json["id"].string)
+            world.event = try require(try await world.post("/v1/events", cause).json["id"].string)
             var scene = CostScene(world, sandbox)
             try await script(&scene)
             return scene.sections

@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 /// The parsed `Tests/Support/PageAccess/growth.txt`, whose head explains the format. `GROWTH_SCRIPT` names another file.
@@ -37,13 +38,13 @@ struct GrowthScript {
             switch words[0] {
             case "setup": blocks.append((.setup(words.last.flatMap { Int($0) } ?? 1), []))
             case "each": blocks.append((.each, []))
-            case "times": blocks.append((.scaled(try #require(Int(words[1]), "\(line)")), []))
+            case "times": blocks.append((.scaled(try require(Int(words[1]), "\(line)")), []))
             case "open": addresses[words[1], default: []] += words.dropFirst(2)
             case "bounded":
-                let (rows, reason) = (try #require(Int(words[1])), try #require(words.firstIndex(of: "--"), "\(line)"))
+                let (rows, reason) = (try require(Int(words[1])), try require(words.firstIndex(of: "--"), "\(line)"))
                 bounds += words[2..<reason].map { ($0, rows) }
             case "grows", "skip", "cached":
-                let reason = try #require(words.firstIndex(of: "--"), "\(line) needs a reason")
+                let reason = try require(words.firstIndex(of: "--"), "\(line) needs a reason")
                 patterns[words[0], default: []] += words[1..<reason]
             default: blocks[blocks.count - 1].steps.append(try Self.step(line.drop { $0 == " " }, words))
             }
@@ -53,9 +54,9 @@ struct GrowthScript {
     private static func step(_ line: Substring, _ words: [String]) throws -> Step {
         switch words[0] {
         case "user": .user(role: words[1])
-        case "import": .upload(rows: try #require(Int(words[1])), template: words.dropFirst(2).joined(separator: " "))
+        case "import": .upload(rows: try require(Int(words[1])), template: words.dropFirst(2).joined(separator: " "))
         case "jobs": .jobs(commitsOnly: words.last == "commits")
-        case "wait": .wait(seconds: try #require(Int(words[1])))
+        case "wait": .wait(seconds: try require(Int(words[1])))
         case "visit": .visit(words[1])
         default: .request(try PageMatrix.request(line))
         }

@@ -33,7 +33,7 @@ import Testing
             try await site.grow(by: 1)
             var small: [(GrowingSite.Probe, GrowingSite.Cost)] = []
             for route in site.routes where !script.says("skip", of: route) { small += try await site.probes(of: route) }
-            #expect(small.count > 300)
+            expectComparison(small.count, >, 300)
             try await site.grow(by: 9)
             for (probe, before) in small where !script.says("grows", of: probe.route) {
                 let allowed = max(before.rows * 12 / 10, script.bound(of: probe.route))

@@ -64,8 +64,9 @@ import Testing
                         422,
                         "\(operation.method) \(operation.path): \(violation.rule) at \(violation.pointer): \(answer.text)"
                     )
-                    #expect(
-                        pointers.contains(violation.pointer),
+                    expectContains(
+                        pointers,
+                        violation.pointer,
                         "\(operation.method) \(operation.path): \(violation.rule) at \(violation.pointer): \(answer.text)"
                     )
                     count += 1
@@ -74,7 +75,7 @@ import Testing
             expectEqual(server.backend.contents, before)
             return count
         }
-        #expect(tried > 100)
+        expectComparison(tried, >, 100)
     }
 
     // MARK: Breaking rules

@@ -13,7 +13,7 @@ import Testing
         options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(options)
         let document = OpenAPIDocument(chapters: server.service.chapters)
-        let paths = try #require(ReadJSON(Array(document.json.text.readableBytesView))["paths"].object)
+        let paths = try require(ReadJSON(Array(document.json.text.readableBytesView))["paths"].object)
         try await server.test { client async throws in
             // Feeds do not end.
             for (method, path) in server.service.routes where !path.hasSuffix("/feed") {
@@ -34,7 +34,7 @@ import Testing
 
     /// ``Contract`` checks each of these responses against the document.
     @Test func middlewareErrorsAreDocumented() async throws {
-        let query = try #require(HTTPRequest.Method("QUERY"))
+        let query = try require(HTTPRequest.Method("QUERY"))
         try await TestServer().test { client async throws in
             for path in ["/v1/notifications/feed", "/v1/events/5/feed"] {
                 let answer = try await client.send(.get, path, [.lastEventID: "no id"])
@@ -62,7 +62,7 @@ import Testing
     @Test func responsesAreOpenAndRequestsAreClosed() async throws {
         let json = OpenAPIDocument(chapters: try await TestServer().service.chapters).json
         let document = ReadJSON(Array(json.text.readableBytesView))
-        for (name, response) in try #require(document["components"]["responses"].object) {
+        for (name, response) in try require(document["components"]["responses"].object) {
             let schema = response["content"]["application/problem+json"]["schema"]
             expectEqual(schema.object, ["$ref": .string("#/components/schemas/Problem")], "\(name)")
         }
@@ -88,10 +88,10 @@ import Testing
                 let first = try await client.send(.get, path, [.authorization: ""])
                 expectEqual(first.status, 200)
                 expectEqual(first.headers[.contentType], type)
-                let tag = try #require(first.headers[.eTag])
+                let tag = try require(first.headers[.eTag])
                 let again = try await client.send(.get, path, [.authorization: "", .ifNoneMatch: tag])
                 expectEqual(again.status, 304)
-                #expect(again.bytes.isEmpty)
+                expectEmpty(again.bytes)
             }
         }
     }
@@ -100,9 +100,11 @@ import Testing
     @Test func thePageIsSelfContained() async throws {
         try await TestServer().test { client async throws in
             let page = try await client.send(.get, "/docs", [.authorization: ""]).text
-            #expect(!page.contains("<script") && !page.contains("src=") && !page.contains("url("))
+            expectNotContains(page, "<script")
+            expectNotContains(page, "src=")
+            expectNotContains(page, "url(")
             let links = page.matches(of: /href="([^"]*)"/).map { String($0.output.1) }
-            #expect(links.count > 100)
+            expectComparison(links.count, >, 100)
             let anchors = page.matches(of: /id="([^"]*)"/).map { "#\($0.output.1)" }
             expectEqual(Set(links).subtracting(anchors + ["/openapi.json"]), [])
         }

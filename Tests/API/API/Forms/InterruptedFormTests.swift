@@ -66,7 +66,7 @@ import Testing
                 expectEqual(stored[theirs], value)
                 expectEqual(stored[mine], value)
             }
-            #expect(point > 3, "the request was hardly interrupted")
+            expectComparison(point, >, 3, "the request was hardly interrupted")
         }
     }
 
@@ -137,8 +137,8 @@ import Testing
             gone.fields = form.fields
             let page = try await browser.send(gone, ["terms": "Our <new> terms", "password": "a secret"])
             expectEqual(page.status, 404)
-            #expect(page.text.contains("Our <new> terms"))
-            #expect(!page.html.contains("a secret"))
+            expectContains(page.text, "Our <new> terms")
+            expectNotContains(page.html, "a secret")
         }
     }
 }

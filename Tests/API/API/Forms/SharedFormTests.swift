@@ -16,7 +16,7 @@ import Testing
         let differences = list.differences(from: BuiltInFiles.all)
         expectEqual(differences, [], "update Tests/Support/PageAccess/forms.txt")
         let added = ["Templates/raffle.mustache": #"<form method="post"><input name="prize"></form>"#]
-        #expect(list.differences(from: added).contains("raffle has a form that is not listed"))
+        expectContains(list.differences(from: added), "raffle has a form that is not listed")
     }
 
     @Test func everyFormKeepsAChangeThatWasMadeElsewhere() async throws {
@@ -63,7 +63,7 @@ import Testing
         let (showsTheirs, kept) = (
             conflict.html.contains("saved-text\">\(theirs)<"), try conflict.editForm().fields[field]
         )
-        #expect(showsTheirs, "\(edit.address) does not show both texts")
+        expect(showsTheirs, "\(edit.address) does not show both texts")
         expectEqual(kept, edit.rival, "\(edit.address) does not show both texts")
 
         let saved = try await save(opened, mine, status: 200)
@@ -84,7 +84,7 @@ extension Browser.Window {
     func editForm() throws -> Browser.WebForm {
         let forms = html.components(separatedBy: "<form").dropFirst().map { $0.components(separatedBy: "</form>")[0] }
         let found = forms.first { $0.contains("name=\"baseline\"") }
-        let body = try #require(found, "no edit form at \(address): \(text)")
+        let body = try require(found, "no edit form at \(address): \(text)")
         return Browser.WebForm(head: String(body.prefix { $0 != ">" }), body: body, on: address)
     }
 }

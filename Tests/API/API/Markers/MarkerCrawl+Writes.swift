@@ -3,6 +3,7 @@ import Foundation
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import APIFrame
@@ -14,7 +15,7 @@ extension MarkerCrawl {
     /// Sends every write and form that names a record, the script's lines for outsiders, and a query of each table.
     mutating func write(as readers: [Reader]) async throws {
         let scripted = try scriptedBodies()
-        let contract = try #require(scene.base.client.contract)
+        let contract = try require(scene.base.client.contract)
         for route in map.writes {
             let usual = route.isPage ? scene.values["form", default: []] : [""]
             let bodies = scripted["\(route.method) \(route.path)"] ?? (route.path.contains("{") ? usual : [])
@@ -29,7 +30,7 @@ extension MarkerCrawl {
     private func scriptedBodies() throws -> [String: [String]] {
         var bodies: [String: [String]] = [:]
         for step in scene.steps where step.caller == "outsiders" {
-            let operation = try #require(scene.base.writes.operation(of: step), "\(step.origin)")
+            let operation = try require(scene.base.writes.operation(of: step), "\(step.origin)")
             bodies[operation.methodAndPath, default: []].append(try scene.base.filled(step.body))
         }
         bodies["POST /v1/queries"] = try QueryTable.allCases.flatMap { table in

@@ -62,7 +62,7 @@ struct MarkerScene {
     /// A reader whose sessions had ended would find nothing.
     func expectSignedIn(_ reader: Reader) async throws {
         for path in ["/v1/users/me", "/me/second-factor"] {
-            let reply = try await client.send(.get, path, reader.headers(for: #require(map.route(of: path))))
+            let reply = try await client.send(.get, path, reader.headers(for: require(map.route(of: path))))
             expectEqual(reply.head.status, .ok, "\(reader.name) is not signed in for \(path)")
         }
     }
@@ -90,22 +90,22 @@ struct MarkerScene {
         var page = try await browser.send(browser.open("/sign-in").form(), fields)
         if let code = recoveryCodes.first { page = try await browser.send(page.form("/sign-in/code"), ["code": code]) }
         fields["code"] = recoveryCodes.last
-        let token = try #require(try await base.client.post("/v1/sessions", strings: fields).json["accessToken"].string)
+        let token = try require(try await base.client.post("/v1/sessions", strings: fields).json["accessToken"].string)
         base.variables[name + "Token"] = token
         readers[name] = Reader(
             name: name,
             authorization: "Bearer \(token)",
-            cookie: "gala=" + (try #require(browser.session)),
-            formToken: try #require(page.form("/sign-out").fields["token"])
+            cookie: "gala=" + (try require(browser.session)),
+            formToken: try require(page.form("/sign-out").fields["token"])
         )
     }
 
     private mutating func follow(_ addresses: [String], as name: String) async throws {
-        let reader = try #require(readers[name])
+        let reader = try require(readers[name])
         for address in addresses {
-            let route = try #require(map.route(of: address))
+            let route = try require(map.route(of: address))
             let reply = try await client.send(.get, address, reader.headers(for: route))
-            #expect(reply.isFeed, "\(name) cannot follow \(route.path)")
+            expect(reply.isFeed, "\(name) cannot follow \(route.path)")
             feeds.append(OpenFeed(reader: name, route: route.path, body: reply.body, earlierMarkers: markers.names))
         }
     }

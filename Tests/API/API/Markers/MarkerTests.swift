@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -21,8 +22,8 @@ import Testing
             let client = try await StreamingClient(base.site.server.service.application())
             defer { client.closeFeeds() }
             let scene = try await MarkerScene(base, client)
-            let entitled = try #require(scene.values["entitled"]).map { try #require(scene.readers[$0]) }
-            let outsiders = try #require(scene.values["outsiders"]).map { try #require(scene.readers[$0]) }
+            let entitled = try require(scene.values["entitled"]).map { try require(scene.readers[$0]) }
+            let outsiders = try require(scene.values["outsiders"]).map { try require(scene.readers[$0]) }
 
             var crawl = MarkerCrawl(scene)
             for reader in entitled { try await crawl.read(as: reader, isEntitled: true) }
@@ -42,7 +43,7 @@ import Testing
         let (map, writes) = (SiteMap(server.service), WriteOperations(server))
         var marked: [String: [String]] = [:]
         for step in try MarkerScene.script() where step.isWrite && step.caller != "outsiders" {
-            let operation = try #require(writes.operation(of: step), "\(step.origin)")
+            let operation = try require(writes.operation(of: step), "\(step.origin)")
             let json = ReadJSON(Array(step.body.utf8))
             let body = json == .null ? .object(["body": .string(step.body)]) : json
             marked[operation.methodAndPath, default: []] += Self.markedFields(in: body, at: [])

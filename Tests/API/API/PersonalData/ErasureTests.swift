@@ -97,7 +97,7 @@ import Testing
             while let address = pending.popLast() {
                 let page = try await browser.open(address)
                 #expect(page.status != 404, "\(address) for \(username)")
-                #expect(page.status < 500, "\(address) for \(username)")
+                expectComparison(page.status, <, 500, "\(address) for \(username)")
                 if !World.marks(in: page.html).isEmpty { marked.append(address) }
                 for link in page.html.split(separator: "<a ").dropFirst() {
                     guard let start = link.firstRange(of: "href=\"")?.upperBound else { continue }
@@ -187,11 +187,11 @@ import Testing
         try await World.run { world in
             try await world.topUp(500)
             _ = try await world.give(500)
-            let payment = try #require(
+            let payment = try require(
                 try await world.server.platform.payments.history(of: world.zeldaID, PageRequest()).items.first
             )
-            let intent = try #require(payment.record.intent)
-            let dispute = try #require(world.sandbox.dispute(intent))
+            let intent = try require(payment.record.intent)
+            let dispute = try require(world.sandbox.dispute(intent))
             try await world.server.platform.disputes.heard(ofDispute: dispute)
             try await expectEqual(world.deleteAccount().code, "debt-remains")
 
@@ -243,7 +243,7 @@ import Testing
             // Holds Zelda's own job back, while the receiver's runs.
             let backend = world.server.backend
             let prefix = DomainKey(.jobs, in: Home(of: world.zeldaID).firstBucket).bytes
-            let held = try #require(backend.contents.first { $0.key.starts(with: prefix) && $0.key[12] == 34 })
+            let held = try require(backend.contents.first { $0.key.starts(with: prefix) && $0.key[12] == 34 })
             backend.damage(held.key, nil)
             try await world.runJobs()
             try await expectEqual(world.deleteAccount().status, 204)
@@ -267,7 +267,7 @@ import Testing
                 commits += 1
                 try await world.expectValid()
             }
-            #expect(commits > 10)
+            expectComparison(commits, >, 10)
             expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
         }
     }
@@ -278,8 +278,8 @@ import Testing
             try await world.topUp(count)
             var gift = Gift(
                 donor: world.zeldaID,
-                allocations: [.init(event: try #require(EventID(world.event)), amount: 1)],
-                currency: try #require(Currency("USD"))
+                allocations: [.init(event: try require(EventID(world.event)), amount: 1)],
+                currency: try require(Currency("USD"))
             )
             gift.message = "From Zelda"
             for number in 0..<count {
@@ -341,15 +341,15 @@ import Testing
             let form = try await browser.open("/me/data/delete").form()
             let wrong = try await browser.send(form, ["password": "another"])
             expectEqual(wrong.status, 403)
-            #expect(wrong.text.contains("The password is incorrect"))
+            expectContains(wrong.text, "The password is incorrect")
             try await world.topUp(500)
             let refused = try await browser.send(form, ["password": World.password])
             expectEqual(refused.status, 409)
-            #expect(refused.text.contains("The wallet still holds money in USD"))
+            expectContains(refused.text, "The wallet still holds money in USD")
             _ = try await world.give(500)
 
             let done = try await browser.send(form, ["password": World.password])
-            #expect(done.text.contains("Your account has been deleted"))
+            expectContains(done.text, "Your account has been deleted")
             expectEqual(World.marks(in: done.html), [])
             expectNil(browser.session)
         }
@@ -366,7 +366,7 @@ import Testing
             expect(try await browser.send(search, ["user": "nobody"]).text.contains("There is no such user"))
             let found = try await browser.send(search, ["user": World.username])
             expectEqual(found.address, page)
-            #expect(found.text.contains("Data of \(World.name)"))
+            expectContains(found.text, "Data of \(World.name)")
             expect(try await browser.open(page + "/export.json").html.contains(World.email))
 
             expect(try await browser.send(found.form()).text.contains("Tick the box"))

@@ -29,7 +29,7 @@ import Testing
             }
             expectEqual(export["donations"].array?.contains { $0["id"].string == history.anonymous }, true)
             for secret in ["$scrypt$", "#token=", "amelie@", "berta@", "shortCode"] {
-                #expect(!answer.text.contains(secret))
+                expectNotContains(answer.text, secret)
             }
         }
     }
@@ -51,13 +51,14 @@ import Testing
             let own = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda)
             let foreign = try await world.client.send(.get, "/v1/users/\(world.zelda.id)/export")
             for trace in ["Secretly", ":777", ":-777", "7.77", ":888", "8.88"] {
-                #expect(own.text.contains(trace) && !foreign.text.contains(trace), "\(trace)")
+                expectContains(own.text, trace, "\(trace)")
+                expectNotContains(foreign.text, trace, "\(trace)")
             }
             expectEqual(foreign.json["donations"].array?.map { $0["id"].string }, [named])
             expectEqual(foreign.json["includesAnonymousDonations"], .bool(false))
             let routes = foreign.json["storedResponses"].array?.compactMap { $0["route"].string } ?? []
             expectEqual(routes.count { $0 == "POST /v1/donations" }, 1)
-            #expect(!routes.contains("POST /v1/recurring-gifts"))
+            expectNotContains(routes, "POST /v1/recurring-gifts")
         }
     }
 
@@ -66,7 +67,7 @@ import Testing
             func response(to suffix: String, of user: TestUser) async throws -> ReadJSON {
                 let export = try await world.client.send(.get, "/v1/users/me/export", as: user).json
                 let row = export["storedResponses"].array?.first { $0["route"].string?.hasSuffix(suffix) == true }
-                return try #require(row)["response"]
+                return try require(row)["response"]
             }
             try await world.topUp(500)
             let gift = try await world.give(500)

@@ -19,7 +19,7 @@ import Testing
             donations: platform.donations,
             tickets: platform.tickets.holders
         )
-        .receipt(of: try #require(DonationID(donation)), for: UserID(1), isPrivileged: true)
+        .receipt(of: try require(DonationID(donation)), for: UserID(1), isPrivileged: true)
         return [receipt.donor, receipt.shares[0].cause, receipt.shares[0].organization]
     }
 
@@ -42,7 +42,7 @@ import Testing
             let part = #"{"allocations": [{"eventId": "\#(world.event)", "amount": 123}]}"#
             try await world.create("/v1/donations/\(donation)/refunds", part, as: world.organizer)
             let page = try await world.browser(World.username).open("/me/gifts/\(donation)/receipt").text
-            for text in [World.name, "Roofs", "River Homes", "1.23"] { #expect(page.contains(text), "\(text)") }
+            for text in [World.name, "Roofs", "River Homes", "1.23"] { expectContains(page, text, "\(text)") }
             try await world.expectValid()
         }
     }
@@ -53,7 +53,7 @@ import Testing
             try await world.topUp(500)
             let donation = try await world.give(500)
             try await world.runJobs()
-            #expect(!world.markedTables.contains(World.receiptsTable))
+            expectNotContains(world.markedTables, World.receiptsTable)
             world.server.backend.level = .realMoney
 
             try await Self.renameEverything(world)

@@ -126,6 +126,6 @@ extension PersonalDataWorld {
     }
 
     func ids(in uri: String, as user: TestUser) async throws -> [String] {
-        try #require(try await client.send(.get, uri, as: user).json["items"].array).compactMap { $0["id"].string }
+        try require(try await client.send(.get, uri, as: user).json["items"].array).compactMap { $0["id"].string }
     }
 }

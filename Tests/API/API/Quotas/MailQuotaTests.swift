@@ -15,12 +15,12 @@ extension DonorWorld {
     func quotas() async throws -> ReadJSON { try await get("/v1/users/me/quotas").json }
 
     fileprivate func confirm(_ user: TestUser, _ name: String) async throws {
-        try await server.users.accounts.confirm(FoldedAddress("\(name)@example.org"), of: #require(UserID(user.id)))
+        try await server.users.accounts.confirm(FoldedAddress("\(name)@example.org"), of: require(UserID(user.id)))
     }
 
     fileprivate func makeID(_ path: String, _ body: String, key: String? = nil) async throws -> String {
         let response = try await post(path, body, key: key)
-        return try #require(response.json["id"].string, "\(response.text)")
+        return try require(response.json["id"].string, "\(response.text)")
     }
 
     /// Gives 30 complimentary tickets, one at a time.
@@ -55,7 +55,7 @@ extension DonorWorld {
         try await GuestScene.run { scene in
             let places = #""eventId": "\#(scene.event)", "items": [{"ticketTypeId": "\#(scene.seat)", "quantity": 1}]"#
             let held = try await scene.send(.post, "/v1/reservations", scene.visit("Mallory"), "{\(places)}")
-            let guest = try #require(held.json["userId"].string, "\(held.text)")
+            let guest = try require(held.json["userId"].string, "\(held.text)")
             let body = #"{\#(places), "complimentary": true, "userId": "\#(guest)"}"#
             for _ in 0..<30 { _ = try await scene.make("/v1/reservations", body, scene.organizer.accessToken) }
             try await expectEqual(scene.mails().count, 10)
@@ -136,7 +136,7 @@ extension DonorWorld {
             try await expectEqual(receipts(afterGiving: [scene.gift()]), 21)
             try await scene.server.users.accounts.confirm(
                 FoldedAddress("olga@example.org"),
-                of: #require(UserID(olga.id))
+                of: require(UserID(olga.id))
             )
             try await expectEqual(receipts(afterGiving: [scene.gift(1, wallet)]), 22)
         }
@@ -162,7 +162,8 @@ extension DonorWorld {
         try await ConsentScene.run { scene in
             try await scene.invite(.membership)
             let page = try await scene.browser("mia").open("/me/quotas")
-            #expect(page.text.contains("The count starts again") && page.html.contains(#"data-local="clock""#))
+            expectContains(page.text, "The count starts again")
+            expectContains(page.html, #"data-local="clock""#)
         }
     }
 

@@ -22,7 +22,7 @@ extension DonorWorld {
         )
     }
 
-    fileprivate func usedBytes() async throws -> Int { Int(try #require(try await quotas()["usedBytes"].int)) }
+    fileprivate func usedBytes() async throws -> Int { Int(try require(try await quotas()["usedBytes"].int)) }
 }
 
 @Suite struct StorageQuotaTests {
@@ -33,10 +33,10 @@ extension DonorWorld {
             world.server.platform.registry[ClusterSettings.self].set(.unconfirmedStorageQuota, to: 2)
             var meeting = ""
             for bytes in [3 << 19, 1 << 19] {
-                let file = try #require(try await world.attach(bytes: bytes).json["id"].string)
+                let file = try require(try await world.attach(bytes: bytes).json["id"].string)
                 let body =
                     #"{"name": "A", "start": "2090-01-02T10:00", "timeZone": "UTC", "attachmentIds": ["\#(file)"]}"#
-                meeting = try #require(try await world.post("/v1/meetings", body).headers[.location])
+                meeting = try require(try await world.post("/v1/meetings", body).headers[.location])
             }
             let refusals = [
                 try await world.attach(bytes: 1), try await world.attach(bytes: 3 << 19),
@@ -45,7 +45,7 @@ extension DonorWorld {
             ]
             for refusal in refusals {
                 expectEqual(refusal.code, "storage-quota-exceeded")
-                #expect(refusal.text.contains("confirm your e-mail"))
+                expectContains(refusal.text, "confirm your e-mail")
             }
             try await expectEqual(world.usedBytes(), 2 << 20)
             try await expectEqual(
@@ -89,7 +89,7 @@ extension DonorWorld {
             let browser = Browser(client.client)
             try await browser.signUp("ada")
             let text = try await browser.open("/me/quotas").text
-            #expect(text.contains(hasMail ? "0 bytes of 50 MB" : "0 bytes of 500 MB"), "\(text)")
+            expectContains(text, hasMail ? "0 bytes of 50 MB" : "0 bytes of 500 MB")
             expectEqual(text.contains("For larger quotas, confirm"), hasMail)
         }
     }

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -66,7 +67,7 @@ struct ResponseScript {
                 }
             }
             let answer = try await client.send(
-                try #require(HTTPRequest.Method(parts[1])),
+                try require(HTTPRequest.Method(parts[1])),
                 names.known(parts[2]),
                 headers,
                 body: body.isEmpty ? nil : Array(names.known(Self.unescaped(body.joined(separator: "\n"))).utf8)
@@ -137,7 +138,7 @@ extension TestServer.Client {
     /// Returns a caller's `Authorization` header. Signs up a new name first.
     fileprivate func authorization(of person: String) async throws -> String {
         if person == "eve" {
-            return "Bearer " + (try #require(try await login("eve", "public").json["accessToken"].string))
+            return "Bearer " + (try require(try await login("eve", "public").json["accessToken"].string))
         }
         return try await user(person).authorization
     }

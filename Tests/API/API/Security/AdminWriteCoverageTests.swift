@@ -101,7 +101,7 @@ extension WriteScene {
         do {
             let isLogged = try await site.server.logsFirstCommit { try await scene.perform(step, for: .organization) }
             if let operation, operation.access == .admins, operation.exception == nil {
-                #expect(isLogged, "\(step.origin) is not logged")
+                expect(isLogged, "\(step.origin) is not logged")
             }
         } catch let refusal as Refusal {
             // The scripts' users have no second factor, and do not log in again after a wait.
@@ -122,7 +122,7 @@ extension WriteScene {
             try await scene.perform(step, for: .organization)
             return !backend.commitTimestamps(after: start).isEmpty
         } catch let refusal as Refusal {
-            #expect(!refusal.text.contains("unauthenticated"), "\(step.origin)")
+            expectNotContains(refusal.text, "unauthenticated", "\(step.origin)")
             return false
         }
     }
@@ -141,7 +141,7 @@ extension PageAccessScene {
         for fields in submissions(row, on: page) {
             let typed = fields.merging(["remark": "typed-text"]) { $1 }
             let (refusal, hasWritten) = try await undoing { try await old.post(typed, to: address) }
-            #expect(!hasWritten, "\(row.path) is not guarded")
+            expect(!hasWritten, "\(row.path) is not guarded")
             let isAsked = refusal.html.contains("/sign-in/confirm")
             #expect(isAsked ? refusal.html.contains("typed-text") : row.access != .admins, "\(row.path)")
             guard isAsked, exception == nil else { continue }

@@ -27,7 +27,7 @@ import Testing
             let thief = try await scene.signIn(witness).user
             _ = try await scene.site.mails(to: "theadmin@example.org")
             try await scene.promote(scene.client.user("accomplice"), by: thief)
-            let jobs = try #require(try await scene.send("GET /jobs").json["items"].array)
+            let jobs = try require(try await scene.send("GET /jobs").json["items"].array)
             #expect(jobs.contains { $0["kind"].string == "security-change" })
             for job in jobs {
                 try await expectEqual(scene.send("DELETE /jobs/\(job["id"].string ?? "")", as: thief).code, "forbidden")

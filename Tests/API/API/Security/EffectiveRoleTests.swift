@@ -46,7 +46,7 @@ import Testing
             for path in paths {
                 let response = try await scene.send("GET \(path)", as: team.mia)
                 expectEqual(response.status, 200, "\(path)")
-                #expect(!response.text.contains("Zebra"), "\(path)")
+                expectNotContains(response.text, "Zebra", "\(path)")
             }
             try await scene.enroll(team.mia)
             for path in paths {

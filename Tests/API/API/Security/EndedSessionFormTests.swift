@@ -18,21 +18,21 @@ import Testing
             let text = "Dear friends,\n\n100% of <Wells> & more"
             var page = try await browser.send(letter, ["subject": "Thanks", "text": text])
             expectEqual(page.status, 401)
-            #expect(page.text.contains("Your session has ended"))
+            expectContains(page.text, "Your session has ended")
             for password in ["wrong", olga.password] {
                 page = try await browser.send(page.form("/sign-in"), ["username": "olga", "password": password])
             }
             if let code = scene.code(of: olga) {
                 page = try await browser.send(page.form("/sign-in/code"), ["code": code])
             }
-            #expect(page.html.contains(#"class="account" href="/me""#))
+            expectContains(page.html, #"class="account" href="/me""#)
             let repeated = try page.form(path)
             expectEqual(repeated.fields["text"], text)
             expectEqual(repeated.fields["attempt"], letter.fields["attempt"])
             let sent = try await browser.send(repeated)
             #expect(sent.status != 403)
             #expect(sent.address.hasPrefix(path))
-            #expect(sent.html.contains("Thanks"))
+            expectContains(sent.html, "Thanks")
         }
     }
 
@@ -44,10 +44,11 @@ import Testing
             let form = try await browser.open("/me/data/delete").form()
             browser.session = nil
             let page = try await browser.send(form, [field: "swordfish", "note": "tuna"])
-            #expect(page.html.contains("tuna") && !page.html.contains("swordfish"))
+            expectContains(page.html, "tuna")
+            expectNotContains(page.html, "swordfish")
             let offer = try await browser.send(page.form("/sign-in"), ["username": "ada", "password": ada.password])
             let shown = try await browser.send(offer.form("/me/data/delete"))
-            #expect(shown.text.contains("Please check the form and send it again"))
+            expectContains(shown.text, "Please check the form and send it again")
         }
     }
 }

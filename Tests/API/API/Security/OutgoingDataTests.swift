@@ -35,10 +35,10 @@ import Testing
             let (client, path) = (scene.client, "/v1\(home)/invitations")
             let headers: HTTPFields = [.authorization: old.user.authorization, .idempotencyKey: "once"]
             let body = #"{"email": "new@example.org", "role": "owner"}"#
-            let token = try #require(try await client.send(.post, path, headers, body: body).json["token"].string)
+            let token = try require(try await client.send(.post, path, headers, body: body).json["token"].string)
             scene.wait(minutes: 15)
 
-            let owner = try #require(UserID(old.user.id))
+            let owner = try require(UserID(old.user.id))
             let outcome = OutcomeURL.path(
                 RequestKey(caller: owner, route: "POST " + path, key: "once", fingerprint: [])
             )
@@ -47,7 +47,8 @@ import Testing
             }
             try await expectEqual(client.send(.post, path, headers, body: body).code, "recent-login-needed")
             let team = try await old.browser.open(home + "/team")
-            #expect(team.text.contains("new@example.org") && !team.html.contains(token))
+            expectContains(team.text, "new@example.org")
+            expectNotContains(team.html, token)
 
             let question = try await old.browser.open(home + "/team?links=1")
             _ = try await old.browser.send(question.form("/sign-in/confirm"), ["password": old.user.password])

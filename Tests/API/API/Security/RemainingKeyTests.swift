@@ -30,7 +30,7 @@ import Testing
     func aRemovalLinksToTheKeysAndKeepsThem(request: String) async throws {
         try await StaffScene.run(isStrict: false) { scene in
             let (ada, keys) = try await Self.admin(&scene)
-            let (ben, link) = (try await scene.client.user("ben"), try #require(HTTPField.Name("Link")))
+            let (ben, link) = (try await scene.client.user("ben"), try require(HTTPField.Name("Link")))
             let response = try await scene.send(request.replacing("ID", with: ada.user.id))
             expectEqual(response.headers[link], #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
             try await expectEqual(Self.listed(scene, of: ada.user), keys)
@@ -42,7 +42,7 @@ import Testing
     @Test func anAdminsOwnDeletionLinksToTheKeysAndNeedsOnlyThePassword() async throws {
         try await StaffScene.run { scene in
             let (ada, keys) = try await Self.admin(&scene)
-            let link = try #require(HTTPField.Name("Link"))
+            let link = try require(HTTPField.Name("Link"))
             scene.wait(minutes: 15)
             let response = try await scene.send(
                 #"DELETE /users/me {"password": "\#(ada.user.password)"}"#,
@@ -62,12 +62,14 @@ import Testing
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let form = try await browser.open("/console/\(section)/\(ada.user.id)").form()
             let page = try await browser.send(form, ["step": step, "confirm": "on"])
-            #expect(page.text.contains("deploy") && page.text.contains("Namespace shop") && !page.text.contains("Sync"))
+            expectContains(page.text, "deploy")
+            expectContains(page.text, "Namespace shop")
+            expectNotContains(page.text, "Sync")
             try await expectEqual(browser.send(page.form()).status, 422)
             for _ in 0..<2 {
                 let result = try await browser.send(page.form(), ["key-\(keys[0])": "on"])
                 expectEqual(result.status, 200)
-                #expect(result.text.contains("are revoked"))
+                expectContains(result.text, "are revoked")
             }
             try await expectEqual(Self.listed(scene, of: ada.user), [keys[1]])
         }

@@ -15,7 +15,7 @@ import Testing
 
 @Suite struct SecurityLogTests {
     private static func log(_ query: String, _ client: TestServer.Client) async throws -> [ReadJSON] {
-        try #require(try await client.send(.get, "/v1/security-log?" + query).json["items"].array)
+        try require(try await client.send(.get, "/v1/security-log?" + query).json["items"].array)
     }
 
     @Test func theJSONLogHasEachEventOnceAndNothingThatWasTyped() async throws {
@@ -47,7 +47,7 @@ import Testing
                 ]
             )
             expectEqual(events.map { $0["account"].string }, [ada.id, ada.id, nil, ada.id])
-            #expect(!written.joined().contains("hunter2"))
+            expectNotContains(written.joined(), "hunter2")
         }
     }
 

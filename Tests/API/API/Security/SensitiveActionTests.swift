@@ -89,13 +89,14 @@ import Testing
             ) {
                 let parts = line.split(separator: " | ").map(String.init)
                 let words = parts[0].split(separator: " ").map(String.init)
-                let (action, stale, fresh) = (words[0], try #require(old[words[1]]), try #require(recent[words[1]]))
+                let (action, stale, fresh) = (words[0], try require(old[words[1]]), try require(recent[words[1]]))
                 let before = try await Self.entries(scene).count
                 if usesPages {
                     let refused = try await Self.visit(parts[2], in: stale.browser)
                     expectEqual(refused.status, 403, "\(action): \(refused.text)")
-                    #expect(refused.html.contains("/sign-in/confirm"), "\(action): \(refused.text)")
-                    #expect(!refused.html.contains("password%20of") && !refused.html.contains("password of"))
+                    expectContains(refused.html, "/sign-in/confirm", "\(action): \(refused.text)")
+                    expectNotContains(refused.html, "password%20of")
+                    expectNotContains(refused.html, "password of")
                 } else {
                     try await expectEqual(scene.send(parts[1], as: stale.user).code, "recent-login-needed", "\(action)")
                 }
@@ -106,7 +107,7 @@ import Testing
                     ? try await Self.visit(parts[2], in: fresh.browser).status
                     : try await scene.send(parts[1], as: fresh.user).status
                 let log = try await Self.entries(scene)
-                #expect(status < 300, "\(action)")
+                expectComparison(status, <, 300, "\(action)")
                 expectEqual(log.count, before + 1, "\(action)")
                 expectEqual(log.first?["action"].string, action)
                 expectEqual(log.first?["userId"].string, fresh.user.id)

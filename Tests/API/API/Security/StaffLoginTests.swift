@@ -52,7 +52,7 @@ import Testing
             let browser = try await scene.signIn(olga).browser
             let page = try await browser.send(browser.open(path).form(), ["signatory": "Bea", "bankDetails": "Theirs"])
             expectEqual(page.status, 403)
-            #expect(page.text.contains("saved, except for the bank details"))
+            expectContains(page.text, "saved, except for the bank details")
             let saved = try await scene.send("GET \(path)", as: olga).json
             expectEqual(saved["signatory"].string, "Bea")
             expectNil(saved["bankDetails"].string)
@@ -67,7 +67,7 @@ import Testing
             try await scene.must(#"PUT \#(path) {"bankDetails": "Ours\n1", "signatory": "Cem"}"#, as: established)
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
             try #require(mails.count == 1)
-            #expect(mails[0].text.contains("The bank details on invoices were changed"))
+            expectContains(mails[0].text, "The bank details on invoices were changed")
         }
     }
 
@@ -81,7 +81,7 @@ import Testing
             try await scene.must("POST /users/\(berta.id)/unblock")
             let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
             try #require(mails.count == 1)
-            #expect(mails[0].text.contains("An admin was unblocked"))
+            expectContains(mails[0].text, "An admin was unblocked")
         }
     }
 
@@ -118,7 +118,7 @@ import Testing
             second = try await scene.signIn(second).user
             let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
             try #require(mails.count == 1)
-            #expect(mails[0].text.contains("The site has a new admin (Name of second)"))
+            expectContains(mails[0].text, "The site has a new admin (Name of second)")
 
             var approvals: [(request: String, approver: TestUser)] = []
             for (requester, approver) in [(ada, second), (second, ada)] {
@@ -199,7 +199,7 @@ import Testing
             }
             let home = try await door.open(path)
             expectEqual(home.status, 200)
-            #expect(!home.html.contains("second factor"))
+            expectNotContains(home.html, "second factor")
             try await scene.enroll(mia)
             try await scene.must("GET \(path)/donors", as: mia)
         }
@@ -239,7 +239,8 @@ import Testing
             }
             let confirmed = try await browser.send(form, ["password": olga.password, "code": code])
             let team = try await browser.send(confirmed.form(path + "/team"))
-            #expect(team.text.contains("The invitation is on its way") && team.text.contains("o'neil+a&b@example.org"))
+            expectContains(team.text, "The invitation is on its way")
+            expectContains(team.text, "o'neil+a&b@example.org")
             expect(try await thief.open("/me").address.hasPrefix("/sign-in"))
         }
     }
@@ -250,7 +251,7 @@ import Testing
             let (olga, path) = try await Self.charity(scene)
             let browser = try await scene.signIn(olga).browser
             scene.wait(minutes: Self.day - 1)
-            let token = try #require(try await scene.client.refresh(olga.refreshToken).json["refreshToken"].string)
+            let token = try require(try await scene.client.refresh(olga.refreshToken).json["refreshToken"].string)
             try await expectEqual(scene.send("GET \(path)/donors.csv", as: olga).status, isStrict ? 403 : 200)
             try await scene.site.advance(seconds: 601)
             try await expectEqual(scene.client.refresh(token).status, isStrict ? 401 : 201)
@@ -279,7 +280,7 @@ import Testing
             try await expectEqual(browser.open(export).status, 200)
             for _ in 0..<160 {
                 server.advance(seconds: 540)
-                try #require(try await isSignedIn(browser))
+                try require(try await isSignedIn(browser))
             }
             server.advance(seconds: 540)
             expect(try await !isSignedIn(browser))

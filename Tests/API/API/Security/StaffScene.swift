@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -47,7 +48,7 @@ struct StaffScene {
         let path = "/v1/users/me/second-factor"
         let secret = try await client.post(path, strings: ["password": user.password], as: user).json["secret"].string
         let active = try await client.post(path + "/activate", strings: ["code": site.code(secret ?? "")], as: user)
-        recoveryCodes[user.id] = try #require(active.json["recoveryCodes"].array).compactMap(\.string)
+        recoveryCodes[user.id] = try require(active.json["recoveryCodes"].array).compactMap(\.string)
     }
 
     mutating func code(of user: TestUser) -> String? { recoveryCodes[user.id]?.popLast() }
@@ -63,7 +64,7 @@ struct StaffScene {
             id: user.id,
             username: user.username,
             password: user.password,
-            accessToken: try #require(session["accessToken"].string),
+            accessToken: try require(session["accessToken"].string),
             refreshToken: session["refreshToken"].string ?? ""
         )
         return Person(user: renewed, browser: browser)
@@ -91,7 +92,7 @@ struct StaffScene {
         } else if parts[0] == "PATCH" || parts[1].hasPrefix("/config/") {
             headers[.ifMatch] = try await client.send(.get, "/v1" + parts[1], headers).headers[.eTag]
         }
-        let method = try #require(HTTPRequest.Method(parts[0]))
+        let method = try require(HTTPRequest.Method(parts[0]))
         return try await client.send(
             method,
             "/v1" + parts[1],
@@ -124,6 +125,6 @@ struct StaffScene {
     }
 
     func log(_ query: String = "") async throws -> [ReadJSON] {
-        try #require(try await send("GET /security-log?\(query)").json["items"].array)
+        try require(try await send("GET /security-log?\(query)").json["items"].array)
     }
 }

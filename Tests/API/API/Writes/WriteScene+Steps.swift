@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -21,13 +22,13 @@ extension WriteScene {
         switch step.verb {
         case "owner": try await makeOwner(kind)
         case "user": try await signUp(target)
-        case "wait": backend.advance(by: .seconds(try #require(Int(target))))
+        case "wait": backend.advance(by: .seconds(try require(Int(target))))
         case "link": result = try await token(inMailTo: target, after: body)
         case "text-code": result = .string(String(try await site.textMessages().last?.prefix(6) ?? ""))
         case "app-code": result = .string(try await site.code(target))
         case "dispute": result = .string(sandbox.dispute(sandbox.charges(at: now).last?.id ?? "", at: now) ?? "")
         case "stray-charge": result = .string(try await chargeWithoutPayment(at: now))
-        case "built-in-top-up": try await topUpAsEarlierRelease(try #require(UserID(target)))
+        case "built-in-top-up": try await topUpAsEarlierRelease(try require(UserID(target)))
         default: result = try await send(step, to: "/v1" + target, body)
         }
         for (name, path) in step.captures {
@@ -90,7 +91,7 @@ extension WriteScene {
     // MARK: Money that no request brings in
 
     private func chargeWithoutPayment(at now: Int64) async throws -> String {
-        let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try #require(Currency("USD")))
+        let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try require(Currency("USD")))
         return sandbox.chargeForeign(Money(1_250, usd), payment: PaymentID(5), ledger: ledger, at: now)
     }
 
@@ -99,7 +100,7 @@ extension WriteScene {
         defer { backend.level = .newest }
         let key = RequestKey(caller: user, route: "POST /v1/wallet/top-ups", key: "earlier", fingerprint: [])
         let topUps = TopUps(site.server.platform.services, gateway: SandboxGateway())
-        _ = try await topUps.take(Money(1_250, #require(Currency("USD"))), from: "tok_ok", once: key) { _ in
+        _ = try await topUps.take(Money(1_250, require(Currency("USD"))), from: "tok_ok", once: key) { _ in
             RecordedResponse(status: 201, content: [])
         }
     }
@@ -116,11 +117,11 @@ extension WriteScene {
         let (body, mediaType) = try content(text, for: operation)
         if operation?.access == .nobody { headers.append(contentsOf: try Self.signatures(of: body)) }
         headers[.contentType] = mediaType
-        let method = try #require(HTTPRequest.Method(step.verb))
+        let method = try require(HTTPRequest.Method(step.verb))
         if FullDiskPromises.include(step) { backend.fillDiskToReserve() }
         defer { backend.freeDisk() }
         let response = try await client.send(method, uri, headers, body: body)
-        #expect(response.status < 500, "\(step.origin): \(response.text)")
+        expectComparison(response.status, <, 500, "\(step.origin): \(response.text)")
         guard response.status < 300 else { throw Refusal(text: response.text) }
         return response.json
     }
@@ -131,7 +132,7 @@ extension WriteScene {
         let lines = Array(text.replacing(#"\n"#, with: "\n").utf8)
         if text.hasPrefix("From:") { return (lines, "message/rfc822") }
         guard mediaType.hasSuffix("json") else { return (lines, text.hasPrefix("{") ? "application/json" : mediaType) }
-        return (Array(operation.smallestBody(with: text, try #require(client.contract)).utf8), mediaType)
+        return (Array(operation.smallestBody(with: text, try require(client.contract)).utf8), mediaType)
     }
 
     /// Returns the entity tag of a resource, or of the nearest one above it that has one.
@@ -143,7 +144,7 @@ extension WriteScene {
 
     /// Signs a body as the social gateway, the mail server and the payment gateway would.
     private static func signatures(of body: [UInt8]) throws -> HTTPFields {
-        let (now, gateway) = (WallClock.now() / 1_000, try #require(HTTPField.Name("Stripe-Signature")))
+        let (now, gateway) = (WallClock.now() / 1_000, try require(HTTPField.Name("Stripe-Signature")))
         var headers = TestServer.socialSignature(of: String(decoding: body, as: UTF8.self))
         headers[.galaSignature] = BodySignature.value(for: body, secret: TestServer.inboundSecret, at: now)
         headers[gateway] = BodySignature.value(for: body, secret: CardSettings.secret, at: now)

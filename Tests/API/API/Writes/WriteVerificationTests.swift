@@ -43,11 +43,11 @@ import Testing
     @Test func orphanedPromoCodesAndFeedsAreBreaches() async throws {
         try await WriteScene.run { scene in
             let (client, user) = (scene.client, try await scene.client.user("ada"))
-            let event = try #require(EventID(try await client.event(as: user)))
+            let event = try require(EventID(try await client.event(as: user)))
             let code = #"{"code": "EARLY", "percentOff": 10}"#
             _ = try await client.send(.post, "/v1/events/\(event)/promo-codes", as: user, body: code)
             _ = try await client.send(.post, "/v1/users/me/calendar", as: user)
-            let key = CalendarFeed.key(of: try #require(UserID(user.id))).bytes
+            let key = CalendarFeed.key(of: try require(UserID(user.id))).bytes
             let feed = try await scene.database.snapshot().get(key)
             _ = try await client.send(.post, "/v1/events/\(event)/cancel", as: user)
             _ = try await client.send(.delete, "/v1/users/\(user.id)")
@@ -56,7 +56,8 @@ import Testing
             scene.backend.damage(key, feed?.content)
             scene.backend.damage(EventKeys.event(event).bytes, nil)
             let rules = try await Verification(scene.database).run().breaches.map(\.rule)
-            #expect(rules.contains("promo-code") && rules.contains("calendar"))
+            expectContains(rules, "promo-code")
+            expectContains(rules, "calendar")
         }
     }
 

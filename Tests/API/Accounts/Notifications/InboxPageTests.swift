@@ -18,7 +18,8 @@ import Testing
             try await server.platform.work.workers.drain()
             expect(try await browser.open("/me/wallet").html.contains("(1<span class=\"hidden\"> unread"))
             let inbox = try await browser.open("/me/inbox")
-            #expect(inbox.html.contains("<a href=\"/me/settings\">Welcome") && inbox.html.contains(">New<"))
+            expectContains(inbox.html, "<a href=\"/me/settings\">Welcome")
+            expectContains(inbox.html, ">New<")
 
             // Notifications that arrive after the page was shown stay unread.
             let change = ["current": "password of ada", "new": "a new password"]
@@ -26,9 +27,10 @@ import Testing
             try await server.platform.work.workers.drain()
             let marked = try await browser.send(inbox.form())
             expectEqual(marked.html.ranges(of: ">New<").count, 1)
-            #expect(marked.html.contains("(1<span"))
+            expectContains(marked.html, "(1<span")
             let read = try await browser.send(marked.form())
-            #expect(!read.html.contains(">New<") && !read.html.contains(" unread"))
+            expectNotContains(read.html, ">New<")
+            expectNotContains(read.html, " unread")
             try await expectEqual(browser.send(inbox.form(), ["upTo": "5"]).status, 422)
         }
     }

@@ -19,7 +19,7 @@ import Testing
             let user = try await client.user("amelie")
             let before = try await client.send(.get, Self.settings, as: user)
             expectEqual(before.json["topics"]["events"].array?.count, 2)
-            let version = try #require(before.headers[.eTag])
+            let version = try require(before.headers[.eTag])
             let german = #"{"language": "de", "phone": "+49 30 901820", "topics": {"events": []}}"#
             let changed = try await client.send(.patch, Self.settings, as: user, ifMatch: version, body: german)
             expectEqual(changed.json["phone"].string, "+4930901820")
@@ -42,7 +42,7 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let user = try await client.user("amelie")
-            let version = try #require(try await client.send(.get, Self.settings, as: user).headers[.eTag])
+            let version = try require(try await client.send(.get, Self.settings, as: user).headers[.eTag])
             let change = #"{"topics": {"account": ["inbox"]}}"#
             let answer = try await client.send(.patch, Self.settings, as: user, ifMatch: version, body: change)
             expectEqual(answer.status, 422)
@@ -61,7 +61,7 @@ import Testing
             let id = made.json["id"].string ?? ""
             let seen = try await client.send(.get, "/v1/webhooks/\(id)", as: user)
             expectEqual(seen.status, 200)
-            #expect(!seen.text.contains("secret"))
+            expectNotContains(seen.text, "secret")
             for (url, code) in [("https://10.0.0.1/", "private-address"), ("ftp://example.org", "invalid-url")] {
                 let refused = try await client.send(.post, path, as: user, body: #"{"url": "\#(url)"}"#)
                 expectEqual(refused.status, 422)

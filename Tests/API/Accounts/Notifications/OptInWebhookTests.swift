@@ -64,13 +64,13 @@ import Testing
         try await Scene.run { scene in
             let (site, disputes) = (scene.site, scene.site.server.platform.disputes)
             func sums() async throws -> [String] { try await scene.received("refunded", "chargedBack", "lost", "net") }
-            let transaction = try #require(try await site.give(source: Self.card).json["transactions"][0]["id"].string)
+            let transaction = try require(try await site.give(source: Self.card).json["transactions"][0]["id"].string)
             _ = try await site.make("/v1/transactions/\(transaction)/refunds", #"{"amount": 100}"#, as: site.olga)
             try await expectEqual(sums(), ["donation.refunded 100 0 0 400"])
 
             let now = Int64(site.server.backend.estimatedNow.milliseconds)
-            let charge = try #require(scene.sandbox.charges(at: now).first { $0.amount == 500 }).id
-            let dispute = try #require(scene.sandbox.dispute(charge, amount: 300, at: now))
+            let charge = try require(scene.sandbox.charges(at: now).first { $0.amount == 500 }).id
+            let dispute = try require(scene.sandbox.dispute(charge, amount: 300, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await expectEqual(sums(), ["donation.disputed 100 300 0 100"])
             scene.sandbox.perform(.closeDispute(dispute, isWon: isWon, returned: 0), at: now)
@@ -133,7 +133,7 @@ import Testing
                 to: "/v1/recurring-gifts",
                 more: #", "interval": "monthly", "anonymous": true"#
             )
-            let path = try #require(made.headers[.location])
+            let path = try require(made.headers[.location])
             try await expectEqual(site.client.send(.delete, path, as: site.dora).status, 204)
             try await expectEqual(scene.received(), [])
         }

@@ -20,12 +20,13 @@ import Testing
             let body = SamplePush.subscription("https://push.example.org/a")
             let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
             let made = try await client.send(.post, SamplePush.path, headers, body: body)
-            let location = try #require(made.headers[.location])
+            let location = try require(made.headers[.location])
             try await expectEqual(client.send(.post, SamplePush.path, as: ada, body: body).json["id"], made.json["id"])
             try await expectEqual(client.send(.get, SamplePush.path, as: ada).json["items"].array, [made.json])
             try await expectEqual(client.send(.get, "/v1/push-key", as: ada).json["publicKey"].string, key)
             let export = try await client.send(.get, "/v1/users/me/export", as: ada).text
-            #expect(export.contains("https://push.example.org/a") && !export.contains(SamplePush.secret))
+            expectContains(export, "https://push.example.org/a")
+            expectNotContains(export, SamplePush.secret)
 
             try await expectEqual(client.send(.delete, location, as: ada).status, 204)
             try await expectEqual(
@@ -64,16 +65,16 @@ import Testing
                 "endpoint": "https://push.example.org/a", "p256dh": SamplePush.point, "auth": SamplePush.secret,
             ]
             let on = try await browser.send(browser.open("/me/settings").form("/me/push"), fields)
-            #expect(on.text.contains("On in this browser"))
+            expectContains(on.text, "On in this browser")
             let ticks = try on.form().fields
             expectEqual(ticks["orders-push"], "on")
             expectEqual(ticks["account-push"], "on")
             expectNil(ticks["orders-sms"])
-            let action = try #require(on.html.firstMatch(of: #/action="(/me/push/[0-9]+)"/#)?.1)
+            let action = try require(on.html.firstMatch(of: #/action="(/me/push/[0-9]+)"/#)?.1)
             expect(try await !browser.send(on.form(String(action))).text.contains("On in this browser"))
 
             try await server.platform.work.workers.drain()
-            let welcome = try #require(try await browser.open("/me/inbox").form().fields["upTo"])
+            let welcome = try require(try await browser.open("/me/inbox").form().fields["upTo"])
             try await expectEqual(browser.open("/me/inbox/\(welcome)").address, "/me/settings")
             expect(try await browser.open("/push-worker.js").html.contains("showNotification"))
             expect(try await browser.open("/manifest.webmanifest").html.contains("standalone"))

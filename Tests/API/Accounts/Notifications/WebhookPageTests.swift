@@ -17,13 +17,13 @@ import Testing
             form.fields = form.fields.filter { $0.value != "on" }
             let wrong = try await browser.send(form, ["url": "example", "payout.paid": "on"])
             expectEqual(wrong.status, 422)
-            #expect(wrong.html.contains("url-error"))
+            expectContains(wrong.html, "url-error")
             let added = try await browser.send(wrong.form(), ["url": Self.url])
-            #expect(added.text.contains("whsec_"))
+            expectContains(added.text, "whsec_")
             expectEqual(added.headers[.cacheControl], "no-store")
             let reloaded = try await browser.send(wrong.form(), ["url": Self.url])
             expectEqual(reloaded.status, 409)
-            #expect(!reloaded.html.contains("whsec_"))
+            expectNotContains(reloaded.html, "whsec_")
             let stored = try await world.get(world.uri + "/webhooks").json["items"].array ?? []
             expectEqual(stored.map { $0["events"].array?.compactMap(\.string) }, [["payout.paid"]])
         }
@@ -43,7 +43,7 @@ import Testing
             try await expectEqual(browser.open("/organizations/\(world.owner.id)/webhooks/\(id)").status, 404)
             expect(try await press("test").contains("webhook.test"))
             try await world.runJobs()
-            let delivery = try #require(try await world.get(uri + "/deliveries").json["items"][0]["id"].string)
+            let delivery = try require(try await world.get(uri + "/deliveries").json["items"][0]["id"].string)
             expect(try await browser.open(path).text.contains("Send again"))
             expect(try await press("resend", delivery: delivery).contains("Next attempt"))
 

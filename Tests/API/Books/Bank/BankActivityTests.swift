@@ -13,7 +13,7 @@ import Testing
                 "2031-03-07,County Council,,5000.00,,", "2031-03-08,Ben Birch,,7.00,,",
             ])
             try #require(table.rows.count == 5)
-            let recorded = try #require(table.rows[1].options.first { $0.text.contains("Tom Shaw") })
+            let recorded = try require(table.rows[1].options.first { $0.text.contains("Tom Shaw") })
             table.split(table.rows[1], into: [recorded.value])
             table.set("rest", of: table.rows[1], to: "gift")
             table.set("decision", of: table.rows[2], to: "gift")
@@ -25,7 +25,7 @@ import Testing
             try await expectEqual(scene.activityFigures(of: "booked a line of a bank statement"), ["$25.00", "$97.50"])
             try await expectEqual(scene.activityFigures(of: "imported gifts"), [])
 
-            let id = try #require(try await scene.items("/imports").first?["id"].string)
+            let id = try require(try await scene.items("/imports").first?["id"].string)
             try await scene.undoStatement("/v1/imports/" + id)
             try await expectEqual(scene.activityFigures(of: "undid an import"), ["2 · $122.50"])
         }

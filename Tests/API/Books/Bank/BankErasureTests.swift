@@ -22,7 +22,7 @@ import Testing
             let texts = ["Dora Müller,LOAN", "MUELLER D,ROOF", "Acme Ltd,For Dora Muller 12", "Ben Müller,"]
             let rows = texts.enumerated().map { "2031-03-0\($0 + 1),\($1),1.00,,\($0 + 1).00" }
             var table = try await scene.bankTable(with: rows)
-            table.set("decision", of: try #require(table.rows.first), to: "ignored")
+            table.set("decision", of: try require(table.rows.first), to: "ignored")
             try await table.confirm()
 
             let client = scene.client
@@ -35,7 +35,7 @@ import Testing
 
             // The line may be a namesake's, so its file restores the text that is needed to decide it.
             try await expectEqual(scene.bankTable(with: rows).rows.first?.text, "MUELLER D · ROOF")
-            let id = try #require(try await scene.items("/imports").first?["id"].string)
+            let id = try require(try await scene.items("/imports").first?["id"].string)
             let decisions = try await table.browser.open(scene.importPage("/v1/imports/\(id)/decisions"))
             decisions.text.expect(has: Self.erased, lacks: "LOAN")
         }
@@ -47,7 +47,7 @@ import Testing
             try await scene.runJobs()
             var table = try await scene.bankTable(with: ["2031-03-08,Ada Alder,,,50.00,0.00"])
             try await table.confirm()
-            try #require(table.rows.isEmpty)
+            try require(table.rows.isEmpty)
             try await scene.runJobs()
             try await expectEqual(
                 scene.client.send(.delete, scene.uri + "/contacts/\(donor)", as: scene.tess).status,
@@ -55,7 +55,7 @@ import Testing
             )
             let issued = try await scene.items("/receipts").count
             try #require(issued > 0)
-            let id = try #require(try await scene.items("/imports").first?["id"].string)
+            let id = try require(try await scene.items("/imports").first?["id"].string)
             try await scene.undoStatement("/v1/imports/\(id)")
             try await expectEqual(scene.items("/receipts").count, issued)
         }

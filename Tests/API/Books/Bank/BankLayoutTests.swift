@@ -65,7 +65,7 @@ import Testing
             for choice in [["dateOrder": "month-day-year"], ["certifiedElsewhere": "yes"], ["giftList": "on"]] {
                 let late = try await table.browser.send(form, choice)
                 expectEqual(late.status, 409, "\(late.text)")
-                #expect(late.text.contains("already read with other choices"), "\(late.text)")
+                expectContains(late.text, "already read with other choices")
             }
         }
     }

@@ -16,7 +16,7 @@ import Testing
                 let bounce = scene.uri + "/offline-payments/\(cheque)/bounce"
                 if other == "bounced" { try await scene.create(bounce, #"{"date": "2031-03-07"}"#) }
             }
-            let name = try #require(try await scene.items("/gifts").first?["donor"]["name"].string)
+            let name = try require(try await scene.items("/gifts").first?["donor"]["name"].string)
             let rows = ["2031-03-09,\(name),,200.00,,200.00"]
             try await expectEqual(scene.bankTable(with: rows).rows.map(\.decision), [""])
             let upload = try await scene.previewStatement(rows)
@@ -35,7 +35,7 @@ import Testing
             try await scene.recordTransfer(50_000, from: "Ada Alder")
             var table = try await scene.bankTable(with: ["2031-03-05,Ada Alder,,3000.00,,3000.00"])
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 300_000)
         }
     }
@@ -55,7 +55,7 @@ import Testing
             try await scene.create(scene.uri + "/offline-payments/\(wrong)/correct", #"{"amount": 25000}"#)
             try await table.reload()
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             try await scene.void(wrong)
             try await table.reload()
             expectEqual(table.outdated.count, 1)
@@ -71,7 +71,7 @@ import Testing
                 "2031-03-04,CHEQUE,No. 10000,100.00,,100.00", "2031-03-04,CHEQUE,No. 20000,200.00,,300.00",
             ])
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 30_000)
         }
     }
@@ -115,7 +115,7 @@ import Testing
             try await table.decideFirst(as: "A new gift")
             try await expectEqual(scene.bankBalance(), 9_000)
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 3_000)
 
             let again = try await scene.previewStatement(rows)
@@ -144,7 +144,7 @@ import Testing
             for name in ["Ada Alder", "Ben Birch"] { try await scene.invoiceTable(to: name) }
             var table = try await scene.bankTable(with: ["2031-03-10,Acme Ltd,INV-000001 INV-000002,5000.00,,5000.00"])
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 500_000)
             for _ in 1...2 {
                 try await scene.json(.put, scene.firstImport() + "/decisions/2", #"{"decision": "open"}"#)
@@ -161,7 +161,7 @@ import Testing
             var table = try await scene.bankTable(with: ["2031-03-10,Gala,PO-4711,150.00,,150.00"])
             expectEqual(table.unexplained.count, 1)
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
         }
     }
 
@@ -174,7 +174,7 @@ import Testing
             var table = try await scene.bankTable(with: ["2031-03-10,STRIPE PAYMENTS UK LTD,RIVER HOMES,99.00,,99.00"])
             expectEqual(table.unexplained.count, 1)
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 9_900)
         }
     }
@@ -194,7 +194,7 @@ import Testing
                 to: scene.event
             )
             try await table.confirm()
-            #expect(table.isReconciled)
+            expect(table.isReconciled)
             let accounts = try await world.get(world.uri + "/books").json["accounts"].elements
             expectEqual(accounts.first { $0["account"].string == "bank" }?["closing"].int, 110_00)
         }
@@ -205,13 +205,13 @@ extension BankTable {
     fileprivate var isReconciled: Bool { rows.isEmpty && unexplained.isEmpty && outdated.isEmpty }
 
     fileprivate mutating func choose(_ prefix: String, for row: Row) throws {
-        let option = try #require(row.options.first { $0.text.hasPrefix(prefix) })
+        let option = try require(row.options.first { $0.text.hasPrefix(prefix) })
         set("decision", of: row, to: option.value)
     }
 
     /// The other rows keep their preselections.
     fileprivate mutating func decideFirst(as prefix: String) async throws {
-        try choose(prefix, for: #require(rows.first))
+        try choose(prefix, for: require(rows.first))
         try await confirm()
     }
 }

@@ -31,7 +31,7 @@ import Testing
         try await TreasurerScene.run { scene in
             var table = try await scene.bankTable()
             try await table.upload(Self.file([Self.ben, Self.ada]), to: scene.event)
-            let first = try #require(try await scene.items("/imports").first?["id"].string)
+            let first = try require(try await scene.items("/imports").first?["id"].string)
             try await table.upload(Self.file([Self.ada, Self.tom]), to: scene.event, layout: ["separate-2": "on"])
             try await scene.undoStatement("/v1/imports/\(first)")
             try await table.upload(Self.file([Self.ada, Self.tom]), to: scene.event)

@@ -37,12 +37,12 @@ import Testing
         try await TreasurerScene.run { scene in
             var table = try await Self.reconcileFebruary(scene)
             table.page.text.expect(has: "Bank statement, 3 February 2031 to 14 February 2031 1 gift booked, $50")
-            let id = try #require(try await scene.items("/imports").first?["id"].string)
+            let id = try require(try await scene.items("/imports").first?["id"].string)
             let decisions = try await table.browser.open(scene.importPage("/v1/imports/\(id)/decisions"))
             decisions.text.expect(has: "Ada Alder", "County Council")
             _ = try await table.browser.send(decisions.form(), ["line": "3"])
             try await table.reload()
-            table.set("decision", of: try #require(table.rows.first), to: "gift")
+            table.set("decision", of: try require(table.rows.first), to: "gift")
             try await table.confirm()
             try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "County Council 500000"])
         }
@@ -52,7 +52,7 @@ import Testing
         try await TreasurerScene.run { scene in
             var table = try await scene.bankTable(with: Self.february)
             for row in table.rows { table.set("decision", of: row, to: "gift") }
-            table.set("donor", of: try #require(table.rows.last), to: "nobody@example.org")
+            table.set("donor", of: try require(table.rows.last), to: "nobody@example.org")
             try await table.confirm()
             expectEqual(table.page.status, 422)
             expectEqual(table.rows.map { [$0.decision, $0.donor] }, [["gift", "nobody@example.org"]])
@@ -63,7 +63,7 @@ import Testing
     @Test func theSecondPersonToNameANewDonorIsTold() async throws {
         try await TreasurerScene.run { scene in
             let shown = try await scene.bankTable(with: Self.february)
-            let row = try #require(shown.rows.first)
+            let row = try require(shown.rows.first)
             for (name, isRefused) in [("Ada Alder", false), ("Alan Alder", true), ("Ada Alder", false)] {
                 var table = shown
                 table.set("decision", of: row, to: "gift")

@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -51,13 +52,13 @@ struct BankTable {
         with fields: [String: String] = [:],
         layout: [String: String]? = nil
     ) async throws {
-        let form = try #require(self.form(step: "upload"))
+        let form = try require(self.form(step: "upload"))
         show(try await browser.send(form, fields.merging(["event": cause]) { $1 }, file: Array(file)))
         // Repeated lines are asked about once the dates can be read.
         for _ in 1...2 where page.address.contains("/statements/") {
             if let layout { show(try await browser.send(page.form(), layout)) }
         }
-        try #require(page.address.contains("?uploaded="), "\(page.text)")
+        try require(page.address.contains("?uploaded="), "\(page.text)")
     }
 
     mutating func upload(_ file: String, to cause: String, layout: [String: String]? = nil) async throws {
@@ -79,7 +80,7 @@ struct BankTable {
     }
 
     /// Presses the table's button. The page has the status 422 if a line is refused.
-    mutating func confirm() async throws { show(try await browser.send(#require(form))) }
+    mutating func confirm() async throws { show(try await browser.send(require(form))) }
 
     private mutating func show(_ window: Browser.Window) {
         page = window

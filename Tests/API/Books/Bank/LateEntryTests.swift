@@ -48,7 +48,7 @@ import Testing
 
             _ = try await table.browser.send(table.browser.open(scene.importPage(upload) + "/decisions").form())
             try await table.reload()
-            let row = try #require(table.rows.first)
+            let row = try require(table.rows.first)
             table.set("decision", of: row, to: row.options.first { $0.text.hasPrefix("Recorded") }?.value)
             try await table.confirm()
             #expect(table.rows.isEmpty && table.unexplained.isEmpty)

@@ -36,7 +36,9 @@ import Testing
             try await expectEqual(world.get(world.root + "/donors/\(bo.id)").status, 404)
             for file in ["/gifts.csv", "/donors.csv"] {
                 let text = try await world.get(world.root + file).text
-                #expect(text.contains("amelie") && !text.contains("berta") && !text.contains("#\(bo.id),"))
+                expectContains(text, "amelie")
+                expectNotContains(text, "berta")
+                expectNotContains(text, "#\(bo.id),")
             }
         }
     }
@@ -60,7 +62,8 @@ import Testing
             )
             try await world.runJobs()
             let text = try await browser.open("/organize/\(world.event)/gifts").text
-            #expect(text.contains("Operator") && text.contains("Deleted account"), "\(text)")
+            expectContains(text, "Operator")
+            expectContains(text, "Deleted account")
         }
     }
 
@@ -89,7 +92,7 @@ import Testing
                 var (found, cursor): ([ReadJSON], String?) = ([], "")
                 while let after = cursor {
                     let page = try await world.get(world.root + path + "limit=\(limit)" + after).json
-                    found += try #require(page["items"].array)
+                    found += try require(page["items"].array)
                     cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
                 }
                 try await expectEqual(world.items(path + "limit=100"), found, "\(path) by \(limit)")

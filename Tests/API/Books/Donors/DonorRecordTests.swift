@@ -77,7 +77,8 @@ import Testing
                 [1_000, 4, 30, 200]
             )
             let own = try await world.client.send(.get, "/v1/users/me/export", as: user).text
-            #expect(own.contains("donorRecords") && !own.contains("Mrs Rot"))
+            expectContains(own, "donorRecords")
+            expectNotContains(own, "Mrs Rot")
 
             for _ in 0..<2 { try await world.regroup("separate", user.id, first) }
             try await expectEqual(world.sums(), ["Amy Roth 1000", "A. Roth 234"])
@@ -100,7 +101,7 @@ import Testing
                 body: body
             ).json
             expectEqual(profile["records"].array?.count, 2)
-            #expect(profile["consentAt"].string != nil)
+            expect(profile["consentAt"].string != nil)
             try await expectEqual(world.sums(), ["Margaret 120"])
         }
     }
@@ -111,7 +112,7 @@ import Testing
             let online = try await world.give(1_000, by: user)
             let anonymous = try await world.give(9, by: hidden, #", "anonymous": true"#)
             let firm = try await world.cheque(200, "Acme")
-            let cash = try #require(try await world.record(30, #", "showName": true"#).json["id"].string)
+            let cash = try require(try await world.record(30, #", "showName": true"#).json["id"].string)
             func move(_ gift: String, to donor: String) async throws -> Int {
                 try await world.post(world.root + "/gifts/\(gift)/move", #"{"donorId": "\#(donor)"}"#).status
             }
@@ -208,7 +209,7 @@ import Testing
             let (first, second) = (try await world.cheque(100, "Al"), try await world.cheque(20, "Bo"))
             try await world.regroup("merge", first, second)
             let database = Database(world.server.backend)
-            let (id, organization) = (try #require(DonorID(first)), try #require(OrganizationID(world.organization)))
+            let (id, organization) = (try require(DonorID(first)), try require(OrganizationID(world.organization)))
             let record = try await database.snapshot().contact(id, of: organization).record
             var (miscounted, alone) = (record, record)
             (miscounted.giftCount, alone.members) = (2, [])
@@ -230,7 +231,7 @@ import Testing
             )
             func send(_ path: String, showing text: String, _ fields: [String: String]) async throws -> String {
                 let page = try await browser.open(root + path)
-                #expect(page.html.contains(text), "\(page.text)")
+                expectContains(page.html, text, "\(page.text)")
                 return try await browser.send(page.form(), fields).text
             }
             let merge = "/donors/\(leeds)/merge"
@@ -240,9 +241,9 @@ import Testing
             try await expectEqual(world.sums(), ["John Smith 520"])
             expect(try await send(merge, showing: "Undo", ["separate": york]).contains("separate donors"))
             _ = try await send("/contacts/\(york)", showing: "York", ["name": "Jon Smith", "address": "York"])
-            let gift = try #require(try await world.items("/gifts").last?["id"].string)
+            let gift = try require(try await world.items("/gifts").last?["id"].string)
             let moved = try await send("/gifts/\(gift)/move?q=york", showing: "Move it here", ["donorId": york])
-            #expect(moved.contains("is moved"))
+            expectContains(moved, "is moved")
             let fields = ["event": world.event, "amount": "0.03", "method": "cash"]
             _ = try await send("/offline-gifts/new?contact=\(leeds)", showing: "Leeds", fields)
             try await expectEqual(world.sums(), ["Jon Smith 520", "John Smith 3"])
@@ -268,7 +269,7 @@ extension DonorWorld {
             value.map { #""\#(member)": "\#($0)""# }
         }
         let response = try await record(amount, #", "donor": {\#(members.joined(separator: ", "))}"#)
-        return try #require(response.json["contactId"].string, "\(response.text)")
+        return try require(response.json["contactId"].string, "\(response.text)")
     }
 
     fileprivate func named(_ username: String, _ name: String) async throws -> TestUser {
@@ -303,7 +304,7 @@ extension DonorWorld {
         var (found, cursor): ([ReadJSON], String?) = ([], "")
         while let after = cursor, found.count < 100 {
             let page = try await get(root + path + "limit=1" + after).json
-            found += try #require(page["items"].array)
+            found += try require(page["items"].array)
             cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
         }
         return found

@@ -35,7 +35,7 @@ import Testing
     private static func seed(_ count: Int, of organization: OrganizationID, in model: ModelBackend) async throws {
         let version = try await Database(model).snapshot().timestamp
         let entry = OfflineGiftEntry(amount: 1, date: CalendarDate(daysSince1970: 1), method: .cheque, donor: nil)
-        let (euro, now) = (try #require(Currency("EUR")), version.instant)
+        let (euro, now) = (try require(Currency("EUR")), version.instant)
         var rows: [IndexEntry] = []
         for number in 0..<count {
             let details = ContactDetails(name: name(number), email: "a\(number)@example.org")
@@ -63,7 +63,7 @@ import Testing
         try await server.test { client async throws in
             let (tess, model) = (try await client.user("tess"), server.backend)
             try await Backfills(Database(model), capabilities: [DonorsCapability.self]).complete()
-            try await Self.seed(count, of: #require(OrganizationID(tess.id)), in: model)
+            try await Self.seed(count, of: require(OrganizationID(tess.id)), in: model)
             func cost(
                 _ query: String,
                 finds numbers: [Int],
@@ -84,21 +84,21 @@ import Testing
             }
             let newest = Array((count - 50..<count).reversed())
             let list = try await cost("", finds: newest)
-            #expect(list.rows < 200)
-            let next = try #require(try await cost("ada", finds: newest).next)
+            expectComparison(list.rows, <, 200)
+            let next = try require(try await cost("ada", finds: newest).next)
             let searches = [
                 ("a1@example.org", [1]), (Self.surname(1), [1]), ("ada+" + Self.surname(1), [1]), ("nobody", []),
                 ("nobody@example.org", []), ("ada", newest), ("ada&cursor=" + next, newest.map { $0 - 50 }),
             ]
             for (query, numbers) in searches {
                 let search = try await cost(query, finds: numbers)
-                #expect(search.reads <= 2 * list.reads, "\(query): \(search), \(list)")
-                #expect(search.rows <= 2 * list.rows, "\(query): \(search), \(list)")
+                expectComparison(search.reads, <=, 2 * list.reads, "\(query): \(search), \(list)")
+                expectComparison(search.rows, <=, 2 * list.rows, "\(query): \(search), \(list)")
             }
             let common = try await cost("smith+john", finds: [100], continues: true)
-            #expect(common.reads <= 2 * list.reads, "\(common), \(list)")
-            #expect(common.rows <= 2 * list.rows, "\(common), \(list)")
-            let further = try #require(common.next)
+            expectComparison(common.reads, <=, 2 * list.reads, "\(common), \(list)")
+            expectComparison(common.rows, <=, 2 * list.rows, "\(common), \(list)")
+            let further = try require(common.next)
             _ = try await cost("smith+john&cursor=" + further, finds: [101])
         }
     }

@@ -23,7 +23,7 @@ extension DonorWorld {
 
     func importRows(_ preview: APIResponse, _ selection: String = "all") async throws -> [ReadJSON] {
         let path = "/v1/imports/\(preview.json["id"].string ?? "")/rows?select=\(selection)&limit=100"
-        return try #require(try await get(path).json["items"].array)
+        return try require(try await get(path).json["items"].array)
     }
 
     func answerRows(_ preview: APIResponse, _ answers: [Int: String]) async throws -> APIResponse {
@@ -68,6 +68,6 @@ extension DonorWorld {
         let moved = try await client.send(.put, root + "/profile", as: tess, body: #"{"timeZone": "America/New_York"}"#)
         expectEqual(moved.status, 200, "\(moved.text)")
         let body = #"{"name": "A roof", "currency": "\#(currency)", "organizationId": "\#(organization)"}"#
-        return try #require(try await post("/v1/events", body).json["id"].string)
+        return try require(try await post("/v1/events", body).json["id"].string)
     }
 }

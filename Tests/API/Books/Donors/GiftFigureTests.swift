@@ -15,7 +15,7 @@ import Testing
     private static func run(_ script: @Sendable (CheckoutScene) async throws -> Void) async throws {
         try await CheckoutScene.run { scene in
             try await scene.buildIndexes()
-            let id = try #require(
+            let id = try require(
                 try await scene.donate(15_000, key: "a").json["transactions"].array?.first?["id"].string
             )
             try await scene.asOrganizer("/v1/transactions/\(id)/refunds", #"{"amount": 1000}"#, key: "r")
@@ -44,7 +44,7 @@ import Testing
                 (event + "/gifts", "Quiet Quentin"), ("/organizations/\(scene.organizer.id)/gifts", "Sum: $640"),
             ] {
                 let text = try await browser.open(path).text
-                #expect(text.contains(part), "\(path): \(text)")
+                expectContains(text, part, "\(path): \(text)")
             }
         }
     }
@@ -59,11 +59,9 @@ import Testing
                 expectEqual(days, [[.string("\(scene.currentDay)")]])
             }
             let file = try await scene.report("donations", "csv").text
-            #expect(
-                file.contains("USD,150.00,10.00") && file.contains("USD,500.00,0.00,Quiet Quentin,cheque"),
-                "\(file)"
-            )
-            #expect(!file.contains("77.00"))
+            expectContains(file, "USD,150.00,10.00")
+            expectContains(file, "USD,500.00,0.00,Quiet Quentin,cheque")
+            expectNotContains(file, "77.00")
         }
     }
 
@@ -92,7 +90,7 @@ import Testing
             try await expectEqual(scene.rows("select day(at) from all_gifts"), [[.string("\(day)")]])
             try await expectEqual(scene.rows("select day(at) from gifts"), [[.string("\(scene.currentDay)")]])
             let file = try await scene.report("donations", "csv", #", "to": "\#(day.adding(days: 1))T00:00:00Z""#)
-            #expect(file.text.contains("USD,7.00"), "\(file.text)")
+            expectContains(file.text, "USD,7.00")
         }
     }
 
@@ -110,7 +108,8 @@ import Testing
             try await scene.recordCheque(500_000, #", "donor": {"name": "Proud Petra"}, "showName": true"#)
             let text = try await Browser(scene.client.client).open("/causes/\(scene.event)/screen").text
             #expect(["Proud Petra", "$5,000", "$500", "$140"].allSatisfy { text.contains($0) }, "\(text)")
-            #expect(!text.contains("Quentin") && !text.contains("$77"))
+            expectNotContains(text, "Quentin")
+            expectNotContains(text, "$77")
         }
     }
 
@@ -122,9 +121,9 @@ import Testing
             let file = try await scene.report("statement", "pdf", #", "from": "\#(start)""#)
             let text = try StatementScene.text(ofPDF: Data(file.bytes))
             for line in ["Opening balance: 140.00 USD", "Total amount: 25.00 USD", "Closing balance: 165.00 USD"] {
-                #expect(text.contains(line), "\(text)")
+                expectContains(text, line)
             }
-            #expect(!text.contains("eventId"))
+            expectNotContains(text, "eventId")
         }
     }
 
@@ -148,7 +147,7 @@ import Testing
 extension CheckoutScene {
     fileprivate func rows(_ query: String, in zone: String = "UTC") async throws -> [[ReadJSON]] {
         let result = try await asOrganizer("/v1/queries", #"{"query": "\#(query)", "timeZone": "\#(zone)"}"#)
-        return try #require(result.json["rows"].array).compactMap(\.array)
+        return try require(result.json["rows"].array).compactMap(\.array)
     }
 
     fileprivate func report(_ name: String, _ format: String, _ more: String = "") async throws -> APIResponse {
@@ -158,6 +157,6 @@ extension CheckoutScene {
             key: name
         )
         try await client.runReportJobs()
-        return try await asOrganizer(try #require(made.headers[.location]) + "/file")
+        return try await asOrganizer(try require(made.headers[.location]) + "/file")
     }
 }

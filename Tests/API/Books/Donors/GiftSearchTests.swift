@@ -18,25 +18,25 @@ import Testing
             try await scene.buildIndexes()
             let made = try await scene.donate(5_000, #", "coverFee": true, "anonymous": \#(isAnonymous)"#, key: "a")
                 .json
-            let id = try #require(made["transactions"].array?.first?["id"].string, "\(made)")
+            let id = try require(made["transactions"].array?.first?["id"].string, "\(made)")
             let refund = try await scene.asOrganizer("/v1/transactions/\(id)/refunds", #"{"amount": 1000}"#, key: "r")
             try await scene.pass(120, steps: 3)
-            let payer = try #require(UserID(scene.payer.id))
-            let payment = try #require(
+            let payer = try require(UserID(scene.payer.id))
+            let payment = try require(
                 try await scene.server.platform.payments.history(of: payer, PageRequest()).items.first
             ).record
-            let gift = try #require(
+            let gift = try require(
                 try await scene.asOrganizer(scene.organizationPath + "/gifts").json["items"].array?.first
             )
             let amount = Int(payment.money.amount)
-            #expect(amount > 5_000, "\(gift)")
+            expectComparison(amount, >, 5_000, "\(gift)")
             expectEqual(gift["coveredFee"].int, amount - 5_000, "\(gift)")
-            #expect(gift["fee"].int ?? 0 > 0, "\(gift)")
+            expectComparison(gift["fee"].int ?? 0, >, 0, "\(gift)")
             expectEqual(gift["returns"].array?.map { $0["date"].string }, ["\(scene.currentDay)"])
             #expect((gift["receiptNumber"].string == nil) == isAnonymous)
 
             let file = try await scene.asOrganizer(scene.organizationPath + "/gifts.csv").text
-            #expect(file.contains("\(scene.currentDay) refund 10.00"))
+            expectContains(file, "\(scene.currentDay) refund 10.00")
             let numbers = ["donationId": made["id"].string, "paymentId": "\(payment.id)", "gatewayId": payment.intent]
             for (name, number) in numbers {
                 #expect(gift[name].string == (isAnonymous ? nil : number), "\(name)")

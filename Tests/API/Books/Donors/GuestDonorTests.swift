@@ -68,7 +68,7 @@ import Testing
             let account = try await scene.client.user("vera")
             try await scene.server.users.accounts.confirm(
                 FoldedAddress(GuestScene.address),
-                of: #require(UserID(account.id))
+                of: require(UserID(account.id))
             )
             try await scene.patch("/v1/users/me", #"{"name": "Vera", "email": "new@example.org"}"#, account.accessToken)
             try await scene.runJobs()
@@ -88,13 +88,13 @@ import Testing
             let series = try await scene.make("/v1/recurring-gifts", scene.gift(more: Self.monthly), visit)
             try await scene.runJobs()
             scene.outside.mailResult.withLockedValue { $0 = .done }
-            let donor = "/donors/" + (try #require(try await scene.donors().first?["donor"]["id"].string))
+            let donor = "/donors/" + (try require(try await scene.donors().first?["donor"]["id"].string))
             try await expectEqual(scene.staff(.get, donor + "/profile")["bounced"], .bool(true))
 
             let corrected = try await scene.staff(.patch, donor, #"{"email": "\#(GuestScene.address)"}"#)
             expectEqual(corrected["bounced"], .bool(false))
             expectEqual(corrected["recurringGifts"].array?.map { $0["id"].string }, [series])
-            let number = try #require(
+            let number = try require(
                 try await scene.staff(.get, "/gifts")["items"].array?.first?["receiptNumber"].string
             )
             try await scene.staff(.post, "/receipts/\(number)/resend", "{}")
@@ -127,7 +127,7 @@ import Testing
                 scene.gift(more: Self.monthly + #", "anonymous": true"#),
                 visit
             )
-            let donor = "/donors/" + (try #require(try await scene.donors().first?["donor"]["id"].string))
+            let donor = "/donors/" + (try require(try await scene.donors().first?["donor"]["id"].string))
             try await expectEqual(
                 scene.staff(.get, donor + "/profile")["recurringGifts"].array?.map { $0["amount"].int },
                 [
@@ -164,7 +164,7 @@ extension GuestScene {
     }
 
     fileprivate func donors(_ query: String = "") async throws -> [ReadJSON] {
-        try #require(try await staff(.get, "/donors" + query)["items"].array)
+        try require(try await staff(.get, "/donors" + query)["items"].array)
     }
 
     fileprivate func give(_ amount: Int, as name: String, _ more: String = "") async throws {

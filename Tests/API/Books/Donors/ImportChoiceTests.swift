@@ -17,7 +17,7 @@ import Testing
         try await DonorWorld.run { world in
             let preview = try await world.upload(Self.file.utf8)
             let path = "/v1/imports/\(preview.json["id"].string ?? "")"
-            let values = try #require(preview.json["values"].array)
+            let values = try require(preview.json["values"].array)
             let lines = values.map { "\($0["value"].string ?? "") \($0["count"].int ?? 0) \($0["sum"].int ?? 0)" }
             expectEqual(lines, ["Paid 2 3000", "Failed 1 4000", "Maksettu 1 8000"])
             expectEqual(values.map { $0["include"] }, [.bool(true), .bool(false), .null])
@@ -55,25 +55,25 @@ import Testing
             func form(_ step: String, in page: Browser.Window) throws -> Browser.WebForm {
                 let forms = page.html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines())
                     .map { Browser.WebForm(head: String($0.1), body: String($0.2), on: page.address) }
-                return try #require(forms.first { $0.fields["step"] == step }, "\(page.text)")
+                return try require(forms.first { $0.fields["step"] == step }, "\(page.text)")
             }
             var page = try await browser.open(
                 "/organizations/\(world.organization)/imports/\(preview["id"].string ?? "")"
             )
             for text in ["Maksettu 1 row, €80 Please decide", "Unused columns: Phone", "Status is “Failed”."] {
-                #expect(page.text.contains(text))
+                expectContains(page.text, text)
             }
-            let unknown = try #require(preview["values"].array?.last?["id"].string)
+            let unknown = try require(preview["values"].array?.last?["id"].string)
             page = try await browser.send(form("answer", in: page), ["value-\(unknown)": "on"])
             page = try await browser.send(form("confirm", in: page), ["update": "on"])
-            #expect(page.text.contains("Import 58 gifts"))
+            expectContains(page.text, "Import 58 gifts")
 
-            let next = try #require(page.html.firstMatch(of: #/name="next" value="([^"]*)"/#))
+            let next = try require(page.html.firstMatch(of: #/name="next" value="([^"]*)"/#))
             var rows = try form("confirm", in: await browser.send(page.form(), ["next": String(next.1)]))
             expectEqual(rows.fields.removeValue(forKey: "line-60"), "on")
             expectNil(rows.fields["line-51"])
             page = try await browser.send(rows)
-            #expect(page.text.contains("You have unticked this row."))
+            expectContains(page.text, "You have unticked this row.")
             _ = try await browser.send(form("confirm", in: page))
             try await world.runJobs()
             try await expectEqual(world.offline(), 16_400)

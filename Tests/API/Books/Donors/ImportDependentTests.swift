@@ -18,7 +18,7 @@ import Testing
 
     private static func gift(of name: String, in scene: TreasurerScene) async throws -> (id: String, donor: String) {
         let found = try await scene.items("/gifts").first { $0["donor"]["name"].string == name }
-        return try (#require(found?["id"].string), #require(found?["donor"]["id"].string))
+        return try (require(found?["id"].string), require(found?["donor"]["id"].string))
     }
 
     @Test(arguments: [false, true])

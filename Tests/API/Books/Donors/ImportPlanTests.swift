@@ -55,9 +55,9 @@ import Testing
             var (browser, page) = try await open(preview, world)
             page.text.expect(has: "Probably known as: Cora Cedar · €30 · 1 March 2024")
             expectNil(form("confirm", in: page))
-            page = try await browser.send(#require(form("answer", in: page)), ["answer-3": "skip", "answer-4": "skip"])
+            page = try await browser.send(require(form("answer", in: page)), ["answer-3": "skip", "answer-4": "skip"])
             page.text.expect(has: "Import 1 gift")
-            _ = try await browser.send(#require(form("confirm", in: page)))
+            _ = try await browser.send(require(form("confirm", in: page)))
             try await world.runJobs()
             try await expectEqual(world.offline(), 9_000)
 
@@ -73,7 +73,7 @@ import Testing
         try await DonorWorld.run { world in
             let (browser, page) = try await open(upload(world, "Name,Amount,Date", "Ada Alder,10,2024-05-02"), world)
             try await world.record(1_000, #", "donor": {"name": "Ada Alder"}"#)
-            try await browser.send(#require(form("confirm", in: page))).text.expect(has: "Probably known")
+            try await browser.send(require(form("confirm", in: page))).text.expect(has: "Probably known")
             try await expectEqual(world.offline(), 1_000)
         }
     }
@@ -127,7 +127,7 @@ import Testing
                 scene.uri + "/imports?eventId=\(scene.event)",
                 file + "pi_elsewhere1,Eve,7,2031-03-10\n"
             )
-            let rows = try #require(
+            let rows = try require(
                 try await scene.client.send(.get, "/v1/imports/\(id)/rows", as: scene.tess).json["items"].array
             )
             expectEqual(rows.map { $0["standing"].string }, ["known", "known", "new"])
@@ -141,7 +141,7 @@ import Testing
         try await TreasurerScene.run { scene in
             try await scene.give(5_000)
             try await scene.give(6_000, anonymous: true)
-            let name = try #require(try await scene.items("/donors").first?["donor"]["name"].string)
+            let name = try require(try await scene.items("/donors").first?["donor"]["name"].string)
             let file = "Name,Amount,Date\n\(name),50,2031-03-09\n\(name),60,2031-03-10\n"
             let id = try await scene.create(scene.uri + "/imports?eventId=\(scene.event)", file)
             let rows = try await scene.client.send(.get, "/v1/imports/\(id)/rows", as: scene.tess).json["items"].array
@@ -158,8 +158,8 @@ import Testing
             let (browser, path) = (try await scene.browser(), "/organizations/\(scene.organization)/imports/\(id)")
             var page = try await browser.open(path)
             page.text.expect(has: "Probably known as a deposit")
-            page = try await browser.send(#require(form("answer", in: page)), ["answer-2": "skip"])
-            _ = try await browser.send(#require(form("confirm", in: page)))
+            page = try await browser.send(require(form("answer", in: page)), ["answer-2": "skip"])
+            _ = try await browser.send(require(form("confirm", in: page)))
             try await scene.runJobs()
             try await expectEqual(
                 scene.items("/gifts").map { $0["date"].string },
@@ -172,16 +172,16 @@ import Testing
         try await DonorWorld.run { world in
             try await world.runJobs(after: .seconds(2 * 365 * 86_400))
             let body = #"{"name": "Roof Fund", "currency": "EUR", "organizationId": "\#(world.organization)"}"#
-            let roof = try #require(try await world.post("/v1/events", body).json["id"].string)
+            let roof = try require(try await world.post("/v1/events", body).json["id"].string)
             let file = try DonorWorld.sampleExport("two-funds.csv")
             let first = try await world.upload(file)
             expectEqual(warnings(first), ["funds"])
             var (browser, page) = try await open(first, world)
-            let funds = try #require(first.json["plan"]["funds"].array)
+            let funds = try require(first.json["plan"]["funds"].array)
             expectEqual(funds.map { $0["suggestedEventId"].string }, [roof, nil])
             let choices = zip(funds, [roof, world.event]).map { ("fund-\($0["id"].string ?? "")", $1) }
-            page = try await browser.send(#require(form("answer", in: page)), Dictionary(uniqueKeysWithValues: choices))
-            _ = try await browser.send(#require(form("confirm", in: page)))
+            page = try await browser.send(require(form("answer", in: page)), Dictionary(uniqueKeysWithValues: choices))
+            _ = try await browser.send(require(form("confirm", in: page)))
             try await world.runJobs()
             try await expectEqual([world.offline(), world.offline(of: roof)], [16_000, 20_000])
 
@@ -288,7 +288,7 @@ import Testing
             let header = "Name,Company Name,Amount,Date,Fair Market Value,Benefit,Language"
             let preview = try await upload(world, header, "Ann Lee,Sample Tools Ltd,400,2024-01-01,150,A table,Deutsch")
             try await world.finish(world.answerImport(preview, ticking: [""]))
-            let id = try #require(try await world.items("/gifts").first?["id"].string)
+            let id = try require(try await world.items("/gifts").first?["id"].string)
             let gift = try await world.get(world.root + "/offline-gifts/\(id)").json
             expectEqual(gift["valueReceived"].int, 15_000)
             expectEqual(gift["benefit"].string, "A table")
@@ -309,7 +309,8 @@ import Testing
             try await browser.open(path).text.expect(has: "closed through 28 February 2031")
             try await scene.put("/books/first-day", #"{"firstDay": "2031-01-01"}"#)
             let text = try await browser.open(path).text
-            #expect(text.contains("Rows before 1 January 2031") && !text.contains("closed through"))
+            expectContains(text, "Rows before 1 January 2031")
+            expectNotContains(text, "closed through")
         }
     }
 }

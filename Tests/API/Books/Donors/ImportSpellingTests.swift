@@ -59,7 +59,7 @@ import Testing
             }
             let file = try DonorWorld.sampleExport(sample + ".csv")
             let expected = try await gifts(file)
-            #expect(!expected.isEmpty)
+            expect(!expected.isEmpty)
             for variant in Self.variants(String(decoding: file, as: UTF8.self)) {
                 try await expectEqual(gifts(variant), expected)
             }

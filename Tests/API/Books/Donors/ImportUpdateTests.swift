@@ -59,7 +59,7 @@ import Testing
     @Test func aGiftThatStaffVoidedStaysVoid() async throws {
         try await DonorWorld.run { world in
             try await world.importLines(Self.header, "T1,Ada,5,2024-03-01,Paid,")
-            let id = try #require(try await world.items("/gifts").first?["id"].string)
+            let id = try require(try await world.items("/gifts").first?["id"].string)
             try await world.post(world.root + "/offline-gifts/\(id)/void")
             try await expectEqual(world.importLines(Self.header, "T1,Ada,6,2024-03-01,Paid,"), [0, 0, 1])
             try await expectEqual(world.offline(), 0)

@@ -93,7 +93,7 @@ import Testing
             let cause = try await world.causeInNewYork(currency: currency)
             try await world.finish(world.upload(DonorWorld.sampleExport(file), to: cause))
             let gifts = try await world.get(world.root + "/gifts").text
-            for detail in details { #expect(gifts.contains(detail)) }
+            for detail in details { expectContains(gifts, detail) }
             for path in ["", "/donations"] {
                 expect(try await !world.get("/v1/events/\(cause)\(path)").text.contains("Birch"))
             }

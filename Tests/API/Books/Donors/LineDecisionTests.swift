@@ -78,7 +78,7 @@ import Testing
             let file = String(decoding: try DonorWorld.sampleExport("standing-order-in-description.csv"), as: UTF8.self)
             let rows = file.split(whereSeparator: \.isNewline).map { String($0) }
             let first = try await scene.previewStatement(Array(rows[1...]), header: rows[0])
-            let type = try #require(try await scene.json(.get, first)["values"].array?.first?["id"].string)
+            let type = try require(try await scene.json(.get, first)["values"].array?.first?["id"].string)
             try await scene.json(.patch, first, #"{"values": [{"id": "\#(type)", "include": true}]}"#)
             try await expectEqual(
                 scene.openQuestions(of: first),

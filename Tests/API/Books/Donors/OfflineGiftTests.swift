@@ -33,7 +33,7 @@ import Testing
                 404
             )
 
-            let path = try #require(first.headers[.location])
+            let path = try require(first.headers[.location])
             expect(try await world.get(path + "/receipt").bytes.starts(with: "%PDF".utf8))
             for _ in 0..<2 { try await expectEqual(world.post(path + "/void").json["status"].string, "void") }
             try await expectEqual(world.offline(), 700)
@@ -46,7 +46,7 @@ import Testing
         try await DonorWorld.run { world in
             let foreign = try await world.post("/v1/events", #"{"name": "Mine", "currency": "EUR"}"#).json["id"].string
             var other = world
-            other.event = try #require(foreign)
+            other.event = try require(foreign)
             let before = world.server.backend.contents
             let answers = [
                 ("/date", try await world.record(1, on: "2999-01-01")),
@@ -76,7 +76,7 @@ import Testing
     @Test func aDeletedContactLeavesNoName() async throws {
         try await DonorWorld.run { world in
             try await world.finish(world.upload("name,email,amount,date\nZebedee,zeb@example.org,5,2024-01-01".utf8))
-            let contact = try #require(try await world.items("/donors").first?["donor"]["id"].string)
+            let contact = try require(try await world.items("/donors").first?["donor"]["id"].string)
             try await expectEqual(
                 world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess).status,
                 204
@@ -85,7 +85,8 @@ import Testing
             for item in world.server.backend.contents {
                 guard case .bytes(let value) = item.entry.content else { continue }
                 let text = String(decoding: item.key + value, as: UTF8.self).lowercased()
-                #expect(!text.contains("zebedee") && !text.contains("zeb@"))
+                expectNotContains(text, "zebedee")
+                expectNotContains(text, "zeb@")
             }
         }
     }
@@ -93,7 +94,7 @@ import Testing
     @Test func verificationFindsAWrongTotal() async throws {
         try await DonorWorld.run { world in
             try await world.record(100)
-            let event = try #require(EventID(world.event))
+            let event = try require(EventID(world.event))
             let key = OfflineCounters(of: event, in: OrganizationID(world.organization)).amount.bytes
             world.server.backend.damage(key, .counter(101))
             try await expectEqual(

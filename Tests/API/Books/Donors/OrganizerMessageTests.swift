@@ -37,8 +37,8 @@ import Testing
             expectEqual(mails.map(\.to).sorted(), ["amelie@example.org", "cy@example.net"])
             #expect(mails.allSatisfy { $0.text.contains("We built &lt;b&gt;{sender}&lt;/b&gt;.") })
 
-            let mail = try #require(mails.first { $0.to == "cy@example.net" })
-            let link = try #require(mail.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
+            let mail = try require(mails.first { $0.to == "cy@example.net" })
+            let link = try require(mail.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
             try await expectEqual(world.client.send(.post, String(link.0), [.authorization: ""]).status, 204)
             try await expectEqual(world.items("/donors?q=cy").map { $0["donor"]["allowContact"] }, [.bool(false)])
             try await world.post(world.root + "/messages", Self.thanks)
@@ -52,7 +52,7 @@ import Testing
             try await Self.approve(world)
             world.server.platform.registry[ClusterSettings.self].set(.organizerMailsPerDay, to: 2)
             for name in ["a", "b", "c"] { try await world.record(1, Self.contact(name)) }
-            let path = try #require(try await world.post(world.root + "/messages", Self.thanks).headers[.location])
+            let path = try require(try await world.post(world.root + "/messages", Self.thanks).headers[.location])
             try await world.runJobs()
             try await expectEqual(world.get(path).json["status"].string, "waiting")
             expectEqual(world.mails("message-to-donors").count, 2)

@@ -28,10 +28,10 @@ import Testing
 
     /// A donor often gives the same amount twice within two days.
     private static func gifts(_ random: inout SeededGenerator) throws -> [Gift] {
-        let start = try #require(CalendarDate("2024-01-10"))
+        let start = try require(CalendarDate("2024-01-10"))
         var gifts: [Gift] = []
         for fortnight in 0..<24 {
-            let donor = try #require(donors.randomElement(using: &random))
+            let donor = try require(donors.randomElement(using: &random))
             for _ in 0...Int.random(in: 0...1, using: &random) {
                 let place = Int.random(in: 0..<6, using: &random)
                 let gift = Gift(

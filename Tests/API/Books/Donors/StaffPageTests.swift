@@ -124,7 +124,7 @@ import Testing
             let links = try await browser.open(home + "/donors").html + browser.open(home + "/gifts").html
             for name in ["top-donors", "lapsed-donors", "donors-by-name", "largest-gifts"] {
                 let link = "/reports/of/\(scene.organization)/queries/new?ranking=\(name)"
-                #expect(links.contains(link))
+                expectContains(links, link)
                 try await browser.open(link).text.expect(
                     has: "Margaret Okafor",
                     name == "largest-gifts" ? "99.00" : "111.50"

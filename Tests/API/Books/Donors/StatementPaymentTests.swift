@@ -79,7 +79,7 @@ import Testing
             ]
             for (variant, encoding) in variants {
                 let headers: HTTPFields = [.authorization: scene.tess.authorization, .contentType: "text/csv"]
-                let bytes = Array(try #require(variant.data(using: encoding)))
+                let bytes = Array(try require(variant.data(using: encoding)))
                 let sent = try await scene.client.send(
                     .post,
                     scene.uri + "/imports?eventId=\(scene.event)",

@@ -80,7 +80,7 @@ extension TreasurerScene {
             {"eventId": "\(event)", "amount": \(amount), "date": "\(date)", "method": "transfer", "donor": {"name": "\(name)"}}
             """
         let made = try await post(uri + "/offline-gifts", body).json
-        return try (#require(made["id"].string), #require(made["contactId"].string))
+        return try (require(made["id"].string), require(made["contactId"].string))
     }
 
     func importPage(_ upload: String) -> String { "/organizations/\(organization)" + upload.dropFirst("/v1".count) }

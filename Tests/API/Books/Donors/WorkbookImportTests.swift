@@ -93,7 +93,7 @@ import Testing
             let book = Self.plain.with { $0.sheets.append((#"name="More""#, Self.header + Self.gift(name: "Bo"))) }
             let refused = try await world.upload(book.bytes)
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("“Gifts”, “More”"))
+            expectContains(refused.text, "“Gifts”, “More”")
             let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
             try await expectEqual(rows(chosen, world), ["Bo 2024-12-31 01234 125010"])
         }
@@ -102,16 +102,16 @@ import Testing
     @Test func aWorkbookThatUnpacksPastTheLimitIsRefusedEarly() async throws {
         let large = Book(Self.header, String(repeating: " ", count: 16 << 20))
         // The initializer unpacks nothing.
-        #expect(throws: DomainError.self) { try WorkbookArchive(large.bytes, limitBytes: 1 << 20) }
+        expectThrows(DomainError.self) { try WorkbookArchive(large.bytes, limitBytes: 1 << 20) }
 
         var understated = try WorkbookArchive(large.with { $0.declaredSize = 1 << 19 }.bytes, limitBytes: 1 << 20)
-        #expect(throws: DomainError.self) { try understated.parse("xl/sheet0.xml") { _ in } }
-        #expect(understated.unpackedBytes <= (1 << 20) + (16 << 10))
+        expectThrows(DomainError.self) { try understated.parse("xl/sheet0.xml") { _ in } }
+        expectComparison(understated.unpackedBytes, <=, (1 << 20) + (16 << 10))
 
         try await DonorWorld.run { world in
             let refused = try await world.upload(Self.plain.with { $0.declaredSize = 201 << 20 }.bytes)
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("must unpack to at most 200 MiB"))
+            expectContains(refused.text, "must unpack to at most 200 MiB")
             expectEqual(world.storedParts, 0)
         }
     }
@@ -125,7 +125,7 @@ import Testing
             .start("c", attributes: ["t": "s"]), .start("v", attributes: [:]), .text([48]), .end("c"),
         ]
         #expect(throws: Never.self) { for event in cell { try sheet.read(event) } }
-        #expect(throws: DomainError.self) { for event in cell { try sheet.read(event) } }
+        expectThrows(DomainError.self) { for event in cell { try sheet.read(event) } }
     }
 
     @Test func brokenWorkbooksAreRefused() async throws {

@@ -106,8 +106,8 @@ import Testing
             try await scene.give(4_000, as: berta, scene.declaring("all"))
             try await scene.claim()
             let now = Int64(world.server.backend.estimatedNow.milliseconds)
-            let charge = try #require(scene.sandbox.charges(at: now).first).id
-            let dispute = try #require(scene.sandbox.dispute(charge, amount: 1_500, at: now))
+            let charge = try require(scene.sandbox.charges(at: now).first).id
+            let dispute = try require(scene.sandbox.dispute(charge, amount: 1_500, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await scene.give(500, as: berta)
             try await expectEqual(scene.claim(), ["Berta 500", "Berta 1500 returned"])
@@ -162,8 +162,8 @@ import Testing
         try await GiftAidScene.run { scene, world in
             try await scene.declare(scene.cheque(700).donor)
             let service = try GiftAid(
-                of: #require(OrganizationID(world.organization)),
-                for: #require(UserID(world.owner.id)),
+                of: require(OrganizationID(world.organization)),
+                for: require(UserID(world.owner.id)),
                 scene.services
             )
             let overtaken = try await service.preview(.init(from: nil, to: nil, includesImported: false))
@@ -172,7 +172,7 @@ import Testing
                 let made = try await world.client.send(.post, scene.uri + "/claims", headers, body: "{}")
                 expectEqual(made.json["id"].string, "1", "\(made.text)")
             }
-            let error = await #expect(throws: DomainError.self) {
+            let error = await expectThrows(DomainError.self) {
                 try await service.store(overtaken, after: [], once: nil, answer: GiftAidSchemas.claimed)
             }
             expectEqual(error?.code, "later-claim")
@@ -189,7 +189,7 @@ import Testing
             try await expectEqual(world.post("/v1/imports/\(upload)/confirm", "{}").status, 202)
             try await world.runJobs()
             let donors = try await world.get(world.uri + "/donors").json["items"]
-            try await scene.declare(#require(donors.array?.first?["donor"]["id"].string))
+            try await scene.declare(require(donors.array?.first?["donor"]["id"].string))
             try await expectEqual(scene.pending(), [])
             try await expectEqual(scene.claim(#"{"includeImported": true}"#).count, 1_000)
             try await expectEqual(world.get(scene.uri + "/claims").json["items"].array?.first?["more"], .bool(true))
@@ -210,12 +210,12 @@ import Testing
             let first = try await world.create(uploads, file)
             try await finish(first, "confirm")
             let before = try await world.get(world.uri + "/gifts").json["items"].array?.first
-            try await scene.declare(#require(before?["donor"]["id"].string))
+            try await scene.declare(require(before?["donor"]["id"].string))
             if isClaimed { try await expectEqual(scene.claim(#"{"includeImported": true}"#), ["Grace 400"]) }
 
             try await finish(first, "undo")
             try await finish(world.create(uploads, file + "\n"), "confirm")
-            let after = try #require(try await world.get(world.uri + "/gifts").json["items"].array)
+            let after = try require(try await world.get(world.uri + "/gifts").json["items"].array)
             expectEqual(after.map { $0["donor"]["id"] }, [before?["donor"]["id"]])
             #expect((after.first?["id"] == before?["id"]) == isClaimed)
         }
@@ -237,7 +237,7 @@ import Testing
                 try await world.runJobs()
             }
             let donors = try await world.get(world.uri + "/donors").json["items"]
-            try await scene.declare(#require(donors.array?.first?["donor"]["id"].string))
+            try await scene.declare(require(donors.array?.first?["donor"]["id"].string))
             try await expectEqual(scene.pending(), ["Grace 200"])
             try await expectEqual(scene.claim(#"{"includeImported": true}"#), ["Grace 200"])
         }
@@ -249,7 +249,7 @@ import Testing
             try await scene.claim()
             try await scene.post("/gift-aid/claims/1/withdraw")
             try await scene.claim()
-            let (database, id) = (scene.services.database, try #require(OrganizationID(world.organization)))
+            let (database, id) = (scene.services.database, try require(OrganizationID(world.organization)))
             let first = try await database.snapshot().giftAidSchedule(GiftAidClaimID(1), of: id)
             var revived = first
             revived.claim.isWithdrawn = false

@@ -51,7 +51,7 @@ import Testing
             try await browser.send(browser.open(path + "/payment").form(), [:]).text.expect(has: "You repaid £25.00")
             let accounts = try await world.get(world.uri + "/books?from=2026-01-01&to=2026-12-31").json["accounts"]
                 .array
-            let bank = try #require(accounts?.first { $0["account"].string == "bank" })
+            let bank = try require(accounts?.first { $0["account"].string == "bank" })
             expectEqual(bank["closing"].int, -25_00)
             try await expectEqual(
                 world.put("/gift-aid/claims/1/payment", #"{"date": "2026-06-10", "amount": -1}"#).status,
@@ -188,7 +188,7 @@ import Testing
             try await scene.declare(grace)
             try await scene.give(700, as: berta)
             let gifts = try await world.get(world.uri + "/gifts")
-            let gift = try #require(gifts.json["items"].array?.first?["id"].string, "\(gifts.text)")
+            let gift = try require(gifts.json["items"].array?.first?["id"].string, "\(gifts.text)")
             try await scene.post("/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#)
             try await expectEqual(scene.claim(), ["Grace 100", "Grace 700"])
             try await scene.post("/gifts/\(gift)/move", #"{"donorId": "\#(berta.id)"}"#)
@@ -215,7 +215,7 @@ import Testing
         try await GiftAidScene.run { scene, world in
             try await scene.give(100, asGuest: "Ann")
             let donors = try await world.get(world.uri + "/donors").json["items"]
-            try await scene.declare(#require(donors.array?.first?["donor"]["id"].string), "Ann")
+            try await scene.declare(require(donors.array?.first?["donor"]["id"].string), "Ann")
             try await scene.give(200, asGuest: "Bob")
             try await expectEqual(scene.claim(), ["Ann 100"])
             try await scene.give(300, asGuest: "Bob", scene.declaring("gift", "Bob"))

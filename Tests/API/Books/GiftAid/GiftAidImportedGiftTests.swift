@@ -19,7 +19,7 @@ import Testing
             }
             try await book("Grace Hopper,100,2026-03-01", isClaimed: true)
             let donors = try await world.get(world.uri + "/donors").json["items"].array
-            try await scene.declare(#require(donors?.first?["donor"]["id"].string))
+            try await scene.declare(require(donors?.first?["donor"]["id"].string))
             try await book("Grace Hopper,200,2026-03-15", isClaimed: false)
             // Tom has no declaration.
             try await book("Grace Hopper,4,2026-01-15", "Grace Hopper,8,2026-02-15", "Tom Shaw,16,2026-02-15")
@@ -29,7 +29,7 @@ import Testing
             try await browser.open(next).text.expect(has: "leaves out 2 imported gifts", "£200.00")
             let period = try await browser.open(next + "?from=2026-02-01")
             period.text.expect(has: "leaves out 1 imported gift that")
-            let link = try #require(period.html.split(separator: "\"").first { $0.hasSuffix("imported=on") })
+            let link = try require(period.html.split(separator: "\"").first { $0.hasSuffix("imported=on") })
             let included = try await browser.open(Browser.unescaped(String(link)))
             included.text.expect(has: "£208.00", lacks: "leaves out")
             try await browser.send(included.form()).text.expect(has: "£208.00")

@@ -48,7 +48,7 @@ import Testing
             try await browser.open("/me/statements").html.expect(has: "/me/gift-aid")
             page = try await browser.open("/me/gift-aid")
             page.text.expect(has: request, "3 Ring, Bath")
-            let id = try #require(page.html.firstMatch(of: /name="cancel" value="(\d+)"/)).1
+            let id = try require(page.html.firstMatch(of: /name="cancel" value="(\d+)"/)).1
             try await browser.send(page.form(), ["cancel": String(id)]).text.expect(
                 has: "Cancelled from",
                 lacks: "Cancel Gift Aid"

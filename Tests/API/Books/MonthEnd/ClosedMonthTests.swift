@@ -59,7 +59,7 @@ import Testing
             try await scene.void(late)
             try await expectEqual(scene.everything(april), second)
             let months = try await scene.journal(march) + scene.journal(april) + scene.journal("from=2031-05-01")
-            let year = try #require(Hledger.balances(await scene.journal("from=2031-01-01&to=2031-12-31")))
+            let year = try require(Hledger.balances(await scene.journal("from=2031-01-01&to=2031-12-31")))
             try expectEqual(Hledger.balances(months), year)
             expectEqual(year["income:gifts"], "-130.00 USD")
         }
@@ -85,7 +85,7 @@ import Testing
             ] {
                 let response = try await scene.post(scene.uri + "/closed-months", #"{"month": "\#(month)"}"#)
                 expectEqual(response.status, 422, "\(response.text)")
-                #expect(response.text.contains(field), "\(response.text)")
+                expectContains(response.text, field)
             }
             try await scene.give(1_000)
             for month in ["2031-03", "2031-03", "2031-01"] { try await scene.close(month, early: true) }
@@ -99,12 +99,12 @@ import Testing
 
     @Test func aClosingIsRefusedIfItsSumsAreOutdated() async throws {
         try await TreasurerScene.run { scene in
-            let (books, day) = (try scene.books, try #require(CalendarDate("2031-02-28")))
+            let (books, day) = (try scene.books, try require(CalendarDate("2031-02-28")))
             for change in [{ _ = try await scene.cheque(500, on: "2031-02-20") }, { try await scene.close("2031-01") }]
             {
                 let snapshot = try await books.snapshot()
                 try await change()
-                let error = await #expect(throws: DomainError.self) {
+                let error = await expectThrows(DomainError.self) {
                     try await books.close(through: day, isEarly: false, asOf: snapshot)
                 }
                 expectEqual(error?.code, "books-changed")

@@ -33,8 +33,8 @@ import Testing
             let old = try await scene.cheque(500, on: "2031-02-01")
             for _ in 0..<51 { _ = try await scene.cheque(1, method: "transfer") }
             let first = try await scene.books.undepositedGifts(PageRequest(limit: 10), examining: 50)
-            #expect(first.items.isEmpty)
-            let after = try #require(first.next)
+            expectEmpty(first.items)
+            let after = try require(first.next)
             let second = try await scene.books.undepositedGifts(PageRequest(limit: 10, after: after), examining: 50)
             expectEqual(second.items.map { "\($0.id)" }, [old])
             expectNil(second.next)
@@ -44,7 +44,7 @@ import Testing
     @Test func aCancelledDepositStaysInItsClosedMonthAndFreesItsGifts() async throws {
         try await TreasurerScene.run { scene in
             let gift = try await scene.cheque(500, on: "2031-02-01")
-            let id = try #require(try await scene.deposit([gift], on: "2031-02-02").json["id"].string)
+            let id = try require(try await scene.deposit([gift], on: "2031-02-02").json["id"].string)
             try await expectEqual(scene.deposit([gift]).code, "already-deposited")
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2031-02-01")
@@ -76,7 +76,7 @@ import Testing
 
     @Test func verificationFindsABookingThatDoesNotAddUp() async throws {
         try await TreasurerScene.run { scene in
-            let id = try #require(OfflineGiftID(await scene.cheque(500)))
+            let id = try require(OfflineGiftID(await scene.cheque(500)))
             let booking = Booking(id, of: try scene.books.organization, [])
             _ = try await scene.services.database.transact { try await $0.insert(booking) }
             let expected = ["offline gift \(id) does not match its booking", "the sums of bookings lack \(id)"]

@@ -31,7 +31,7 @@ import Testing
             expectEqual(own.json["net"].int, 2_981)
             expectEqual(theirs.json["net"].int, 5_919)
             expectEqual(payout.amount, 8_900)
-            #expect(!own.text.contains("whole"))
+            expectNotContains(own.text, "whole")
             try await expectEqual(scene.rows(TreasurerScene.march, "Amount").last, "29.81", "the ledger divides alike")
             try await expectEqual(
                 scene.client.send(.get, "/v1/organizations/\(scene.dora.id)" + path, as: scene.dora).status,
@@ -63,7 +63,7 @@ import Testing
 
             scene.sandbox.perform(.reconcilePayout(payout.id))
             let reconciliation = scene.server.platform.reconciliation
-            let gateway = try #require(scene.server.platform.payments.gateway).extended
+            let gateway = try require(scene.server.platform.payments.gateway).extended
             expect(try await !reconciliation.itemizePayouts(gateway, until: Instant(milliseconds: 0)))
             expect(try await scene.items("/gateway-payouts").isEmpty, "one page is not the payout")
             async let first = reconciliation.itemizePayouts(gateway, until: .latest)
@@ -77,7 +77,7 @@ import Testing
         try await TreasurerScene.run { scene in
             scene.sandbox.perform(.convert(currency: "USD", to: "EUR", rate: 900_000))
             try await scene.give(10_000)
-            scene.sandbox.win(dispute: try #require(scene.sandbox.dispute(scene.lastIntent, at: scene.now)))
+            scene.sandbox.win(dispute: try require(scene.sandbox.dispute(scene.lastIntent, at: scene.now)))
             let payout = try scene.runPayoutSchedule(currency: "EUR")
             try await scene.reconcile()
             try await expectEqual(
@@ -124,7 +124,7 @@ import Testing
             expect(try await scene.items("/gateway-payouts").isEmpty)
             try await scene.backfill()
             try await scene.reconcile()
-            let found = try #require(try await scene.items("/gateway-payouts").first)
+            let found = try require(try await scene.items("/gateway-payouts").first)
             expectEqual(found["whole"]["amount"].int, 990)
             expectEqual(found["returned"], .bool(true))
         }
@@ -167,7 +167,7 @@ import Testing
                 scene.sandbox.perform(.payOut(currency: "USD", amount: 100), at: scene.now)
                 try await scene.reconcile()
             }
-            let id = try #require(try await scene.items("/gateway-payouts").dropFirst().first?["id"].string)
+            let id = try require(try await scene.items("/gateway-payouts").dropFirst().first?["id"].string)
             try await expectEqual(
                 scene.rows("payout=\(id)", "Kind", "Amount"),
                 [
@@ -204,7 +204,7 @@ import Testing
                     "50.00 \(topUp)",
                 ]
             )
-            #expect(!journal.text.contains(scene.lastIntent))
+            expectNotContains(journal.text, scene.lastIntent)
             try await expectEqual(scene.client.send(.get, path).json["items"].array?.isEmpty, true)
             try await expectEqual(scene.client.send(.get, path + "&timeZone=Mars").code, "invalid")
         }

@@ -17,7 +17,7 @@ import Testing
             try await scene.give(5_000, anonymous: true)
             let hidden = scene.lastIntent
             try await scene.give(2_000)
-            scene.sandbox.lose(dispute: try #require(scene.sandbox.dispute(scene.lastIntent, at: scene.now)))
+            scene.sandbox.lose(dispute: try require(scene.sandbox.dispute(scene.lastIntent, at: scene.now)))
             try await scene.create(
                 scene.reserve(price: 4_500) + "/payment",
                 #"{"source": {"type": "card", "token": "tok_ok"}}"#,
@@ -40,9 +40,9 @@ import Testing
                 "$100.33 −$1.00 $99.33 Refund", "−$10.00 $0.00 −$10.00", "−$20.00 −$15.00 −$35.00 Tickets",
                 scene.lastIntent,
             ] {
-                #expect(explained.contains(text))
+                expectContains(explained, text)
             }
-            #expect(!explained.contains(hidden))
+            expectNotContains(explained, hidden)
 
             let form = try await tess.open(root + "/deposits").form()
             expect(try await tess.send(form).text.contains("Tick at least one"))
@@ -59,7 +59,7 @@ import Testing
             let closed = try await tess.send(tess.open(root + "/close?month=2031-03").form()).text
             for text in ["March 2031 Closed", "Net income $426.82", "Closing balance $168.18", "Closing balance $8.64"]
             {
-                #expect(closed.contains(text))
+                expectContains(closed, text)
             }
 
             let journal = try await tess.open(root + "/export?from=2031-03-01&format=hledger&donors=yes").html
@@ -72,7 +72,7 @@ import Testing
             try expectEqual(Hledger.balances(journal, "tag:account-code=4000"), ["income:gifts": "-428.97 USD"])
             try expectEqual(Hledger.balances(journal, "gifts", "not:tag:donor"), ["income:gifts": "-50.00 USD"])
             try expectNil(Hledger.balances(journal.replacing("100.33", with: "100.34")))
-            #expect(!journal.contains(hidden))
+            expectNotContains(journal, hidden)
         }
     }
 
@@ -138,10 +138,9 @@ import Testing
             expect(try await tess.open("/organize/\(scene.event)/money").text.contains("Bank reference: TR-2"))
             expect(try await tess.open(root + "/payouts").html.contains("?payout=\(id)"))
             let page = try await tess.open(root + "?payout=\(id)").text
-            #expect(
-                page.contains(
-                    "Opening balance $59.00 Gifts $20.00 Card fees −$0.20 Payouts −$50.00 Closing balance $28.80"
-                )
+            expectContains(
+                page,
+                "Opening balance $59.00 Gifts $20.00 Card fees −$0.20 Payouts −$50.00 Closing balance $28.80"
             )
             let expected = [
                 "opening balance 59.00", "gift 20.00", "fee 0.20", "payout 50.00 TR-2", "closing balance 28.80",

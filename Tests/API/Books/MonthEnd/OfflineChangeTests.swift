@@ -42,7 +42,7 @@ import Testing
 
             let correction = try await tess.open(page + "/remove-refund").form()
             let early = try await tess.send(correction, ["refunds-0-date": "2031-01-01"])
-            #expect(early.html.contains("refunds-0-date-error"))
+            expectContains(early.html, "refunds-0-date-error")
             _ = try await tess.send(tess.send(correction, ["refunds-0-amount": ""]).form(), ["step": "confirm"])
             try await expectEqual(scene.get("/offline-gifts/\(gift)").json["refunded"].int, 0)
         }
@@ -76,7 +76,7 @@ import Testing
             scene.sandbox.refundInDashboard(scene.lastIntent, amount: 300, at: scene.now)
             try await scene.reconcile()
             let page = try await scene.browser().open("/organizations/\(scene.organization)/books").text
-            #expect(page.contains("Refunds of gifts −$10.00 Refunds of tickets −$3.00"))
+            expectContains(page, "Refunds of gifts −$10.00 Refunds of tickets −$3.00")
             try await expectEqual(scene.rows(march, "Refund of").filter { !$0.isEmpty }, ["gift", "tickets"])
             let expected = ["income:refunds": "10.00 USD", "income:refunds:tickets": "3.00 USD"]
             try await expectEqual(Hledger.balances(scene.journal(march), "refunds"), expected)

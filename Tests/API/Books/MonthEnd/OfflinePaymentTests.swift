@@ -24,7 +24,7 @@ import Testing
 
             let effect = try await tess.send(form, ["amount": "200"])
             for text in ["Your bank 1 March 2031 +$180.00", "changes from $20.00 to $200.00"] {
-                #expect(effect.text.contains(text), "\(effect.text)")
+                expectContains(effect.text, text)
             }
             try await expectEqual(scene.changes(march), [:], "a preview saves nothing")
             for _ in 0..<2 { expect(try await tess.send(effect.form(), ["step": "confirm"]).text.contains("$200 for")) }
@@ -47,7 +47,7 @@ import Testing
             try await expectEqual(scene.changes(march), ["bank": -20_000, "gifts": 20_000])
             try await scene.expectSumsToMatchLines()
             let removal = try await scene.post("/v1" + scene.page(of: gift) + "/correct", #"{"status": "removed"}"#)
-            #expect(removal.text.contains("while it has refunds"))
+            expectContains(removal.text, "while it has refunds")
 
             try await scene.change(gift, "correct", #"{"status": "received"}"#)
             try await expectEqual(scene.changes(march), [:])
@@ -202,7 +202,8 @@ import Testing
         try await TreasurerScene.run { scene in
             try await scene.change(scene.cheque(200), "refunds", #"{"amount": 200, "date": "2031-03-09"}"#)
             let text = try await scene.browser().open("/causes/\(scene.event)").text
-            #expect(text.contains("1 gift") && !text.contains("No gifts yet"), "\(text)")
+            expectContains(text, "1 gift")
+            expectNotContains(text, "No gifts yet")
         }
     }
 }

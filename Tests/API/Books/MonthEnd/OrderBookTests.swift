@@ -30,12 +30,14 @@ import Testing
             ]
             try await expectEqual(Hledger.balances(treasurer.journal(march)), expected)
             let rows = try await treasurer.rows(march, "Debit", "Credit", "Amount", "Method", "Reference")
-            #expect(rows.contains("online helpers 100.00 card 2031-000001") && !rows.joined().contains("unassigned"))
+            expectContains(rows, "online helpers 100.00 card 2031-000001")
+            expectNotContains(rows.joined(), "unassigned")
 
             let (browser, books) = (try await scene.browser(), "/organizations/\(treasurer.organization)/books")
             try await browser.open(books).text.expect(has: "Owed to helpers", "Tax owed on orders", "Net income $13.80")
             let page = try await browser.open("\(books)/payouts/\(payout.id)").text
-            #expect(page.contains("chargebacks and fees $118.80") && !page.contains("top-ups"))
+            expectContains(page, "chargebacks and fees $118.80")
+            expectNotContains(page, "top-ups")
         }
     }
 
@@ -53,7 +55,7 @@ import Testing
             try await expectEqual(scene.balances().keys.sorted(), ["fees", "online"])
             scene.treasurer.sandbox.win(dispute: dispute, at: scene.treasurer.now)
             try await scene.treasurer.reconcile()
-            let held = try #require(scene.treasurer.gatewayBalances["USD"])
+            let held = try require(scene.treasurer.gatewayBalances["USD"])
             try await expectEqual(scene.balances(), half.merging(["online": held, "fees": 6_000 - held]) { $1 })
         }
     }
@@ -103,7 +105,7 @@ import Testing
             try await scene.chargeBack(3_000)
             try await scene.sellForCash()
             try await scene.payOut(500)
-            let held = try #require(treasurer.gatewayBalances["USD"])
+            let held = try require(treasurer.gatewayBalances["USD"])
             try await treasurer.advance(to: "2031-05-10T15:00:00Z")
             try await scene.sell()
             try await treasurer.reconcile()
@@ -182,7 +184,7 @@ import Testing
             try await scene.sellForCash()
             try await charity.ownSite()
             let rows = try await charity.rows(march, "Kind", "Reference")
-            #expect(rows.contains("tax 2031-000001 of seller " + scene.treasurer.organization))
+            expectContains(rows, "tax 2031-000001 of seller " + scene.treasurer.organization)
         }
     }
 
@@ -191,7 +193,7 @@ import Testing
             let database = scene.treasurer.services.database
             try await scene.sellForCash()
             let waiting = try await database.snapshot().unbookedOrderMovements().batch
-            let tax = try #require(waiting.first { $0.part == .cashTax })
+            let tax = try require(waiting.first { $0.part == .cashTax })
             _ = try await database.transact { try await $0.remove(tax) }
             try await expectEqual(scene.treasurer.breaches().count, 2)
             _ = try await database.transact { try await $0.insert(tax) }

@@ -15,9 +15,9 @@ import Testing
             try await scene.give(7_000)
             try await scene.give(10_000, anonymous: isAnonymous)
             let intent = scene.lastIntent
-            let refund = try #require(scene.sandbox.refundInDashboard(intent, amount: 500, at: scene.now))
+            let refund = try require(scene.sandbox.refundInDashboard(intent, amount: 500, at: scene.now))
             try await scene.reconcile()
-            let dispute = try #require(scene.sandbox.dispute(intent, amount: 1_000, at: scene.now))
+            let dispute = try require(scene.sandbox.dispute(intent, amount: 1_000, at: scene.now))
             try await scene.reconcile()
             try await scene.backfill()
             for id in [intent, "ch_" + intent, "txn_" + intent, refund, dispute] {

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -58,7 +59,7 @@ struct SellerScene {
 
     /// Charges the latest card payment back, and returns the dispute's id.
     @discardableResult func chargeBack(_ amount: Int64) async throws -> String {
-        let id = try #require(treasurer.sandbox.dispute(treasurer.lastIntent, amount: amount, at: treasurer.now))
+        let id = try require(treasurer.sandbox.dispute(treasurer.lastIntent, amount: amount, at: treasurer.now))
         try await treasurer.reconcile()
         return id
     }

@@ -17,13 +17,13 @@ import Testing
 
     @Test func theGatewaysPayoutsAndFeesAreInTheBooks() async throws {
         try await TreasurerScene.run { scene in
-            let usd = try #require(Currency("USD"))
+            let usd = try require(Currency("USD"))
             try await scene.ownSite()
             try await scene.give(10_000)
             scene.sandbox.perform(.chargeFee(currency: "USD", amount: 200), at: scene.now)
             let payout = try scene.runPayoutSchedule(isReconciled: false)
             try await scene.give(5_000)
-            let failed = try #require(scene.sandbox.payOut(usd, amount: 1_000, at: scene.now))
+            let failed = try require(scene.sandbox.payOut(usd, amount: 1_000, at: scene.now))
             scene.sandbox.perform(.failPayout(failed), at: scene.now)
             for _ in 0..<2 { try await scene.reconcile() }
 

@@ -75,7 +75,7 @@ import Testing
                 return keys.count { (try? KeyReader($0))?.table == .offlineGiftSums }
             }
             expectEqual(written.max(), 5, "\(written)")
-            #expect(written.count { $0 > 0 } <= 5, "\(written)")
+            expectComparison(written.count { $0 > 0 }, <=, 5, "\(written)")
             try await expectEqual(scene.offlineDays(), days.sorted().map { "\($0) 1 100" })
             try await scene.expectSumsToMatchLines()
             try await scene.expectBatchesToMatch("from=2024-01-01&to=2031-12-31", lines: 300)
@@ -139,9 +139,9 @@ import Testing
     @Test func anEntryThatCommitsLongAfterItsIDIsFound() async throws {
         try await TreasurerScene.run { scene in
             for _ in 0..<20 { try await scene.give(1_000) }
-            let (model, event) = (scene.server.backend, try #require(EventID(scene.event)))
+            let (model, event) = (scene.server.backend, try require(EventID(scene.event)))
             let list = LedgerKeys.entries(of: .cause(event)).bytes.dropFirst(3)
-            let oldest = try #require(model.contents.last { $0.key.dropFirst(3).starts(with: list) })
+            let oldest = try require(model.contents.last { $0.key.dropFirst(3).starts(with: list) })
             let entry = try ScannedEntry(oldest).record(LedgerEntry.self)
             let home = Home(moving: Bucket(of: event), to: try KeyReader(oldest.key).bucket)
             let balance = LedgerKeys.balance(of: .cause(event), entry.money.currency, in: home).bytes
@@ -161,7 +161,7 @@ import Testing
     @Test func aLateGiftAndALateRefundOfTheSameAmountAreFound() async throws {
         try await TreasurerScene.run { scene in
             try await scene.refund(1_000, of: scene.give(1_000))
-            let (model, event) = (scene.server.backend, try #require(EventID(scene.event)))
+            let (model, event) = (scene.server.backend, try require(EventID(scene.event)))
             let list = LedgerKeys.entries(of: .cause(event)).bytes.dropFirst(3)
             let late = try model.contents.filter { $0.key.dropFirst(3).starts(with: list) }
                 .map { (key: $0.key, entry: try ScannedEntry($0).record(LedgerEntry.self)) }
@@ -188,7 +188,7 @@ import Testing
             try await expectEqual(scene.deposit([old]).status, 201)
             let before = scene.server.backend.rowsRead
             try await expectEqual(scene.books.undepositedGifts(PageRequest()).items.map { "\($0.id)" }, [recent])
-            #expect(scene.server.backend.rowsRead - before < 200)
+            expectComparison(scene.server.backend.rowsRead - before, <, 200)
         }
     }
 
@@ -203,12 +203,12 @@ import Testing
                 (.bookingSums, "differ from its bookings"),
                 (.ledgerSegments, "do not add up"),
             ] {
-                let row = try #require(model.contents.first { $0.key == scene.keys(in: table).last })
+                let row = try require(model.contents.first { $0.key == scene.keys(in: table).last })
                 model.damage(row.key, nil)
                 expect(try await scene.breaches().contains { $0.contains(text) }, "\(text)")
                 model.damage(row.key, row.entry.content)
             }
-            let row = try #require(model.contents.first { $0.key == scene.keys(in: .ledgerCheckpoints).last })
+            let row = try require(model.contents.first { $0.key == scene.keys(in: .ledgerCheckpoints).last })
             let stored = try ScannedEntry(row).record(LedgerHistory.Checkpoint.self)
             model.damage(row.key, .bytes(LedgerHistory.Checkpoint(through: Timestamp(1), stored.totals).encoded))
             expect(try await scene.breaches().contains { $0.contains("differs from its history") })
@@ -231,7 +231,7 @@ extension TreasurerScene {
     /// Returns the date, the number of gifts and the offline amount of each day in the cause's chart.
     func offlineDays() async throws -> [String] {
         let days = try await client.send(.get, "/v1/events/\(event)/analytics", as: tess).json["days"].array
-        return try #require(days).map {
+        return try require(days).map {
             "\($0["day"].string ?? "") \($0["totalGifts"].int ?? 0) \($0["offline"]["amount"].int ?? 0)"
         }
     }

@@ -75,7 +75,7 @@ import Testing
             try await expectEqual(Self.dueBack(scene) + [Self.bank(scene)], [0, 0])
 
             var table = try await scene.bankTable(with: rows)
-            let row = try #require(table.rows.first)
+            let row = try require(table.rows.first)
             table.set("decision", of: row, to: row.options.first { $0.text.hasPrefix("Pays") }?.value)
             table.set("rest", of: row, to: "overpayment")
             try await table.confirm()

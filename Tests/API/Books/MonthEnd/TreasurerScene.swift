@@ -65,7 +65,7 @@ struct TreasurerScene {
     var lastIntent: String { sandbox.charges(at: now).last?.id ?? "" }
 
     var books: Books {
-        get throws { try Books(of: #require(OrganizationID(organization)), for: #require(UserID(tess.id)), services) }
+        get throws { try Books(of: require(OrganizationID(organization)), for: require(UserID(tess.id)), services) }
     }
 
     func breaches() async throws -> [String] { try await Verification(services.database).run().breaches.map(\.detail) }
@@ -79,7 +79,7 @@ struct TreasurerScene {
 
     func advance(to time: String) async throws {
         server.backend.advance(
-            by: try #require(Instant(rfc3339: time)).duration(since: server.backend.estimatedNow.instant)
+            by: try require(Instant(rfc3339: time)).duration(since: server.backend.estimatedNow.instant)
         )
         try await runJobs()
     }
@@ -197,7 +197,7 @@ struct TreasurerScene {
     func runPayoutSchedule(currency: String = "USD", isReconciled: Bool = true) throws -> SandboxPayout {
         let response = sandbox.perform(.payOutAutomatically(currency: currency, isReconciled: isReconciled), at: now)
         let payout: SandboxPayout? = if case .payout(let payout) = response { payout } else { nil }
-        return try #require(payout, "\(response)")
+        return try require(payout, "\(response)")
     }
 
     func reconcile() async throws {
@@ -211,7 +211,7 @@ struct TreasurerScene {
     func rows(_ query: String, _ columns: String...) async throws -> [String] {
         let text = try await String(decoding: get("/books.csv?" + query).bytes.dropFirst(3), as: UTF8.self)
         let lines = text.split(separator: "\r\n").map { $0.split(separator: ",", omittingEmptySubsequences: false) }
-        let indexes = try columns.map { try #require(lines[0].firstIndex(of: $0[...])) }
+        let indexes = try columns.map { try require(lines[0].firstIndex(of: $0[...])) }
         return lines.dropFirst().map { cells in indexes.map { cells[$0] }.filter { !$0.isEmpty }.joined(separator: " ")
         }
     }

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -7,7 +8,7 @@ import Testing
 /// Correct, Bounced and Refund.
 extension Clerk {
     func correct(_ index: Int, to new: Payment) async throws {
-        let old = try #require(entries[index]).payment
+        let old = try require(entries[index]).payment
         if new.order != old.order, old.bouncedOn != nil {
             // Only a payment that has not bounced can move to an order.
             var received = old
@@ -50,7 +51,7 @@ extension Clerk {
     }
 
     private func change(_ index: Int, _ verb: String, _ body: [String: Any]) async throws {
-        let id = try #require(entries[index]).id
+        let id = try require(entries[index]).id
         let changed = try await send(.post, "/offline-payments/\(id)/\(verb)", body)
         entries[index]?.id = changed["id"].plain
         // An undo follows a gift to another cause.

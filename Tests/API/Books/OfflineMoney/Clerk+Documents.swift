@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -102,7 +103,7 @@ extension Clerk {
     /// Reads the store, because the API takes a request for each document.
     private func register() async throws -> [Receipt] {
         let snapshot = try await world.server.platform.services.database.snapshot()
-        let prefix = ReceiptKeys.register(of: try #require(OrganizationID(world.organization)))
+        let prefix = ReceiptKeys.register(of: try require(OrganizationID(world.organization)))
         return try await snapshot.all(Receipt.self, under: prefix).collect().map(\.record)
     }
 

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APIBooks
@@ -10,8 +11,8 @@ import Testing
 /// Fills in the table of the page Bank. The service only tells the clerk which line and records a row stands for.
 extension Clerk {
     private var imports: GiftImports { world.server.platform.giftImports }
-    private var organization: OrganizationID { get throws { try #require(OrganizationID(world.organization)) } }
-    private var user: UserID { get throws { try #require(UserID(world.owner.id)) } }
+    private var organization: OrganizationID { get throws { try require(OrganizationID(world.organization)) } }
+    private var user: UserID { get throws { try require(UserID(world.owner.id)) } }
 
     /// One decision can make another possible, such as the bounce of a cheque in a new deposit.
     func decideRows(of table: inout BankTable, postponing: Bool) async throws {
@@ -54,7 +55,7 @@ extension Clerk {
     func reopenOutdatedLines(of table: inout BankTable) async throws {
         if table.outdated.isEmpty { return }
         for decision in try await imports.remainders(of: organization, for: user).outdated {
-            let (line, seen) = (try line(of: decision), try #require(decision.appearances.last))
+            let (line, seen) = (try line(of: decision), try require(decision.appearances.last))
             if statements.booked.contains(line) { throw Failure("line \(line) has lost what it has booked") }
             _ = try await imports.decide(
                 line: seen.line,

@@ -2,6 +2,7 @@ import Domain
 import Foundation
 import HTTPTypes
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -84,7 +85,7 @@ final class Clerk {
         dice = Dice(seed: seed)
         isBritish = seed.isMultiple(of: 2)
         layout = BankLayout.allCases[Int(seed / 2) % BankLayout.allCases.count]
-        firstDay = try #require(CalendarDate("2030-11-01"))
+        firstDay = try require(CalendarDate("2030-11-01"))
         firstOpenDay = firstDay
         charity = ModelCharity(today: firstDay.adding(days: 24))
     }

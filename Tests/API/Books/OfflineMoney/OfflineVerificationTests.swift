@@ -51,7 +51,7 @@ import Testing
     @Test func anOrderThatDisagreesWithItsPaymentsIsABreach() async throws {
         try await TreasurerScene.run { scene in
             let text = try await partlyPaidOrder(scene)
-            let id = try #require(ReservationID(text))
+            let id = try require(ReservationID(text))
             for voided: Int64 in [300, 0] {
                 _ = try await scene.services.database.transact { txn in
                     guard let old = try await txn.findReservation(id) else { return }

@@ -36,7 +36,7 @@ import Testing
             try await scene.post(order + "/refunds", "{}")
             let payments = try await scene.world.get(order + "/sale").json["offlinePayments"]
             for (index, expected) in [["cancelled 180000"], ["replaced 180000", "valid 0"]].enumerated() {
-                let id = try #require(payments[index]["id"].string)
+                let id = try require(payments[index]["id"].string)
                 try await scene.post(scene.event + "/offline-sales/\(id)/return", #"{"date": "2026-06-02"}"#)
                 try await expectEqual(scene.deductions(), expected)
             }
@@ -78,8 +78,8 @@ import Testing
             let disputes = scene.world.server.platform.disputes
             try await scene.buy(Self.table, PaymentScene.card, as: scene.user)
             try await scene.world.runJobs()
-            let charge = try #require(scene.sandbox.charges().last)
-            let dispute = try #require(scene.sandbox.dispute(charge.id, amount: 100_00))
+            let charge = try require(scene.sandbox.charges().last)
+            let dispute = try require(scene.sandbox.dispute(charge.id, amount: 100_00))
             try await disputes.heard(ofDispute: dispute)
             try await expectEqual(scene.deductions(), ["replaced 180000", "valid 170000"])
             if cancelsEvent {

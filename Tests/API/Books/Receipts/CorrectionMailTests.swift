@@ -34,8 +34,8 @@ import Testing
             try await scene.give(4_000, as: scene.confirmedUser())
             try await world.runJobs()
             let now = Int64(world.server.backend.estimatedNow.milliseconds)
-            let charge = try #require(scene.sandbox.charges(at: now).first)
-            let dispute = try #require(scene.sandbox.dispute(charge.id, amount: 1_500, at: now))
+            let charge = try require(scene.sandbox.charges(at: now).first)
+            let dispute = try require(scene.sandbox.dispute(charge.id, amount: 1_500, at: now))
             try await world.server.platform.disputes.heard(ofDispute: dispute)
             try await expectEqual(subjects(to: "berta", world).map { $0.hasSuffix("is corrected") }, [true])
         }

@@ -80,7 +80,7 @@ import Testing
             try await world.runJobs()
             try await world.create("/v1/imports/\(id)/confirm", "")
             try await expectEqual(world.register(), [])
-            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            let gift = try require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             try await expectEqual(world.get(world.uri + "/gifts/\(gift)/receipt").json["taxReceipt"], .bool(false))
             for (number, isStated) in [(1, false), (2, true)] {
                 let body = #"{"name": "B", "certifyImported": \#(isStated)}"#
@@ -180,7 +180,7 @@ import Testing
             text.expect(has: "2 × Dinner", "300.00", "120.00", "180.00", "you may deduct only", lacks: "no goods")
             expect(try await world.attachedTexts("tickets", to: "berta").contains(text))
 
-            let ticket = try #require(paid.json["tickets"].array?.first?["id"].string)
+            let ticket = try require(paid.json["tickets"].array?.first?["id"].string)
             try await world.create(uri + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
             try await expectEqual(world.register(), ["R-000001 replaced 30000", "R-000002 valid 15000"])
             try await expectEqual(
@@ -253,6 +253,6 @@ import Testing
         (202_100_000, "zwei Millionen einundzwanzigtausend Euro"),
     ])
     func anAmountIsSpelledInGerman(cents: Int, words: String) throws {
-        expectEqual(GermanNumerals.words(Money(Int64(cents), try #require(Currency("EUR")))), words)
+        expectEqual(GermanNumerals.words(Money(Int64(cents), try require(Currency("EUR")))), words)
     }
 }

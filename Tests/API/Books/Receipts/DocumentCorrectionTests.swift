@@ -52,7 +52,7 @@ import Testing
             for _ in 1...2 {
                 try await world.refundCheque(gift)
                 try await expectEqual(world.listedNumbers(), ["R-000002"])
-                printed.append(try #require(try await world.get(uri).json["items"][0]["replacement"].string))
+                printed.append(try require(try await world.get(uri).json["items"][0]["replacement"].string))
             }
             for (number, status) in zip(printed + ["x"], [409, 204, 422]) {
                 try await expectEqual(world.post(uri + "/R-2/done", #"{"lastPrinted": "\#(number)"}"#).status, status)
@@ -71,7 +71,7 @@ import Testing
             try await world.deliverYear()
             try await world.recordCheque(1_000)
             try await world.get(world.uri + "/contacts/\(grace)/statement?year=2025").pdfText.expect(has: "12.00")
-            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+            expectEmpty(try await world.mails("receipt-cancelled", to: "grace"))
             try await world.refundCheque(gift)
             let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
             try #require(mailed.count == 2)
@@ -100,7 +100,7 @@ import Testing
                 ("/correct", #"{"status": "received"}"#, "Number R-000003"),
             ] {
                 try await world.create(uri + step, body)
-                try #require(try await world.attachedTexts("receipt-cancelled", to: "grace").last).expect(has: text)
+                try require(try await world.attachedTexts("receipt-cancelled", to: "grace").last).expect(has: text)
             }
         }
     }
@@ -115,7 +115,7 @@ import Testing
             )
             try await world.refundCheque(gift)
             try await expectEqual(world.corrections(), ["Grace Hopper to-post"])
-            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+            expectEmpty(try await world.mails("receipt-cancelled", to: "grace"))
         }
     }
 
@@ -141,7 +141,7 @@ import Testing
         try await requireComparison(world.post(world.uri + "/donors/\(grace)/merge", other).status, <, 300)
         try await world.recordCheque(700, from: ben, mailed: true)
         try await world.runJobs()
-        return { try #require(try await world.post(world.uri + "/donors/\(grace)/separate", other).status < 300) }
+        return { try require(try await world.post(world.uri + "/donors/\(grace)/separate", other).status < 300) }
     }
 
     @Test func everyNoticeThatBouncesIsListedUntilItReachesANewAddress() async throws {
@@ -173,13 +173,13 @@ import Testing
                 #"{"promiserId": "\#(seat)", "name": "Acme Ltd", "sendReceipt": true, \#(PaymentScene.cheque)}"#
             try await scene.post(scene.event + "/commitment-payments", cheque)
             try await world.runJobs()
-            let gift = try #require(
+            let gift = try require(
                 try await world.get(world.uri + "/gifts?source=offline").json["items"][0]["id"].string
             )
             let uri = world.uri + "/offline-payments/\(gift)/correct"
             for amount in [40, 30] {
                 try await scene.post(uri, #"{"amount": \#(amount)00}"#)
-                try #require(try await world.attachedTexts("receipt-cancelled", to: "zelda").last)
+                try require(try await world.attachedTexts("receipt-cancelled", to: "zelda").last)
                     .expect(has: "Acme Ltd", "\(amount).00", lacks: "Cancelled on")
                 try await expectEqual(world.corrections(), [])
             }
@@ -224,7 +224,7 @@ import Testing
             let path = "/organizations/\(world.organization)/offline-payments/\(id)/correct"
             let effect = try await browser.send(browser.open(path).form(), ["postmarkedOn": "2025-12-29"])
             _ = try await browser.send(effect.form(), ["step": "confirm"])
-            try #require(try await world.attachedTexts("receipt-cancelled", to: "vera").last).expect(
+            try require(try await world.attachedTexts("receipt-cancelled", to: "vera").last).expect(
                 has: "29 December 2025"
             )
             let gift = try await scene.post("/v1" + path, #"{"eventId": "\#(scene.id)"}"#)
@@ -273,7 +273,7 @@ import Testing
                 try await scene.put(world.uri + "/receipt-settings", settings)
                 try await expectEqual(world.invoices("status"), ["valid", "replaced"])
             }
-            try #require(try await world.attachedTexts("invoice-cancelled", to: "berta").last).expect(has: "Sans TVA")
+            try require(try await world.attachedTexts("invoice-cancelled", to: "berta").last).expect(has: "Sans TVA")
         }
     }
 
@@ -293,13 +293,13 @@ import Testing
             let seats = #""payment": "transfer", "date": "2026-06-01", "email": "vera@example.org", "quantity": 2"#
             let order = try await scene.order(Self.table, seats)
             try await world.runJobs()
-            let ticket = try #require(try await world.get(order).json["tickets"][0]["id"].string)
+            let ticket = try require(try await world.get(order).json["tickets"][0]["id"].string)
             try await scene.post(order + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
             try await expectEqual(world.attachedTexts("receipt-cancelled", to: "vera").count, 1)
             try await expectEqual(world.attachedTexts("invoice-cancelled", to: "vera").count, 2)
             let payment = order.replacing("/v1/reservations", with: world.uri + "/offline-payments")
             try await scene.post(payment + "/refunds", #"{"amount": 240000, "date": "2026-06-02"}"#)
-            try #require(try await world.attachedTexts("receipt-cancelled", to: "vera").last)
+            try require(try await world.attachedTexts("receipt-cancelled", to: "vera").last)
                 .expect(has: "Deductible part 1,800.00", lacks: "Cancelled on")
         }
     }
@@ -392,14 +392,14 @@ import Testing
             try await world.upgrade()
             try await expectEqual(world.corrections(), ["Berta Benz outdated", "Berta Benz outdated"])
             try await expectEqual(world.post(world.uri + "/document-corrections/INV-1/done", "{}").status, 204)
-            let number = try #require(try await world.listedNumbers().first)
+            let number = try require(try await world.listedNumbers().first)
             try await expectEqual(world.post(world.uri + "/document-corrections/\(number)/done", "{}").status, 409)
             let browser = try await world.browser(world.owner)
             _ = try await browser.send(
                 browser.open("/organizations/\(world.organization)/document-corrections").form(),
                 [:]
             )
-            #expect(try await world.register().contains("\(number) cancelled 240000"))
+            expectContains(try await world.register(), "\(number) cancelled 240000")
             try await expectEqual(world.mails("receipt-cancelled", to: "vera").count, 2)
             try await expectEqual(world.corrections(), [])
         }
@@ -420,7 +420,7 @@ import Testing
             try await world.sendCorrections()
             try await expectEqual(world.corrections(), ["Grace Hopper to-post", "Otto Post to-post"])
             try await expectEqual(world.get(world.uri + "/receipts/R-3").json["name"].string, "Ben Birch")
-            #expect(try await world.mails("receipt-cancelled", to: "ben").isEmpty)
+            expectEmpty(try await world.mails("receipt-cancelled", to: "ben"))
         }
     }
 }
@@ -454,7 +454,7 @@ extension CharityWorld {
 
     fileprivate func corrections(_ members: [String] = ["name", "status"]) async throws -> [String] {
         try await runJobs(after: .seconds(1))
-        let items = try #require(try await get(uri + "/document-corrections").json["items"].array)
+        let items = try require(try await get(uri + "/document-corrections").json["items"].array)
         return items.map { item in members.compactMap { item[$0].string }.joined(separator: " ") }
     }
 
@@ -469,7 +469,7 @@ extension CharityWorld {
     /// Stores the documents as an earlier release would have.
     fileprivate func rewriteRegister(_ change: (inout Receipt) -> Void) async throws {
         try await runJobs()
-        let id = try #require(OrganizationID(organization))
+        let id = try require(OrganizationID(organization))
         _ = try await server.platform.services.database.transact { txn in
             for stored in try await txn.all(Receipt.self, under: ReceiptKeys.register(of: id)).collect() {
                 var receipt = stored.record
@@ -492,6 +492,6 @@ extension CharityWorld {
         try await Backfills(database, capabilities: Capabilities.all).complete()
         try await expectEqual(register(), documents)
         expectEqual(sentMails.count, mails)
-        #expect(try await Verification(database).run().breaches.isEmpty)
+        expectEmpty(try await Verification(database).run().breaches)
     }
 }

@@ -16,7 +16,7 @@ import Testing
         _ world: CharityWorld
     ) async throws {
         let visit = #"{"name": "\#(name)", "email": "shared@example.org"}"#
-        let token = try #require(
+        let token = try require(
             try await world.client.send(.post, "/v1/guests", body: visit).json["accessToken"].string
         )
         let headers: HTTPFields = [.authorization: "Bearer " + token, .idempotencyKey: "gift"]
@@ -30,8 +30,8 @@ import Testing
             try await Self.give(10_000, asGuest: "Bob Lee", "", world)
             try await expectEqual(world.mailStatements(), 2)
             let texts = try await world.attachedTexts("yearly-statement", to: "shared")
-            try #require(texts.first { $0.contains("Ann Lee") }).expect(has: "300.00", lacks: "100.00", "400.00")
-            try #require(texts.first { $0.contains("Bob Lee") }).expect(has: "100.00", lacks: "300.00", "400.00")
+            try require(texts.first { $0.contains("Ann Lee") }).expect(has: "300.00", lacks: "100.00", "400.00")
+            try require(texts.first { $0.contains("Bob Lee") }).expect(has: "100.00", lacks: "300.00", "400.00")
         }
     }
 
@@ -112,7 +112,7 @@ import Testing
             try await expectEqual(world.get("/v1/users/me/quotas").json["usedMails"].int, 1)
             try await expectEqual(world.register(), ["R-000001 valid 500", "R-000002 valid 500"])
             let texts = try await world.attachedTexts("yearly-statement", to: isGuessRight ? "shared" : "carl")
-            try #require(texts.first { $0.contains("77.00") }).expect(lacks: "5.00", "R-0")
+            try require(texts.first { $0.contains("77.00") }).expect(lacks: "5.00", "R-0")
         }
     }
 
@@ -137,7 +137,7 @@ import Testing
             try await world.create(world.uri + "/messages", #"{"audience": "donors", "subject": "A", "text": "B"}"#)
             try await world.runJobs(after: .seconds(2))
             let header = try await world.mails("message-to-donors", to: "grace").first?.value("List-Unsubscribe")
-            let path = try #require(header?.firstMatch(of: #/://[^/]+([^>]+)/#)?.1)
+            let path = try require(header?.firstMatch(of: #/://[^/]+([^>]+)/#)?.1)
             let form: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]
             try await expectComparison(
                 world.client.send(.post, String(path), form, body: "List-Unsubscribe=One-Click").status,

@@ -41,7 +41,7 @@ import Testing
     }
 
     private static func jobs(_ kind: String, _ world: CharityWorld) async throws -> [StoredJob] {
-        let wanted = try #require(await world.server.platform.work.workers.handlers.kinds.first { $0.name == kind })
+        let wanted = try require(await world.server.platform.work.workers.handlers.kinds.first { $0.name == kind })
         return try rows("jobs", world).map { try StoredJob($0.key, $0.entry) }
             .filter { $0.place.kind == wanted.rawValue }
     }
@@ -62,7 +62,7 @@ import Testing
     }
 
     private static func expectNumbers(_ count: Int, _ world: CharityWorld) async throws {
-        let receipts = try #require(try await world.get(world.uri + "/receipts?limit=100").json["items"].array)
+        let receipts = try require(try await world.get(world.uri + "/receipts?limit=100").json["items"].array)
         let numbers = receipts.compactMap { Int($0["number"].string?.dropFirst(2) ?? "") }
         expectEqual(numbers.sorted(), Array(1...count))
     }
@@ -111,7 +111,7 @@ import Testing
             let counts = try await Self.runJobs(world)
             expectEqual(counts.failed, 0)
             expectEqual(Self.rows("donor-records", world).count, 80)
-            #expect(Set(Self.rows("receipt-register", world).map(\.entry.version)).count > 1)
+            expectComparison(Set(Self.rows("receipt-register", world).map(\.entry.version)).count, >, 1)
             try await Self.expectNumbers(80, world)
         }
     }
@@ -119,7 +119,7 @@ import Testing
     @Test func anUnreadableGiftDoesNotStopTheOthersOfItsBatch() async throws {
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<5, world)
-            let broken = try #require(Self.rows("donations", world).first)
+            let broken = try require(Self.rows("donations", world).first)
             world.server.backend.damage(broken.key, .bytes([0xFF]))
             try await expectEqual(Self.runJobs(world).failed, 1)
             expectEqual(Self.receiptMails(world), 4)
@@ -140,7 +140,7 @@ import Testing
                 if hasCrashed {
                     await worker.giveUp(job, Jobs.endedNodes)
                 } else {
-                    try #require(await worker.postpone(job, "injected", platform.services.now))
+                    try require(await worker.postpone(job, "injected", platform.services.now))
                 }
                 world.server.backend.advance(by: .seconds(1))
             }
@@ -186,7 +186,7 @@ import Testing
             try await Self.give(0..<4, world)
             for kind in ["donation-settled", "gifts-received"] {
                 let batch = try await Self.jobs(kind, world)
-                await Self.commit([try #require(batch.last)], world)
+                await Self.commit([try require(batch.last)], world)
                 await Self.commit(batch, world)
                 expect(try await Self.jobs(kind, world).isEmpty)
             }

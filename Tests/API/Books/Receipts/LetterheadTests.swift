@@ -30,11 +30,11 @@ import Testing
                 let text = try file.pdfText
                 check(text)
                 text.expect(has: "River Homes Trust", "Charity 112233", lacks: "Gala", "(at ")
-                #expect(String(decoding: file.bytes, as: UTF8.self).contains("/Subtype /Image"), "\(uri)")
+                expectContains(String(decoding: file.bytes, as: UTF8.self), "/Subtype /Image", "\(uri)")
             }
             for mail in world.sentMails { check(mail.firstText) }
             for user in [berta, carl, world.owner] {
-                for item in try #require(try await world.get("/v1/notifications", as: user).json["items"].array) {
+                for item in try require(try await world.get("/v1/notifications", as: user).json["items"].array) {
                     check("\(item["title"].string ?? "") \(item["text"].string ?? "")")
                 }
             }
@@ -42,7 +42,7 @@ import Testing
                 "donation-receipt", "refund", "offline-gift-receipt", "yearly-statement", "tickets",
                 "ticket-transferred", "meeting-invited", "report-ready",
             ] {
-                let mail = try #require(world.sentMails.first { $0.value("Gala-Notice") == kind }, "\(kind)")
+                let mail = try require(world.sentMails.first { $0.value("Gala-Notice") == kind }, "\(kind)")
                 expectEqual(mail.value("From"), "River Homes via Gala <gala@localhost>", "\(kind)")
                 expectEqual(mail.value("Reply-To"), "<help@river.example>", "\(kind)")
                 String(decoding: mail.body, as: UTF8.self).replacing("=\r\n", with: "")
@@ -56,12 +56,12 @@ import Testing
             try await world.edit("/v1/events/\(world.event)", #"{"thankYou": "You keep a family dry."}"#)
             let berta = try await world.client.user("berta")
             try await world.refund(200, ofDonation: world.give(500, as: berta))
-            let once = try #require(try await world.mails("donation-receipt", to: "berta").first).firstText
+            let once = try require(try await world.mails("donation-receipt", to: "berta").first).firstText
             once.expect(has: "Hello Name of berta,", "You keep a family dry.", "(America/New_York)", lacks: "repeats")
-            try #require(try await world.mails("refund", to: "berta").first).firstText.expect(has: "Roofs")
+            try require(try await world.mails("refund", to: "berta").first).firstText.expect(has: "Roofs")
 
             try await world.create("/v1/recurring-gifts", world.cardGift(600, #", "interval": "monthly""#), as: berta)
-            let monthly = try #require(try await world.mails("donation-receipt", to: "berta").last).firstText
+            let monthly = try require(try await world.mails("donation-receipt", to: "berta").last).firstText
             monthly.expect(has: "This gift repeats every month.", "/me/recurring")
         }
     }
@@ -69,7 +69,7 @@ import Testing
     @Test func aCharitysSiteSendsEverythingInItsName() async throws {
         try await CharityWorld.runWithRegister { world in
             let setting = "/v1/config/site.organization"
-            let version = try #require(try await world.client.send(.get, setting).headers[.eTag])
+            let version = try require(try await world.client.send(.get, setting).headers[.eTag])
             let body = #"{"value": "\#(world.organization)"}"#
             try await requireComparison(
                 world.client.send(.put, setting, [.ifMatch: version], body: body).status,
@@ -79,7 +79,7 @@ import Testing
             let berta = try await world.client.user("berta")
             try await world.create("/v1/donations", world.cardGift(500), as: berta)
             for kind in ["welcome", "donation-receipt"] {
-                let mail = try #require(try await world.mails(kind, to: "berta").first)
+                let mail = try require(try await world.mails(kind, to: "berta").first)
                 expectEqual(mail.value("From"), "River Homes <gala@localhost>")
                 mail.firstText.expect(has: "Charity 112233", lacks: "Gala")
             }
@@ -92,7 +92,7 @@ import Testing
         try await CharityWorld.run { world in
             let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
             try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
-            let mail = try #require(try await world.mails("manager-added", to: "amelie").first).firstText
+            let mail = try require(try await world.mails("manager-added", to: "amelie").first).firstText
             mail.expect(has: "Name of amelie made an invited person a manager", "/team", lacks: "berta")
             let event = #"{"name": "Wells", "currency": "USD", "organizationId": "\#(world.organization)"}"#
             try await world.create("/v1/events", event, as: berta)
@@ -110,7 +110,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let version = try await world.setLogo(Self.red)
             let (platform, berta) = (world.server.platform, try await world.client.user("berta"))
-            let png = try #require(try await platform.services.database.snapshot().logo(version))
+            let png = try require(try await platform.services.database.snapshot().logo(version))
             let gift = try await world.create(
                 "/v1/donations",
                 world.cardGift(500, #", "inHonorOf": "Gran""#),
@@ -124,7 +124,7 @@ import Testing
             // What a node without the cached logo reads.
             try await expectEqual(platform.services.database.snapshot().logo(version), png)
             let page = try await world.browser(berta).open("/me/gifts/\(gift)/receipt")
-            #expect(page.html.contains("v=\(version.number)"))
+            expectContains(page.html, "v=\(version.number)")
             for text in [page.text, try original.pdfText] {
                 text.expect(has: "River Homes Trust", "1 Quay", "Charity 112233", "R-000001", "In honour of Gran")
             }
@@ -138,7 +138,7 @@ import Testing
             for picture in [Self.red, Self.red, Self.blue] {
                 let id = try await world.setLogo(picture).organization
                 let letterhead = Letterhead(try await platform.services.database.snapshot().identity(of: id))
-                logos.append(try #require(try await platform.letterheads.printable(letterhead).logo))
+                logos.append(try require(try await platform.letterheads.printable(letterhead).logo))
             }
             #expect(logos[0] === logos[1] && logos[1] !== logos[2])
         }
@@ -147,11 +147,11 @@ import Testing
 
 extension CharityWorld {
     @discardableResult fileprivate func setLogo(_ base64: String) async throws -> LogoVersion {
-        let id = try #require(OrganizationID(organization))
-        let actor = Actor(user: try #require(UserID(owner.id)), roles: .donor)
+        let id = try require(OrganizationID(organization))
+        let actor = Actor(user: try require(UserID(owner.id)), roles: .donor)
         let profiles = server.platform.profiles
         try await profiles.setLogo(Data(base64Encoded: base64).map { Array($0) }, of: id, actor)
-        return try #require(Letterhead(try await profiles.details(of: id).identity).logo)
+        return try require(Letterhead(try await profiles.details(of: id).identity).logo)
     }
 
     /// Returns the address of each kind of document, with a user who may read it. Invoices have their own test.
@@ -166,7 +166,7 @@ extension CharityWorld {
         try await edit("/v1/events/\(event)", #"{"startsAt": "2090-01-02T18:00:00Z"}"#)
         let type = try await create("/v1/events/\(event)/ticket-types", #"{"name": "Guest", "price": 0}"#)
         let order = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 2}]}"#
-        let tickets = try #require(try await post("/v1/reservations", order, as: berta).json["tickets"].array)
+        let tickets = try require(try await post("/v1/reservations", order, as: berta).json["tickets"].array)
         let paths = tickets.map { "/v1/tickets/\($0["id"].string ?? "")" }
         try await create(paths[0] + "/transfer", #"{"username": "amelie"}"#, as: berta)
 

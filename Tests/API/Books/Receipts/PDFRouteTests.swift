@@ -16,7 +16,7 @@ import Testing
 @Suite struct PDFRouteTests {
     private static func id(_ answer: APIResponse) throws -> String {
         expectEqual(answer.status, 201, "\(answer.text)")
-        return try #require(answer.json["id"].string)
+        return try require(answer.json["id"].string)
     }
 
     private static func has(_ answer: APIResponse, _ text: String) -> Bool {
@@ -102,7 +102,7 @@ import Testing
             )
             let places = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
             let reserved = try await post("/v1/reservations", as: guest, places)
-            let ticket = try #require(reserved.json["tickets"].array?.first?["id"].string)
+            let ticket = try require(reserved.json["tickets"].array?.first?["id"].string)
             let uri = "/v1/tickets/\(ticket)/paper"
 
             let paper = try await client.send(.get, uri, as: guest)
@@ -128,8 +128,8 @@ import Testing
                 """
             let donation = try Self.id(try await scene.post("/v1/donations", gift))
             if isChargeback {
-                let intent = try #require(scene.world.charges(at: scene.now).first).id
-                let dispute = try #require(scene.world.dispute(intent, amount: 2_000, at: scene.now))
+                let intent = try require(scene.world.charges(at: scene.now).first).id
+                let dispute = try require(scene.world.dispute(intent, amount: 2_000, at: scene.now))
                 try await platform.disputes.heard(ofDispute: dispute)
             } else {
                 let (path, body) = ("/v1/donations/\(donation)/refunds", #"{"allocations": [\#(first)]}"#)
@@ -140,7 +140,7 @@ import Testing
                 donations: platform.donations,
                 tickets: platform.tickets.holders
             )
-            let year = try await contents.year(nil, of: try #require(UserID(scene.payer.id)))
+            let year = try await contents.year(nil, of: try require(UserID(scene.payer.id)))
             let entries = try await GiftStatement(year, platform).entries
             expectEqual(entries.map(\.share.amount.minorUnits), [3_000, 1_000])
             #expect(entries.map(\.returned.minorUnits) == (isChargeback ? [1_500, 500] : [3_000, 0]))

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -180,7 +181,7 @@ struct PaymentScene: Sendable {
                 """
             let visitor = #"{"name": "Berta Benz", "email": "guest@example.org"}"#
             let visit = try await world.client.send(.post, "/v1/guests", body: visitor)
-            let token = try #require(visit.json["accessToken"].string, "\(visit.text)")
+            let token = try require(visit.json["accessToken"].string, "\(visit.text)")
             var scene = PaymentScene(
                 world: world,
                 sandbox: sandbox,
@@ -214,7 +215,7 @@ struct PaymentScene: Sendable {
         for _ in 0..<2 { try await world.runJobs(after: .seconds(6)) }
         let listed = try await world.get(world.uri + "/receipts").json["items"].array?
             .first { $0["totals"].array?.first?["amount"].int == amount }
-        return try await world.get(world.uri + "/receipts/" + #require(listed?["number"].string, "\(amount)")).json
+        return try await world.get(world.uri + "/receipts/" + require(listed?["number"].string, "\(amount)")).json
     }
 
     // MARK: Members
@@ -251,8 +252,8 @@ struct PaymentScene: Sendable {
     // MARK: Steps
 
     func payOnPage(_ begun: ReadJSON) async throws {
-        let url = try #require(begun["nextAction"]["url"].string)
-        try #require(sandbox.pay(session: url, at: Int64(now.milliseconds)))
+        let url = try require(begun["nextAction"]["url"].string)
+        try require(sandbox.pay(session: url, at: Int64(now.milliseconds)))
         try await world.runJobs(after: .seconds(600))
     }
 
@@ -293,7 +294,7 @@ struct PaymentScene: Sendable {
     /// Returns the promiser's id.
     func promise(_ payment: PaymentPath.Payment) async throws -> String {
         try await post(event + "/commitments", #"{"paddle": 101, "amount": \#(payment.amount)}"#)
-        return try #require(try await world.get(event + "/promisers").json["promisers"].array?.first?["id"].string)
+        return try require(try await world.get(event + "/promisers").json["promisers"].array?.first?["id"].string)
     }
 
     /// A bank's file has no tax terms, so staff set them afterwards.
@@ -308,7 +309,7 @@ struct PaymentScene: Sendable {
         try await post(uri + "/confirm", "")
         try await world.runJobs()
         let gifts = try await world.get(world.uri + "/gifts?source=offline").json["items"].array
-        let gift = try #require(gifts?.first { $0["amount"].int == payment.amount }?["id"].string)
+        let gift = try require(gifts?.first { $0["amount"].int == payment.amount }?["id"].string)
         try await put(world.uri + "/offline-gifts/\(gift)/tax-terms", "{\(terms(payment).dropFirst())}")
     }
 }

@@ -29,7 +29,7 @@ import Testing
         let body = #"{"name": "Roofs", "currency": "EUR", "organizationId": "\#(owner.id)"}"#
         let event = try await post("/v1/events", body, as: owner, client)
         expectEqual(event["organizationId"].string, owner.id)
-        return try #require(event["id"].string)
+        return try require(event["id"].string)
     }
 
     @Test(arguments: ["amelie", "berta"])
@@ -43,7 +43,7 @@ import Testing
             let shares = #""allocations": [{"eventId": "\#(event)", "amount": 500}]"#
             let gift = #"{\#(shares), "currency": "EUR", "source": {"type": "wallet"}}"#
             let made = try await Self.post("/v1/donations", gift, as: donor, client)
-            let donation = try #require(made["id"].string)
+            let donation = try require(made["id"].string)
 
             try await expectEqual(client.send(.get, "/v1/donations/\(donation)/receipt", as: donor).status, 200)
             try await expectEqual(client.send(.get, "/v1/users/me/donations/statement", as: donor).status, 200)
@@ -53,8 +53,8 @@ import Testing
             _ = try await browser.send(signIn, ["username": donor.username, "password": donor.password])
             let page = try await browser.open("/me/gifts/\(donation)/receipt")
             expectEqual(page.status, 200)
-            #expect(page.text.contains("Roofs"))
-            #expect(!page.text.contains("Roofs Name of amelie"))
+            expectContains(page.text, "Roofs")
+            expectNotContains(page.text, "Roofs Name of amelie")
             let document = try await browser.open("/me/gifts/\(donation)/receipt.pdf")
             expectEqual(document.status, 200)
             #expect(document.html.hasPrefix("%PDF-"))
@@ -67,10 +67,10 @@ import Testing
             let event = try await Self.event(of: owner, client)
             let free = #"{"name": "Guest", "price": 0}"#
             let made = try await Self.post("/v1/events/\(event)/ticket-types", free, as: owner, client)
-            let type = try #require(made["id"].string)
+            let type = try require(made["id"].string)
             let places = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
             let reserved = try await Self.post("/v1/reservations", places, as: guest, client)
-            let ticket = try #require(reserved["tickets"].array?.first?["id"].string)
+            let ticket = try require(reserved["tickets"].array?.first?["id"].string)
             try await expectEqual(client.send(.get, "/v1/tickets/\(ticket)/paper", as: guest).status, 200)
         }
     }
@@ -80,7 +80,7 @@ import Testing
             let (owner, other) = (try await client.user("amelie"), try await client.user("berta"))
             let uri = "/v1/organizations/\(owner.id)/members"
             let listed = try await client.send(.get, uri, as: owner)
-            let members = try #require(listed.json["items"].array, "\(listed.text)")
+            let members = try require(listed.json["items"].array, "\(listed.text)")
             expectEqual(members.map { $0["userId"].string }, [owner.id])
             expectEqual(members.map { $0["role"].string }, ["owner"])
             try await expectEqual(client.send(.get, uri, as: other).status, 404)

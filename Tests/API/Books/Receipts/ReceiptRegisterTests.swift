@@ -67,7 +67,7 @@ import Testing
             let berta = try await world.client.user("berta")
             let donation = try await world.give(500, as: berta, anonymous: true)
             try await world.runJobs()
-            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            let gift = try require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             try await world.browser(berta).open("/me/gifts/\(donation)/receipt").text.expect(has: "Transaction", gift)
         }
     }
@@ -136,10 +136,10 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let donation = try await world.give(1_000, as: world.client.user("berta"))
             let (database, id) = (
-                world.server.platform.services.database, try #require(OrganizationID(world.organization))
+                world.server.platform.services.database, try require(OrganizationID(world.organization))
             )
-            let (snapshot, donationID) = (try await database.snapshot(), try #require(DonationID(donation)))
-            let stored = try #require(try await snapshot.donation(donationID))
+            let (snapshot, donationID) = (try await database.snapshot(), try require(DonationID(donation)))
+            let stored = try require(try await snapshot.donation(donationID))
             let drafts = try await ReceiptDrafter(of: id, snapshot).drafts(of: [stored])
             let late = try await RegisterUpdate([RegisterTarget(drafts[0])], of: id, snapshot)
             try await world.refund(300, ofDonation: donation)
@@ -196,7 +196,7 @@ import Testing
             try await world.put("/profile", #"{"legalName": "Marina"}"#)
             try await expectEqual(world.get(uri, as: carl).bytes, original)
 
-            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            let gift = try require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             for path in ["/gifts/\(gift)/receipt", "/receipts/\(gift)", "/receipts/\(donation)"] {
                 try await expectEqual(world.get(world.uri + path).status, 404)
             }
@@ -229,7 +229,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await world.give(500, as: world.client.user("berta"))
             try await world.runJobs()
-            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            let gift = try require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
             try await expectComparison(
                 world.post(world.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#).status,
@@ -256,8 +256,8 @@ import Testing
             let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
             try await world.create(uri + "/payment", #"{"source": {"type": "card", "token": "tok_ok"}}"#, as: berta)
             try await world.runJobs()
-            let charge = try #require(sandbox.charges().first)
-            let dispute = try #require(sandbox.dispute(charge.id))
+            let charge = try require(sandbox.charges().first)
+            let dispute = try require(sandbox.dispute(charge.id))
             try await world.server.platform.disputes.heard(ofDispute: dispute)
             try await expectEqual(world.register().last, "R-000002 valid 0")
             sandbox.win(dispute: dispute)
@@ -311,10 +311,10 @@ import Testing
             for amount in [100, 200] { try await world.recordCheque(amount) }
             try await world.runJobs()
             let (database, id) = (
-                world.server.platform.services.database, try #require(OrganizationID(world.organization))
+                world.server.platform.services.database, try require(OrganizationID(world.organization))
             )
             for position: UInt64 in [1, 2] {
-                let receipt = try #require(try await database.snapshot().receipt(.serial(position), of: id))
+                let receipt = try require(try await database.snapshot().receipt(.serial(position), of: id))
                 _ = try await database.transact { try await $0.remove(receipt) }
                 try await expectEqual(Verification(database).run().breaches.map(\.rule), ["receipt-register"])
                 _ = try await database.transact { try await $0.insert(receipt) }
@@ -328,8 +328,8 @@ import Testing
             try await world.recordCheque(100)
             try await world.runJobs()
             let database = world.server.platform.services.database
-            let id = try #require(OrganizationID(world.organization))
-            let first = try #require(try await database.snapshot().receipt(.serial(1), of: id))
+            let id = try require(OrganizationID(world.organization))
+            let first = try require(try await database.snapshot().receipt(.serial(1), of: id))
             var second = first
             second.number = .id(first.subject)
             _ = try await database.transact { try await $0.insert(second) }

@@ -21,7 +21,7 @@ import Testing
 
     @Test(arguments: CountryProfile.allCases.map(\.name))
     func everyWayToPayPutsItsTaxFactsOnTheReceipt(country: String) async throws {
-        let certified = try #require(Self.certified[country], "The profile needs a row in `certified`.")
+        let certified = try require(Self.certified[country], "The profile needs a row in `certified`.")
         try await PaymentScene.run(in: country) { scene in
             var amount = 1_000
             for path in PaymentPath.all {
@@ -30,12 +30,12 @@ import Testing
                     let payment = PaymentPath.Payment(claim: claim, amount: amount)
                     try await path.pay(scene, payment)
                     let receipt = try await scene.receipt(for: amount)
-                    let line = try #require(receipt["gifts"].array?.first)
+                    let line = try require(receipt["gifts"].array?.first)
                     let row: Comment = "\(path.name), \(claim): \(receipt)"
                     expectEqual(receipt["kind"].string, path.kind.name, row)
                     expectEqual(receipt["status"].string, "valid", row)
                     let name = receipt["name"].string?.lowercased() ?? ""
-                    #expect(name.contains(claim == .company ? "benz tools" : "berta"), row)
+                    expectContains(name, claim == .company ? "benz tools" : "berta", row)
                     expectEqual(receipt["address"].string?.hasPrefix(payment.street), true, row)
                     #expect(
                         line["date"].string == (path.isOffline ? PaymentScene.chequeDay : "\(scene.today)"),
@@ -46,7 +46,7 @@ import Testing
                     expectEqual(receipt["taxReceipt"], .bool(isCertified), row)
                     guard claim == .giftAid else { continue }
                     let gifts = try await scene.world.get(scene.world.uri + "/gifts.csv").columns("Amount", "Gift Aid")
-                    #expect(gifts.contains(["\(amount / 100).00", "yes"]), row)
+                    expectContains(gifts, ["\(amount / 100).00", "yes"], row)
                 }
             }
         }
@@ -92,7 +92,7 @@ import Testing
             ]
             world.server.backend.advance(by: .seconds(secondsToPay))
             for payment in begun {
-                let url = try #require(payment["nextAction"]["url"].string)
+                let url = try require(payment["nextAction"]["url"].string)
                 #expect(scene.sandbox.pay(session: url, at: Int64(scene.now.milliseconds)))
             }
             try await world.runJobs(after: .seconds(600))
@@ -163,7 +163,7 @@ import Testing
             refused.text.expect(has: "full UK postcode")
             _ = try await browser.send(refused.form(), ["postalCode": "BA1 1AA"])
             try await expectEqual(scene.receipt(for: 2_000)["name"].string, "Berta Benz")
-            let mail = try #require(try await scene.world.mails("donation-receipt", to: "berta").last)
+            let mail = try require(try await scene.world.mails("donation-receipt", to: "berta").last)
             mail.firstText.expect(has: "Your Gift Aid declaration covers this gift")
         }
     }

@@ -38,7 +38,7 @@ import Testing
             try await expectEqual(world.lacking(), ["Grace Hopper: outdated"])
             try await expectEqual(world.yearEnd("issue"), ["donors": 3, "mailed": 1])
             try await expectEqual(world.mails("yearly-statement", to: "berta").count, 1)
-            #expect(try await world.mails("receipt-cancelled", to: "grace").isEmpty)
+            expectEmpty(try await world.mails("receipt-cancelled", to: "grace"))
             try await world.attachedTexts("yearly-statement", to: "grace").joined().expect(has: "Replaces", "2.50")
         }
     }
@@ -59,7 +59,7 @@ import Testing
             try await expectEqual(world.yearEnd("issue"), ["donors": 2, "mailed": 1, "letters": 1])
             let mailed = try await world.attachedTexts("yearly-statement", to: "berta").joined()
             expectEqual(mailed.ranges(of: "Official receipt for income tax").count, 2)
-            #expect(try await world.mails("receipt-cancelled", to: "berta").isEmpty)
+            expectEmpty(try await world.mails("receipt-cancelled", to: "berta"))
             try await expectEqual(world.register("donation").count { $0.contains("valid") }, 2)
             try await expectEqual(world.yearEnd("issue"), ["donors": 2, "letters": 1])
         }
@@ -150,7 +150,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let carl = try await world.client.user("carl")
             try await world.give(7_700, as: carl, anonymous: true)
-            let gift = try #require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
+            let gift = try require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
             try await world.advance(to: "2026-01-10T12:00:00Z")
             for expected in [1, 1, 2] {
                 if expected == 2 { try await world.create("/v1/transactions/\(gift)/refunds", #"{"amount": 700}"#) }
@@ -177,7 +177,7 @@ import Testing
             try await world.advance(to: "2026-01-10T12:00:00Z")
             try await world.refund(300, ofDonation: donation)
             _ = try await world.yearEnd("check")
-            let totals = try #require(
+            let totals = try require(
                 try await world.get(world.uri + "/year-end?year=2025").json["totals"].array?.first
             )
             let names = ["stated", "returned", "unnamed", "history", "bookedInOtherYears", "booked"]
@@ -246,7 +246,7 @@ import Testing
                     {"eventId": "\(event)", "amount": 100, "date": "\(day)", "method": "cheque", \
                     "donor": \(CharityWorld.grace)}
                     """
-                donor = try #require(try await world.post(world.uri + "/offline-gifts", gift).json["contactId"].string)
+                donor = try require(try await world.post(world.uri + "/offline-gifts", gift).json["contactId"].string)
             }
             try await world.create(
                 world.uri + "/gift-aid/declarations",

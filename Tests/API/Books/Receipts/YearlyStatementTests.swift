@@ -61,13 +61,13 @@ import Testing
                 let mails = try await world.mails("yearly-statement", to: name)
                 expectEqual(mails.count, totals.count, "\(name)")
                 for (mail, total) in zip(mails, totals) {
-                    #expect(mail.firstText.contains(total), "\(name)")
+                    expectContains(mail.firstText, total, "\(name)")
                     expectEqual(mail.attachedFiles.map(\.isPDF), [true], "\(name)")
                 }
             }
             expect(try await world.get("/v1/users/me/export", as: carl).text.contains("yearly-statement"))
             expect(try await !world.client.send(.get, "/v1/users/\(carl.id)/export").text.contains("yearly-statement"))
-            let mailing = try #require(try await world.get(uri).json["items"].array?.first)
+            let mailing = try require(try await world.get(uri).json["items"].array?.first)
             expectEqual(mailing["status"].string, "finished")
             expectEqual(mailing["sent"].int, 2)
         }

@@ -67,7 +67,7 @@ extension APIResponse {
             default: cells[cells.count - 1].append(character)
             }
         }
-        let indexes = try names.map { try #require(rows.first?.firstIndex(of: $0), "\(text)") }
+        let indexes = try names.map { try require(rows.first?.firstIndex(of: $0), "\(text)") }
         return rows.dropFirst().map { row in indexes.map { row[$0] } }
     }
 }

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -91,7 +92,7 @@ extension CharityYear {
     ) throws {
         let text = try file.pdfText
         let numbers = text.filter { $0 != "," }.split { !$0.isNumber && $0 != "." }
-        #expect(numbers.contains(cents.dollars[...]), "\(text)", sourceLocation: sourceLocation)
+        expectContains(numbers, cents.dollars[...], "\(text)", sourceLocation: sourceLocation)
     }
 
     private func byYear(_ gifts: [YearModel.Item]) -> [(key: Substring, value: [YearModel.Item])] {

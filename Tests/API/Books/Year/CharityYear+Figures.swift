@@ -168,7 +168,7 @@ extension CharityYear {
         return try await send(.get, "/v1/reports/\(scene.create("/v1/reports", body))/file")
     }
 
-    private func cents(_ decimal: String) throws -> Int { try #require(Int(decimal.filter { $0 != "." })) }
+    private func cents(_ decimal: String) throws -> Int { try require(Int(decimal.filter { $0 != "." })) }
 
     // MARK: Books
 

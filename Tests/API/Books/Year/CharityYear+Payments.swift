@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -105,7 +106,7 @@ extension CharityYear {
     func dispute() async throws -> Bool {
         guard let (intent, parts) = pickCharge() else { return false }
         charges.removeAll { $0.intent == intent }
-        disputes.append((try #require(scene.sandbox.dispute(intent, at: scene.now)), parts))
+        disputes.append((try require(scene.sandbox.dispute(intent, at: scene.now)), parts))
         try await scene.reconcile()
         model.deduct(sum(\.net, of: parts), as: "chargebacks", from: parts, by: \.net, on: today)
         model.deduct(Self.disputeFee, as: "fees", from: parts, by: \.gross, on: today)
@@ -132,7 +133,7 @@ extension CharityYear {
 
     private func recordCharge(_ parts: [Int]) throws {
         let total = sum(\.gross, of: parts)
-        let charge = try #require(scene.sandbox.charges(at: scene.now).last { $0.amount == total })
+        let charge = try require(scene.sandbox.charges(at: scene.now).last { $0.amount == total })
         charges.append((charge.id, parts))
         model.deduct(total / 100, as: "fees", from: parts, by: \.gross, on: today)
     }
@@ -163,7 +164,7 @@ extension CharityYear {
         if let account = people[person].account { return account }
         let body = #"{"name": "\#(people[person].ownName)", "email": "lee@example.org"}"#
         let visit = try await scene.client.send(.post, "/v1/guests", [.authorization: ""], body: body)
-        let token = try #require(visit.json["accessToken"].string, "\(visit.text)")
+        let token = try require(visit.json["accessToken"].string, "\(visit.text)")
         return TestUser(id: "", username: "", password: "", accessToken: token, refreshToken: "")
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import Raft
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -59,7 +60,7 @@ final class CharityYear {
     init(_ scene: TreasurerScene, seed: UInt64) async throws {
         self.scene = scene
         random = SeededGenerator(seed: seed)
-        firstMonth = try #require(CalendarDate("2031-03-01"))
+        firstMonth = try require(CalendarDate("2031-03-01"))
         day = firstMonth.adding(days: 9)
         causes = [(scene.event, "Roofs"), (try await scene.cause("Wells"), "Wells")]
         people = [
@@ -162,7 +163,7 @@ final class CharityYear {
             ids.append(id)
         } else {
             let listed = try await scene.items("/gifts?from=\(item.date)&to=\(item.date)")
-            let gift = try #require(listed.first { $0["amount"].int == item.gross }, "\(item) is not listed")
+            let gift = try require(listed.first { $0["amount"].int == item.gross }, "\(item) is not listed")
             ids.append(gift["id"].plain)
             if let donor = item.donor, people[donor].id == nil { people[donor].id = gift["donor"]["id"].string }
         }

@@ -52,7 +52,7 @@ import Testing
                 )
                 let table = RouteTable()
                 Pages.add(to: table.root, services, dispatcher)
-                let id = try #require(EventID(world.event))
+                let id = try require(EventID(world.event))
                 try await Application(responder: RouteResponder(table)).test(.router) { client in
                     let crowd = Crowd(world: world, client: client, states: states, id: id, clock: clock)
                     try await crowd.pass(.zero)
@@ -105,8 +105,9 @@ import Testing
         try await Crowd.run { crowd in
             try await crowd.world.give(700, as: crowd.world.owner)
             let first = try await crowd.open("?utm_source=secret")
-            #expect(first.text.contains("0 gifts") && !first.html.contains("secret"))
-            let state = try #require(crowd.states.shared(crowd.id))
+            expectContains(first.text, "0 gifts")
+            expectNotContains(first.html, "secret")
+            let state = try require(crowd.states.shared(crowd.id))
             expectEqual(crowd.states.rendering(of: state, for: .init(kind: .anonymous))?.isFirst, false)
             let headers: HTTPFields = [.cookie: "_ga=1; consent=yes"]
             let other = try await crowd.client.executeRequest(
@@ -149,11 +150,11 @@ import Testing
                 let fields = try page.form().fields
                 try expectEqual(fields["token"], page.form("/sign-out").fields["token"])
                 expectNil(fields["guest"])
-                #expect(attempts.insert(fields["attempt"] ?? "").inserted)
+                expect(attempts.insert(fields["attempt"] ?? "").inserted)
                 #expect(page.text.contains("$43.21") == (user.id == users[1].id))
                 expectEqual(users.filter { page.text.lowercased().contains($0.username) }.map(\.id), [user.id])
             }
-            let state = try #require(crowd.states.shared(crowd.id))
+            let state = try require(crowd.states.shared(crowd.id))
             expectEqual(crowd.states.rendering(of: state, for: .init(kind: .signedIn))?.isFirst, false)
         }
     }
@@ -234,10 +235,11 @@ import Testing
             try await crowd.give(as: donor, choosing: "anonymous")
             crowd.advance(by: CauseStates.maxAge)
             expect(try await crowd.browser(donor).open(crowd.path).text.contains("1 gift"))
-            let state = try #require(crowd.states.shared(crowd.id))
+            let state = try require(crowd.states.shared(crowd.id))
             let other = try await crowd.browser(crowd.world.client.user("carla"))
             for page in [try await crowd.open(), try await other.open(crowd.path)] {
-                #expect(page.text.contains("1 gift") && !page.html.lowercased().contains("berta"))
+                expectContains(page.text, "1 gift")
+                expectNotContains(page.html.lowercased(), "berta")
             }
             #expect(crowd.states.shared(crowd.id) === state)
         }

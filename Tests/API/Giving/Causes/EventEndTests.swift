@@ -55,11 +55,11 @@ import Testing
 
             site.server.advance(seconds: 8 * 86_400)
             try await site.runJobs()
-            let (id, donor) = (try #require(RecurringGiftID(recurring)), try #require(UserID(site.dora.id)))
+            let (id, donor) = (try require(RecurringGiftID(recurring)), try require(UserID(site.dora.id)))
             let stopped = try await platform.registry[RecurringGifts.self].gift(id, for: donor).record
             expectEqual(stopped.status, .paused)
             expectEqual(stopped.pauseReason, .eventClosed)
-            try await expectEqual(platform.causes.totals(of: #require(EventID(event))).raised.amount, 1_000)
+            try await expectEqual(platform.causes.totals(of: require(EventID(event))).raised.amount, 1_000)
         }
     }
 }

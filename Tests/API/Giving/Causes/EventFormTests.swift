@@ -21,7 +21,7 @@ import Testing
                 ["username": "olga", "password": olga.password]
             )
             let body = #"{"name": "Dance", "currency": "KWD", \#(members)}"#
-            let id = try #require(try await client.send(.post, "/v1/events", as: olga, body: body).json["id"].string)
+            let id = try require(try await client.send(.post, "/v1/events", as: olga, body: body).json["id"].string)
             let before = try await client.send(.get, "/v1/events/\(id)")
             let form = try await browser.open("/organize/\(id)/edit").form()
             // The script would put the browser's zone into an empty field.

@@ -94,7 +94,7 @@ import Testing
             source.change(to: state)
             await expectEqual(quick.next()?.contains("id: \(state)\n"), true)
         }
-        #expect(slow.isOverrun)
+        expect(slow.isOverrun)
         await broadcast.leave("a", slow)
         quick.leave()
     }

@@ -21,7 +21,7 @@ import Testing
             ]
             let wrong = try await browser.send(form, typed)
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("The end must be after the start."))
+            expectContains(wrong.text, "The end must be after the start.")
             try expectEqual(wrong.form().fields["description"], "Soup & bread")
             typed.merge(["endsAt": "2031-09-20T22:00", "goal": "1,500"]) { $1 }
             let made = try await browser.send(wrong.form(), typed)
@@ -32,20 +32,20 @@ import Testing
             let type = try await browser.open(dashboard + "/tickets/new").form()
             expectEqual(type.fields["transferable"], "yes")
             let types = try await browser.send(type, ["name": "Seat", "price": "12.50", "quantity": "40"])
-            #expect(types.text.contains("Seat 0 of 40 sold $12.50"), "\(types.text)")
+            expectContains(types.text, "Seat 0 of 40 sold $12.50")
             let page = try await browser.open("/events/" + dashboard.split(separator: "/")[1])
-            #expect(page.text.contains("Saturday 20 September 2031, 6 pm to 10 pm Berlin time"), "\(page.text)")
+            expectContains(page.text, "Saturday 20 September 2031, 6 pm to 10 pm Berlin time")
 
             let first = try await browser.open(dashboard + "/edit").form()
             expectEqual(first.fields["startsAt"], "2031-09-20T18:00")
             expectEqual(first.fields["goal"], "1500")
             let changed = try await browser.send(first, ["name": "Late supper", "capacity": "30"])
             expectEqual(changed.address, dashboard, "\(changed.text)")
-            #expect(changed.text.contains("Late supper"), "\(changed.text)")
+            expectContains(changed.text, "Late supper")
             // A concurrent change is not silently overwritten.
             let stale = try await browser.send(first, ["name": "Early supper"])
             expectEqual(stale.status, 409)
-            #expect(stale.text.contains("It now says: Late supper"))
+            expectContains(stale.text, "It now says: Late supper")
             expect(try await browser.send(stale.form()).text.contains("Early supper"))
         }
     }
@@ -54,9 +54,9 @@ import Testing
         let server = try await TestServer()
         try await server.browse { browser async throws in
             try await browser.signUp("fay")
-            let name = try #require(Username("fay"))
-            let user = try #require(try await server.users.accounts.user(named: name)).record.id
-            let dollar = try #require(Currency("USD"))
+            let name = try require(Username("fay"))
+            let user = try require(try await server.users.accounts.user(named: name)).record.id
+            let dollar = try require(Currency("USD"))
             for number in 1...51 {
                 let details = EventDetails(name: "Supper \(number).")
                 let draft = Events.Draft(owner: user, currency: dollar, details: details)
@@ -65,12 +65,14 @@ import Testing
                 }
             }
             let newest = try await browser.open("/organize")
-            #expect(newest.text.contains("Supper 51.") && newest.text.contains("Supper 2."), "\(newest.text)")
-            #expect(!newest.text.contains("Supper 1."))
-            let link = try #require(newest.html.firstMatch(of: #/href="([^"]*cursor=[^"]*)"/#)?.1)
+            expectContains(newest.text, "Supper 51.")
+            expectContains(newest.text, "Supper 2.")
+            expectNotContains(newest.text, "Supper 1.")
+            let link = try require(newest.html.firstMatch(of: #/href="([^"]*cursor=[^"]*)"/#)?.1)
             let earlier = try await browser.open(String(link))
-            #expect(earlier.text.contains("Supper 1.") && !earlier.text.contains("Supper 2."), "\(earlier.text)")
-            #expect(!earlier.html.contains("cursor="))
+            expectContains(earlier.text, "Supper 1.")
+            expectNotContains(earlier.text, "Supper 2.")
+            expectNotContains(earlier.html, "cursor=")
         }
     }
 
@@ -90,10 +92,12 @@ import Testing
             let dashboard = "/organize/\(scene.event)"
             expect(try await browser.open("/organize").text.contains("Run for the well"))
             let overview = try await browser.open(dashboard)
-            #expect(overview.text.contains("Raised $40") && overview.text.contains("gift $40"), "\(overview.text)")
+            expectContains(overview.text, "Raised $40")
+            expectContains(overview.text, "gift $40")
             let gifts = try await browser.open(dashboard + "/gifts")
-            #expect(gifts.text.contains("Run <b>fast</b>") && !gifts.html.contains("<b>fast"))
-            let link = try #require(gifts.html.firstMatch(of: #/href="([^"]*/gifts/[0-9]+)"/#)?.1)
+            expectContains(gifts.text, "Run <b>fast</b>")
+            expectNotContains(gifts.html, "<b>fast")
+            let link = try require(gifts.html.firstMatch(of: #/href="([^"]*/gifts/[0-9]+)"/#)?.1)
             let single = try await browser.open(String(link))
             #expect(single.text.contains(#/\$40\.00 to Run for the well , (noon|midnight|[0-9])/#), "\(single.text)")
             let form = try single.form()
@@ -102,13 +106,14 @@ import Testing
             )
             for _ in 0..<2 {
                 let money = try await browser.send(form, ["amount": "15", "reason": "Typed 40 instead of 25"])
-                #expect(money.text.contains("Available now $25.00"), "\(money.text)")
+                expectContains(money.text, "Available now $25.00")
             }
             let request = try await browser.open(dashboard + "/money").form()
             let account = ["amount": "20", "bankAccount": "DE02120300000000202051"]
             let asked = try await browser.send(request, account)
-            #expect(asked.text.contains("Awaiting approval") && asked.text.contains("Available now $5.00"))
-            let cancel = try #require(asked.html.firstMatch(of: #/action="([^"]*/cancel)"/#)?.1)
+            expectContains(asked.text, "Awaiting approval")
+            expectContains(asked.text, "Available now $5.00")
+            let cancel = try require(asked.html.firstMatch(of: #/action="([^"]*/cancel)"/#)?.1)
             expect(try await browser.send(asked.form(String(cancel))).text.contains("Request cancelled"))
         }
     }
@@ -122,13 +127,14 @@ import Testing
             let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
             let sales = try await browser.open("/organize/\(scene.event)/sales")
-            #expect(sales.text.contains("Ada Two tickets") && sales.text.contains("$24.00 Paid"), "\(sales.text)")
-            let link = try #require(sales.html.firstMatch(of: #/href="([^"]*/sales/[0-9]+)"/#)?.1)
+            expectContains(sales.text, "Ada Two tickets")
+            expectContains(sales.text, "$24.00 Paid")
+            let link = try require(sales.html.firstMatch(of: #/href="([^"]*/sales/[0-9]+)"/#)?.1)
             let page = try await browser.open(String(link))
             expect(try await browser.send(page.form()).text.contains("Please choose tickets, or type an amount"))
-            let box = try #require(page.html.firstMatch(of: #/name="(ticket[0-9]+)"/#)?.1)
+            let box = try require(page.html.firstMatch(of: #/name="(ticket[0-9]+)"/#)?.1)
             let done = try await browser.send(page.form(), [String(box): "yes"])
-            #expect(done.text.contains("Refunded $12.00"), "\(done.text)")
+            expectContains(done.text, "Refunded $12.00")
             try await expectEqual(scene.places().sold, 1)
         }
     }
@@ -144,7 +150,7 @@ import Testing
             let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
             let overview = try await browser.open("/organize/\(scene.event)")
-            #expect(overview.text.contains("one ticket $12"), "\(overview.text)")
+            expectContains(overview.text, "one ticket $12")
         }
     }
 
@@ -153,16 +159,17 @@ import Testing
         try await server.browse { browser async throws in
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let page = try await browser.open("/console/cluster")
-            #expect(page.text.contains("The cluster is healthy") && page.text.contains("Node 1 Ready"), "\(page.text)")
+            expectContains(page.text, "The cluster is healthy")
+            expectContains(page.text, "Node 1 Ready")
             let checked = try await browser.send(page.form("/console/verification"))
-            #expect(checked.text.contains("The ledger balances"), "\(checked.text)")
+            expectContains(checked.text, "The ledger balances")
             let drained = try await browser.send(browser.open("/console/nodes/1/drain").form())
             expectEqual(drained.address, "/console/cluster")
             expectEqual(server.cluster.state.withLockedValue { $0.orders }, ["drain 1"])
             server.cluster.state.withLockedValue { $0.failure = .refused("node 2 is down") }
             let refused = try await browser.send(browser.open("/console/nodes/1/drain").form())
             expectEqual(refused.status, 409)
-            #expect(refused.text.contains("Node 2 is down"))
+            expectContains(refused.text, "Node 2 is down")
             expect(try await browser.open("/console/jobs").text.contains("There are none."))
         }
     }

@@ -27,7 +27,7 @@ import Testing
             let made = try await Self.create(#""draft": true, "slug": "The Well""#, client, as: olga)
             expectEqual(made.json["draft"], .bool(true), "\(made.text)")
             expectEqual(made.json["hidden"], .null, "\(made.text)")
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             let (path, visitor) = ("/v1/events/\(id)", Browser(client.client))
             func post(_ path: String, _ body: String, key: String) async throws -> APIResponse {
                 try await client.send(
@@ -85,7 +85,7 @@ import Testing
             let olga = try await client.user("olga")
             var ids: [String] = []
             for slug in ["tamales-well", "tamales-well-2"] {
-                let id = try #require(try await Self.create(#""draft": true"#, client, as: olga).json["id"].string)
+                let id = try require(try await Self.create(#""draft": true"#, client, as: olga).json["id"].string)
                 try await expectEqual(
                     client.send(.post, "/v1/events/\(id)/publish", as: olga).json["slug"].string,
                     slug
@@ -131,7 +131,7 @@ import Testing
             let visitor = Browser(client.client)
             let page = try await visitor.open("/causes/\(id)")
             let image = #/property="og:image" content="http[^"]*(/causes/[^"]*)"/#
-            let path = String(try #require(page.html.firstMatch(of: image)).1)
+            let path = String(try require(page.html.firstMatch(of: image)).1)
             let file = try await visitor.open(path)
             expectEqual(file.status, 200)
             expectEqual(file.headers[.contentType], "image/jpeg")
@@ -156,23 +156,23 @@ import Testing
             expectEqual(wrong.html.matches(of: #/aria-invalid/#).count, 1, "\(wrong.text)")
             typed["amount2"] = "70"
             let preview = try await fay.send(wrong.form(), typed)
-            #expect(preview.text.contains("This is a preview.") && preview.html.contains("<strong>dig</strong>"))
+            expectContains(preview.text, "This is a preview.")
+            expectContains(preview.html, "<strong>dig</strong>")
             try await expectEqual(visitor.open(preview.address).status, 404)
             let sharing = try await fay.send(preview.form("/organize/\(id)/publish"))
-            #expect(
-                sharing.text.contains("/c/a-well") && sharing.text.contains("/embed/causes/\(id)"),
-                "\(sharing.text)"
-            )
+            expectContains(sharing.text, "/c/a-well")
+            expectContains(sharing.text, "/embed/causes/\(id)")
 
             let page = try await visitor.open("/c/a-well")
             let box = try await fay.open("/embed/causes/\(id)")
             for shown in [page, box] {
-                #expect(shown.text.contains("$12.50") && shown.text.contains("$70"), "\(shown.text)")
+                expectContains(shown.text, "$12.50")
+                expectContains(shown.text, "$70")
             }
-            let policy = try #require(HTTPField.Name("Content-Security-Policy"))
+            let policy = try require(HTTPField.Name("Content-Security-Policy"))
             expectEqual(page.headers[policy]?.contains("frame-ancestors 'none'"), true)
             expectEqual(box.headers[policy]?.contains("frame-ancestors"), false)
-            #expect(!box.html.contains("<form"))
+            expectNotContains(box.html, "<form")
             expectNil(box.headers[.setCookie])
         }
     }
@@ -182,7 +182,7 @@ import Testing
         try await server.test { client async throws in
             let (olga, visitor) = (try await client.user("olga"), Browser(client.client))
             let isDraft = step == "publish"
-            let id = try #require(try await Self.create(#""draft": \#(isDraft)"#, client, as: olga).json["id"].string)
+            let id = try require(try await Self.create(#""draft": \#(isDraft)"#, client, as: olga).json["id"].string)
             try await expectEqual(visitor.open("/causes/\(id)").status, isDraft ? 404 : 200)
             if isDraft {
                 try await expectEqual(client.send(.post, "/v1/events/\(id)/publish", as: olga).status, 200)
@@ -215,7 +215,7 @@ import Testing
                     as: olga
                 )
                 let page = try await Browser(client.client).open("/events/" + (made.json["id"].string ?? ""))
-                #expect(page.text.contains(time), "\(page.text)")
+                expectContains(page.text, time)
             }
         }
     }

@@ -26,8 +26,8 @@ import Testing
             let typed = ["headline": "Dry <homes>", "text": "We mend roofs.", "cause": boats]
             expect(try await owner.send(owner.open(editor).form(), typed).text.contains("Saved."))
 
-            let (profiles, id) = (world.server.platform.profiles, try #require(OrganizationID(world.organization)))
-            let actor = Actor(user: try #require(UserID(world.owner.id)), roles: [])
+            let (profiles, id) = (world.server.platform.profiles, try require(OrganizationID(world.organization)))
+            let actor = Actor(user: try require(UserID(world.owner.id)), roles: [])
             for digest in [0xA, 0xB] as [UInt64] {
                 let picture = NewEventPicture(.init(digest: digest, width: 2, height: 1), large: [1, 2], small: [1])
                 try await profiles.setStartPicture(picture, of: id, actor)
@@ -45,8 +45,8 @@ import Testing
                     #"alt="Mill""#,
                 ]
                 expectEqual(parts.filter { !html.contains($0) }, [])
-                #expect(!html.contains("twin"))
-                #expect(!html.contains("scene-table-dusk"))
+                expectNotContains(html, "twin")
+                expectNotContains(html, "scene-table-dusk")
             }
             try await expectEqual(visitor.open(root + "c.png").headers[.contentType], "image/png")
             try await expectEqual(visitor.open(root + "b-large.jpg").status, 200)
@@ -56,11 +56,11 @@ import Testing
 
     @Test func aStartPageWaitsForTheUpgrade() async throws {
         try await CharityWorld.run { world in
-            let (id, level) = (try #require(OrganizationID(world.organization)), world.server.backend.level)
-            let actor = Actor(user: try #require(UserID(world.owner.id)), roles: [])
+            let (id, level) = (try require(OrganizationID(world.organization)), world.server.backend.level)
+            let actor = Actor(user: try require(UserID(world.owner.id)), roles: [])
             world.server.backend.level = 4
             defer { world.server.backend.level = level }
-            await #expect(throws: DomainError.upgradeNotFinished) {
+            await expectThrows(DomainError.upgradeNotFinished) {
                 try await world.server.platform.profiles.setStartPage(
                     headline: "A",
                     text: nil,
@@ -79,7 +79,7 @@ import Testing
             let (owner, path) = (try await world.browser(world.owner), "/dashboards/\(world.organization)")
             let first = try await owner.open(path).text
             for step in ["Next steps (7)", "postal address", "privacy notice", "refund policy", "Turn on Gift Aid"] {
-                #expect(first.contains(step), "\(first)")
+                expectContains(first, step)
             }
             let profile = """
                 {"country": "GB", "address": "1 Quay", "contactEmail": "help@river.example", \
@@ -98,10 +98,11 @@ import Testing
         try await CharityWorld.run { world in
             try await world.put("/profile", #"{"registrationNumber": "SC012345"}"#)
             let gift = try await world.give(110_000, as: world.owner)
-            let mail = try #require(try await world.mails("donation-receipt", to: "amelie").first).firstText
-            #expect(mail.contains("$1,100") && mail.contains("Charity or tax number: SC012345"), "\(mail)")
+            let mail = try require(try await world.mails("donation-receipt", to: "amelie").first).firstText
+            expectContains(mail, "$1,100")
+            expectContains(mail, "Charity or tax number: SC012345")
             let page = try await world.browser(world.owner).open("/me/gifts/\(gift)/receipt")
-            #expect(page.text.contains("Charity or tax number: SC012345"))
+            expectContains(page.text, "Charity or tax number: SC012345")
         }
     }
 }

@@ -25,8 +25,8 @@ import Testing
 
     @Test func repeatedReferencesAndDeepNestingStaySmall() {
         let links = "[a]: https://example.org/" + String(repeating: "x", count: 1_900) + "\n\n"
-        #expect(StoryMarkup.html(links + String(repeating: "[a] ", count: 2_000)).utf8.count < 256 << 10)
-        #expect(StoryMarkup.html(String(repeating: ">", count: 9_999) + "a").utf8.count < 1_000)
+        expectComparison(StoryMarkup.html(links + String(repeating: "[a] ", count: 2_000)).utf8.count, <, 256 << 10)
+        expectComparison(StoryMarkup.html(String(repeating: ">", count: 9_999) + "a").utf8.count, <, 1_000)
     }
 
     @Test func anyInputGivesBalancedAllowedTags() {
@@ -47,7 +47,7 @@ import Testing
                 if name == "a" {
                     #expect(tag.hasPrefix("a href=\"https://"), "\(story)")
                     expectEqual(tag.utf8.count { $0 == 34 }, 4, "\(story)")
-                    #expect(!open.contains("a"), "\(story)")
+                    expectNotContains(open, "a", "\(story)")
                 }
                 if tags.contains(name) {
                     open.append(name)
@@ -55,7 +55,7 @@ import Testing
                     expectEqual(open.popLast().map { "/" + $0 }, name, "\(story)")
                 }
             }
-            #expect(open.isEmpty, "\(story)")
+            expectEmpty(open, "\(story)")
         }
     }
 }

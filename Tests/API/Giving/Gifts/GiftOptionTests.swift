@@ -25,7 +25,7 @@ import Testing
             let path = "/v1/events/\(scene.event)/supporters"
             let seen = try await scene.client.send(.get, path, as: scene.client.user("stranger"))
             expectEqual(seen.json["items"].array?.map { $0["name"].string != nil }, [true, false])
-            #expect(!seen.text.contains("Grandma"))
+            expectNotContains(seen.text, "Grandma")
             expect(try await scene.client.send(.get, path, as: scene.organizer).text.contains("Grandma"))
         }
     }
@@ -70,7 +70,7 @@ import Testing
             for (members, pointer) in cases {
                 let answer = try await scene.give(1_000, members, key: pointer)
                 expectEqual(answer.status, 422, "\(answer.text)")
-                #expect(answer.text.contains(pointer), "\(answer.text)")
+                expectContains(answer.text, pointer)
             }
             expectEqual(scene.charges, [])
         }
@@ -83,7 +83,7 @@ import Testing
             try await expectEqual(scene.patch(made, #"{"amount": 2000}"#).json["options"]["coveredFee"].int, 88)
             try await scene.pass(8 * 86_400, steps: 8)
             try await scene.pass(60, steps: 3)
-            let last = try #require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
+            let last = try require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
             expectEqual(last["amount"].int, 2_000)
             expectEqual(last["options"]["inHonorOf"].string, "Grandma")
         }
@@ -107,14 +107,15 @@ import Testing
             ] {
                 let refused = try await browser.send(form, ["own": typed, "source": "wallet"])
                 expectEqual(refused.status, 422, "\(refused.text)")
-                #expect(refused.text.contains(text), "\(refused.text)")
+                expectContains(refused.text, text)
             }
             try await expectEqual(GivingPageTests.raised(server, cause), 0)
             let thanks = try await browser.send(
                 form,
                 ["own": "0.500", "source": "wallet", "tribute": "<b>Gran", "public": "on"]
             )
-            #expect(thanks.text.contains("Your $0.50 has arrived") && thanks.html.contains("&lt;b&gt;Gran"))
+            expectContains(thanks.text, "Your $0.50 has arrived")
+            expectContains(thanks.html, "&lt;b&gt;Gran")
             try await expectEqual(browser.open(cause).text.split(separator: "Latest gifts").last?.contains("Ada"), true)
         }
     }
@@ -153,11 +154,11 @@ import Testing
             let form = try await browser.send(page.form(), ["places1": "1"]).form()
             let refused = try await browser.send(form, ["gift": "40", "source": "wallet"])
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("not have enough for the tickets and this gift"))
+            expectContains(refused.text, "not have enough for the tickets and this gift")
             let review = try await browser.send(form, ["gift": "7,50", "source": "wallet"])
             for _ in 0..<2 {
                 let paid = try await browser.send(review.form())
-                #expect(paid.text.contains("including your gift of $7.50"), "\(paid.text)")
+                expectContains(paid.text, "including your gift of $7.50")
             }
             try await scene.server.platform.work.workers.drain()
             try await expectEqual(GivingPageTests.raised(scene.server, "/causes/\(scene.event)"), 750)

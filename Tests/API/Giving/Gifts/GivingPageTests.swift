@@ -26,7 +26,7 @@ import Testing
             let organizer = try await client.user("organizer")
             let made = try await client.send(.post, "/v1/events", as: organizer, body: event)
             expectEqual(made.status, 201, "\(made.text)")
-            try await script(server, Browser(client.client), "/causes/\(try #require(made.json["id"].string))")
+            try await script(server, Browser(client.client), "/causes/\(try require(made.json["id"].string))")
         }
     }
 
@@ -36,11 +36,11 @@ import Testing
         let choice = try await browser.send(wallet.form("/me/wallet"), ["amount": amount, "currency": "USD"])
         let ready = try await card("tok_ok", browser, choice)
         let done = try await browser.send(ready.form("/me/wallet"))
-        #expect(done.text.contains("$\(amount) is in your wallet"), "\(done.text)")
+        expectContains(done.text, "$\(amount) is in your wallet")
     }
 
     static func raised(_ server: TestServer, _ cause: String) async throws -> Int64 {
-        let id = try #require(EventID(String(cause.dropFirst("/causes/".count))))
+        let id = try require(EventID(String(cause.dropFirst("/causes/".count))))
         return try await server.platform.causes.totals(of: id).raised.amount
     }
 
@@ -49,11 +49,11 @@ import Testing
             try await browser.signUp("ada")
             try await Self.fill(browser, "100")
             let page = try await browser.open(cause)
-            #expect(page.text.contains("You have $100.00"))
+            expectContains(page.text, "You have $100.00")
             let form = try page.form()
             let thanks = try await browser.send(form, ["amount": "own", "own": "12,50", "source": "wallet"])
-            #expect(thanks.text.contains("Thank you. Your $12.50 has arrived."), "\(thanks.text)")
-            #expect(thanks.text.contains("A well now has $12.50 of $100."))
+            expectContains(thanks.text, "Thank you. Your $12.50 has arrived.")
+            expectContains(thanks.text, "A well now has $12.50 of $100.")
             // A double click, a reload, and the back button with the same choice.
             for _ in 0..<3 {
                 let again = try await browser.send(form, ["amount": "own", "own": "12,50", "source": "wallet"])
@@ -62,14 +62,16 @@ import Testing
             try await expectEqual(Self.raised(server, cause), 1_250)
             // Reusing the form with another amount needs a confirmation.
             let other = try await browser.send(form, ["amount": "15", "own": "", "source": "wallet"])
-            #expect(other.text.contains("You have given with this form already"))
+            expectContains(other.text, "You have given with this form already")
             try await expectEqual(Self.raised(server, cause), 1_250)
             expect(try await browser.send(other.form()).text.contains("Your $15 has arrived"))
             try await expectEqual(Self.raised(server, cause), 2_750)
             let mine = try await browser.open("/me")
-            #expect(mine.text.contains("$12.50") && mine.text.contains("$72.50"))
+            expectContains(mine.text, "$12.50")
+            expectContains(mine.text, "$72.50")
             let receipt = try await browser.open(String(thanks.address.prefix { $0 != "#" }) + "/receipt")
-            #expect(receipt.text.contains("From Ada") && receipt.text.contains("Total $12.50"))
+            expectContains(receipt.text, "From Ada")
+            expectContains(receipt.text, "Total $12.50")
         }
     }
 
@@ -79,7 +81,7 @@ import Testing
             let fields = ["amount": "own", "own": "33", "message": "For you & \"me\"", "anonymous": "on"]
             let gate = try await browser.send(page.form(), fields.merging(["sign-in": "1"]) { $1 })
             #expect(gate.address.hasPrefix("/sign-in"))
-            let link = try #require(gate.html.firstMatch(of: #/href="(/sign-up[^"]*)"/#)?.1)
+            let link = try require(gate.html.firstMatch(of: #/href="(/sign-up[^"]*)"/#)?.1)
             let form = try await browser.open(Browser.unescaped(String(link))).form()
             let new = ["name": "Ada", "email": "a@example.org", "username": "ada", "password": "correct horse"]
             let back = try await browser.send(form, new)
@@ -94,10 +96,10 @@ import Testing
             try await browser.signUp("ada")
             let refused = try await browser.send(browser.open(cause).form(), ["amount": "15", "source": "wallet"])
             expectEqual(refused.status, 409)
-            #expect(refused.text.contains("Your wallet does not have $15"))
+            expectContains(refused.text, "Your wallet does not have $15")
             let wrong = try await browser.send(refused.form(), ["amount": "own", "own": "a lot"])
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("Please enter an amount"))
+            expectContains(wrong.text, "Please enter an amount")
             try expectEqual(wrong.form().fields["own"], "a lot")
             try await expectEqual(Self.raised(server, cause), 0)
         }
@@ -105,12 +107,12 @@ import Testing
 
     /// Chooses a card on the provider's page, and comes back with it.
     static func card(_ token: String, _ browser: Browser, _ page: Browser.Window) async throws -> Browser.Window {
-        let provider = try #require(
+        let provider = try require(
             page.html.firstMatch(of: #/href="(https://pay.example/card[^"]*)"/#)?.1,
             "\(page.text)"
         )
         let query = Browser.unescaped(String(provider)).drop { $0 != "?" }.dropFirst()
-        let back = try #require(URLText.fields(query)["return"])
+        let back = try require(URLText.fields(query)["return"])
         return try await browser.open(
             String(back.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }) + "&card=\(token)"
         )
@@ -122,10 +124,10 @@ import Testing
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             #expect(choice.address.hasPrefix(cause + "/card"))
             let ready = try await Self.card("tok_ok", browser, choice)
-            #expect(ready.text.contains("Pay $40"))
+            expectContains(ready.text, "Pay $40")
             try await expectEqual(Self.raised(server, cause), 0)
             let thanks = try await browser.send(ready.form())
-            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $40 has arrived")
             try await expectEqual(browser.send(ready.form()).address, thanks.address)
             try await expectEqual(Self.raised(server, cause), 4_000)
         }
@@ -146,7 +148,7 @@ import Testing
             let fields = try ready.form().fields
             for (name, value) in personal {
                 expectEqual(fields[name], value)
-                for page in [gate, back, choice, ready] { #expect(!page.address.contains(name)) }
+                for page in [gate, back, choice, ready] { expectNotContains(page.address, name) }
             }
             expect(try await browser.send(ready.form()).text.contains("Your $40 has arrived"))
 
@@ -155,7 +157,7 @@ import Testing
             #expect(
                 late.address.hasPrefix(cause + "?") && late.text.contains("Please check the form and send it again")
             )
-            #expect(!late.html.contains("Grandma"))
+            expectNotContains(late.html, "Grandma")
         }
     }
 
@@ -165,9 +167,9 @@ import Testing
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             let refused = try await browser.send(Self.card("tok_declined", browser, choice).form())
             expectEqual(refused.status, 402)
-            #expect(refused.text.contains("Your card was declined. You have not been charged"))
+            expectContains(refused.text, "Your card was declined. You have not been charged")
             let thanks = try await browser.send(Self.card("tok_ok", browser, refused).form())
-            #expect(thanks.text.contains("Your $40 has arrived"))
+            expectContains(thanks.text, "Your $40 has arrived")
             try await expectEqual(Self.raised(server, cause), 4_000)
         }
     }
@@ -179,10 +181,10 @@ import Testing
             try await Self.fill(browser, "100")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             let refused = try await browser.send(Self.card("tok_declined", browser, choice).form())
-            let back = try #require(refused.html.firstMatch(of: #/href="([^"]*)">Change the gift/#)?.1)
+            let back = try require(refused.html.firstMatch(of: #/href="([^"]*)">Change the gift/#)?.1)
             let form = try await browser.open(Browser.unescaped(String(back))).form()
             let thanks = try await browser.send(form, ["source": "wallet"])
-            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $40 has arrived")
         }
     }
 
@@ -191,9 +193,9 @@ import Testing
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             let waiting = try await browser.send(Self.card("tok_late", browser, choice).form())
-            #expect(waiting.text.contains("We are still confirming your payment"), "\(waiting.text)")
-            #expect(!waiting.text.lowercased().contains("fail"))
-            #expect(waiting.html.contains("updates itself"))
+            expectContains(waiting.text, "We are still confirming your payment")
+            expectNotContains(waiting.text.lowercased(), "fail")
+            expectContains(waiting.html, "updates itself")
             expect(try await browser.open("/me").text.contains("Pending"))
             server.backend.advance(by: .seconds(10))
             expect(try await browser.open(waiting.address).text.contains("Your $40 has arrived"))
@@ -206,7 +208,7 @@ import Testing
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
             let ready = try await Self.card("tok_action", browser, choice).form()
             let asked = try await browser.send(ready)
-            #expect(asked.text.contains("Your bank wants you to confirm"), "\(asked.text)")
+            expectContains(asked.text, "Your bank wants you to confirm")
             #expect(asked.html.contains(#/href="https://bank.example/[^"]*" data-go/#))
             let back = try await browser.open("/me/gifts/by/\(ready.fields["attempt"] ?? "")?redirect_status=succeeded")
             expectEqual(back.address, String(asked.address.prefix { $0 != "#" }))
@@ -221,10 +223,10 @@ import Testing
             let form = try await browser.open(cause).form()
             server.backend.failures = .init(noLeader: 200, unknownWithEffect: 300, unknownWithoutEffect: 200)
             let answer = try await browser.send(form, ["amount": "15", "source": "wallet"])
-            #expect(!answer.text.lowercased().contains("fail"))
+            expectNotContains(answer.text.lowercased(), "fail")
             server.backend.failures = .none
             let thanks = try await browser.send(form, ["amount": "15", "source": "wallet"])
-            #expect(thanks.text.contains("Your $15 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $15 has arrived")
             try await expectEqual(Self.raised(server, cause), 1_500)
         }
     }
@@ -236,11 +238,11 @@ import Testing
             server.backend.failures = .init(noLeader: 1_000)
             let old = try await browser.open(cause)
             expectEqual(old.status, 200)
-            #expect(old.text.contains("These figures are from"))
-            #expect(old.text.contains("$0 raised of $100"))
+            expectContains(old.text, "These figures are from")
+            expectContains(old.text, "$0 raised of $100")
             let unknown = try await browser.open("/causes/5")
             expectEqual(unknown.status, 503)
-            #expect(unknown.text.contains("This site is temporarily unavailable"))
+            expectContains(unknown.text, "This site is temporarily unavailable")
             server.backend.failures = .none
         }
     }
@@ -253,7 +255,7 @@ import Testing
             for page in [try await browser.open("/"), try await browser.open(cause), try await browser.open("/?q=zzz")]
             {
                 expectEqual(page.status, 200)
-                #expect(!page.html.contains("<script>"))
+                expectNotContains(page.html, "<script>")
                 #expect(!page.html.contains(#/ on[a-z]+="/#))
             }
             expect(try await browser.open(cause).html.contains(EscapedText().escapeText(text)))
@@ -265,7 +267,7 @@ import Testing
         try await Self.browse(event) { _, browser, _ in
             for words in ["cafe", "CAFÉ markt", "cafe\u{301}", "lodz", "ŁÓDŹ am"] {
                 let found = try await browser.open("/?q=" + URLText.encoded(words))
-                #expect(found.text.contains("Das Café am Markt"), "\(words)")
+                expectContains(found.text, "Das Café am Markt", "\(words)")
             }
             expect(try await browser.open("/?q=garden").text.contains("No results match all these words"))
         }
@@ -273,7 +275,7 @@ import Testing
 
     @Test func theFeedRendersThePagesGiftList() async throws {
         try await Self.browse { server, _, cause in
-            let id = try #require(EventID(String(cause.dropFirst("/causes/".count))))
+            let id = try require(EventID(String(cause.dropFirst("/causes/".count))))
             let feed = CauseFeed(server.platform, CauseStates(server.platform))
             var viewer = FeedViewer(try await feed.follow(id, for: nil))
             defer { viewer.leave() }

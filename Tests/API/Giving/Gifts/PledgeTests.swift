@@ -17,15 +17,15 @@ extension CheckoutScene {
         let body = #"{"sponsor": "The bakery", "limit": \#(limit)}"#
         let made = try await client.send(.post, "/v1/events/\(event)/pledges", as: organizer, body: body)
         try await pass(2)
-        return try #require(made.headers[.location], "\(made.text)")
+        return try require(made.headers[.location], "\(made.text)")
     }
 
     fileprivate func refund(_ amount: Int, of donation: APIResponse) async throws {
-        let transaction = try #require(donation.json["transactions"].array?.first?["id"].string)
+        let transaction = try require(donation.json["transactions"].array?.first?["id"].string)
         let headers: HTTPFields = [.authorization: organizer.authorization, .idempotencyKey: "refund-\(amount)"]
         let path = "/v1/transactions/\(transaction)/refunds"
         let answer = try await client.send(.post, path, headers, body: #"{"amount": \#(amount)}"#)
-        #expect(answer.status < 300, "\(answer.text)")
+        expectComparison(answer.status, <, 300, "\(answer.text)")
         try await pass(4, steps: 2)
     }
 
@@ -75,15 +75,18 @@ extension CheckoutScene {
 
             let browser = try await scene.organizerBrowser()
             let page = try await browser.open("/organize/\(scene.event)/matching")
-            #expect(page.text.contains("$70 paid") && page.text.contains("link to pay $30"), "\(page.text)")
-            #expect(page.html.contains(#"name="paid" value="3000""#))
+            expectContains(page.text, "$70 paid")
+            expectContains(page.text, "link to pay $30")
+            expectContains(page.html, #"name="paid" value="3000""#)
             let marked = try await browser.send(
                 page.form(),
                 ["end": "", "mark": scene.get(older)["id"].string ?? "", "paid": "3000"]
             )
-            #expect(marked.text.contains("$30 paid") && !marked.text.contains("link to pay"), "\(marked.text)")
+            expectContains(marked.text, "$30 paid")
+            expectNotContains(marked.text, "link to pay")
             let cause = try await browser.open("/causes/\(scene.event)").text
-            #expect(cause.contains("$170") && !cause.contains("matched by sponsors"), "\(cause)")
+            expectContains(cause, "$170")
+            expectNotContains(cause, "matched by sponsors")
 
             try await scene.refund(500, of: payment)
             try await expectEqual(scene.get(newer)["due"].int, 500)
@@ -105,9 +108,9 @@ extension CheckoutScene {
             let gift = try await scene.donate(1_000, key: "a")
             try await expectEqual(scene.get(older)["matched"].int, 600)
             try await expectEqual(scene.get(newer)["matched"].int, 400)
-            let (payments, payer) = (scene.server.platform.payments, try #require(UserID(scene.payer.id)))
-            let intent = try #require(try await payments.history(of: payer, PageRequest()).items.first?.record.intent)
-            let dispute = try #require(scene.world.dispute(intent, amount: nil))
+            let (payments, payer) = (scene.server.platform.payments, try require(UserID(scene.payer.id)))
+            let intent = try require(try await payments.history(of: payer, PageRequest()).items.first?.record.intent)
+            let dispute = try require(scene.world.dispute(intent, amount: nil))
             let disputes = scene.server.platform.registry[Disputes.self]
             try await disputes.heard(ofDispute: dispute)
             try await scene.pass(4, steps: 2)
@@ -135,15 +138,15 @@ extension CheckoutScene {
                 browser.open("/organize/new").form(),
                 ["name": "A roof", "currency": "USD"]
             )
-            let id = try #require(made.address.split { !$0.isNumber }.first, "\(made.text)")
+            let id = try require(made.address.split { !$0.isNumber }.first, "\(made.text)")
             let form = try await browser.open("/organize/\(id)/matching").form()
             let asked = try await browser.send(form, ["sponsor": "The bakery", "limit": "1.000"])
             expectEqual(asked.status, 422, "\(asked.text)")
-            #expect(asked.text.contains("Do you mean $1 or $1,000?"), "\(asked.text)")
+            expectContains(asked.text, "Do you mean $1 or $1,000?")
             for _ in 0..<2 { _ = try await browser.send(form, ["sponsor": "The bakery", "limit": "1,000"]) }
-            try await expectEqual(server.platform.pledges.pledges(of: #require(EventID(String(id)))).count, 1)
+            try await expectEqual(server.platform.pledges.pledges(of: require(EventID(String(id)))).count, 1)
             let cause = try await browser.open("/causes/\(id)")
-            #expect(cause.text.contains("The next $1,000 are matched by The bakery"), "\(cause.text)")
+            expectContains(cause.text, "The next $1,000 are matched by The bakery")
         }
     }
 }

@@ -36,8 +36,8 @@ import Testing
             let message = #"{"audience": "donors", "subject": "Thanks", "text": "We built it."}"#
             try await world.post(world.root + "/messages", message)
             try await world.runJobs()
-            let first = try #require(world.mails("message-to-donors").first)
-            let link = try #require(first.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
+            let first = try require(world.mails("message-to-donors").first)
+            let link = try require(first.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
             try await world.post(world.root + "/messages", message)
             try await Self.runJobs(calls: false, world)
             try await expectEqual(world.client.send(.post, String(link.0), [.authorization: ""]).status, 204)
@@ -49,7 +49,7 @@ import Testing
     @Test(arguments: Change.allCases) func aQueuedMailIsCheckedAfresh(after change: Change) async throws {
         try await DonorWorld.run { world in
             let (ada, platform) = (try await world.client.user("ada"), world.server.platform)
-            let id = try #require(UserID(ada.id))
+            let id = try require(UserID(ada.id))
             try await world.server.users.accounts.confirm(FoldedAddress("ada@example.org"), of: id)
             try await world.give(300, by: ada)
             for _ in 0..<2 { try await Self.runJobs(calls: false, world) }

@@ -32,7 +32,7 @@ import Testing
             expectEqual(made.json["amount"].int, 500)
             expectEqual(made.json["nextAt"].string?.hasPrefix("2025-07-15T"), true)
             try await expectEqual(client.send(.post, Self.path, key: "r", body: body).bytes, made.bytes)
-            let place = try #require(made.headers[.location])
+            let place = try require(made.headers[.location])
             expectEqual(place, "\(Self.path)/\(made.json["id"].string ?? "")")
             let donation = try await client.send(.get, "/v1/donations/\(made.json["donationId"].string ?? "")").json
             expectEqual(donation["recurringGiftId"], made.json["id"])
@@ -90,7 +90,7 @@ import Testing
             expectEqual(made.status, 202)
             expectEqual(made.json["status"].string, "processing")
             expectNil(made.json["nextAt"].string)
-            let place = try #require(made.headers[.location])
+            let place = try require(made.headers[.location])
             try await expectEqual(client.send(.get, place).json["status"].string, "processing")
             server.model.advance(by: .seconds(3))
             try await expectEqual(client.send(.get, place).json["status"].string, end)
@@ -118,7 +118,7 @@ import Testing
         try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
             let event = try await client.event()
             let made = try await client.send(.post, Self.path, key: "r", body: Self.body(event, Self.card("tok_ok")))
-            let place = try #require(made.headers[.location])
+            let place = try require(made.headers[.location])
             let seen = try await client.send(.get, place)
             let answer = try await client.send(.patch, place, [.ifMatch: seen.headers[.eTag] ?? ""], body: change)
             expectEqual(answer.status, 422)

@@ -33,18 +33,18 @@ import Testing
             let form = try await browser.open(cause).form()
             expectEqual(form.fields["interval"], "once")
             let thanks = try await browser.send(form, Self.monthly)
-            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
-            #expect(thanks.text.contains("You give every month, next on 15 July"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $40 has arrived")
+            expectContains(thanks.text, "You give every month, next on 15 July")
             for _ in 0..<3 {
                 let again = try await browser.send(form, Self.monthly)
                 expectEqual(again.address, thanks.address)
             }
             // Reusing the form with another choice needs a confirmation.
             let other = try await browser.send(form, ["amount": "40", "source": "wallet"])
-            #expect(other.text.contains("You have given with this form already. To give $40 as well, send it again"))
+            expectContains(other.text, "You have given with this form already. To give $40 as well, send it again")
             try await expectEqual(GivingPageTests.raised(server, cause), 4_000)
             let list = try await browser.open("/me/recurring")
-            #expect(list.text.contains("A well Active Next on 15 July"), "\(list.text)")
+            expectContains(list.text, "A well Active Next on 15 July")
             expectEqual(list.html.matches(of: #/\/end"/#).count, 1)
             expect(try await browser.open("/me").text.contains("wallet, recurring"))
         }
@@ -59,10 +59,10 @@ import Testing
             expectEqual(refused.status, 402)
             expect(try await browser.open("/me/recurring").text.contains("You have no recurring gifts"))
             let ready = try await GivingPageTests.card("tok_ok", browser, refused)
-            #expect(ready.text.contains("$40 every year for A well"), "\(ready.text)")
-            #expect(ready.text.contains("You pay $40 when you press the button, and then every year until you end it."))
+            expectContains(ready.text, "$40 every year for A well")
+            expectContains(ready.text, "You pay $40 when you press the button, and then every year until you end it.")
             let thanks = try await browser.send(ready.form())
-            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $40 has arrived")
             try await expectEqual(browser.send(ready.form()).address, thanks.address)
             try await expectEqual(GivingPageTests.raised(server, cause), 4_000)
             expect(try await browser.open("/me/recurring").text.contains("from your card"))
@@ -75,11 +75,11 @@ import Testing
             let wish = ["amount": "40", "source": "card", "interval": "monthly"]
             let choice = try await browser.send(browser.open(cause).form(), wish)
             let waiting = try await browser.send(GivingPageTests.card("tok_late", browser, choice).form())
-            #expect(waiting.text.contains("We are still confirming your payment"), "\(waiting.text)")
-            #expect(waiting.text.contains("It is part of a recurring gift"))
+            expectContains(waiting.text, "We are still confirming your payment")
+            expectContains(waiting.text, "It is part of a recurring gift")
             let list = try await browser.open("/me/recurring")
-            #expect(list.text.contains("Pending The first gift has not been paid yet."))
-            #expect(!list.text.lowercased().contains("fail"))
+            expectContains(list.text, "Pending The first gift has not been paid yet.")
+            expectNotContains(list.text.lowercased(), "fail")
             server.backend.advance(by: .seconds(10))
             expect(try await browser.open(waiting.address).text.contains("Your $40 has arrived"))
             expect(try await browser.open("/me/recurring").text.contains("Active Next on 15 July"))
@@ -92,11 +92,11 @@ import Testing
             expectEqual(form.fields["interval"], "monthly")
             let wrong = try await browser.send(form, ["source": "wallet", "interval": "daily"])
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("Must be one of once, weekly, monthly, yearly."), "\(wrong.text)")
+            expectContains(wrong.text, "Must be one of once, weekly, monthly, yearly.")
             server.backend.level = 1
             let early = try await browser.send(form, ["source": "wallet"])
             expectEqual(early.status, 409)
-            #expect(early.text.contains("Recurring gifts are not available yet."), "\(early.text)")
+            expectContains(early.text, "Recurring gifts are not available yet.")
             try expectEqual(early.form().fields["interval"], "monthly")
             try await expectEqual(GivingPageTests.raised(server, cause), 0)
         }
@@ -111,27 +111,27 @@ import Testing
             for _ in 0..<2 {
                 let paused = try await browser.send(pause)
                 expectEqual(paused.status, 200)
-                #expect(paused.text.contains("Paused You paused it."), "\(paused.text)")
+                expectContains(paused.text, "Paused You paused it.")
             }
             let resumed = try await browser.send(browser.open("/me/recurring").form())
-            #expect(resumed.text.contains("Active Next on 15 July"), "\(resumed.text)")
+            expectContains(resumed.text, "Active Next on 15 July")
             // A stale form undoes nothing.
             let late = try await browser.send(pause)
             expectEqual(late.status, 412)
-            #expect(late.text.contains("This gift has changed since you opened the page"))
-            #expect(late.text.contains("Active Next on 15 July"))
+            expectContains(late.text, "This gift has changed since you opened the page")
+            expectContains(late.text, "Active Next on 15 July")
 
-            let link = try #require(late.html.firstMatch(of: #/href="(/me/recurring/[0-9]+/end)"/#)?.1)
+            let link = try require(late.html.firstMatch(of: #/href="(/me/recurring/[0-9]+/end)"/#)?.1)
             let end = try await browser.open(String(link))
-            #expect(end.text.contains("$40 every month for A well"), "\(end.text)")
+            expectContains(end.text, "$40 every month for A well")
             for _ in 0..<2 {
                 let ended = try await browser.send(end.form())
-                #expect(ended.text.contains("Your recurring gift has ended"), "\(ended.text)")
-                #expect(ended.text.contains("You have no recurring gifts"))
+                expectContains(ended.text, "Your recurring gift has ended")
+                expectContains(ended.text, "You have no recurring gifts")
             }
             let over = try await browser.send(pause)
             expectEqual(over.status, 404)
-            #expect(over.text.contains("This gift has already ended"))
+            expectContains(over.text, "This gift has already ended")
         }
     }
 
@@ -144,15 +144,15 @@ import Testing
                 let ready = try await GivingPageTests.card("tok_chargeCustomerFail", browser, page)
                 page = try await browser.send(ready.form())
             }
-            #expect(page.text.contains("Your $60 has arrived"), "\(page.text)")
+            expectContains(page.text, "Your $60 has arrived")
             server.backend.advance(by: .seconds(7 * 86_400))
             for _ in 0..<3 {
                 server.backend.advance(by: .seconds(20))
                 try await server.platform.work.workers.drain()
             }
             let list = try await browser.open("/me/recurring")
-            #expect(list.text.contains("Not paid yet \(words), and no money was taken."), "\(list.text)")
-            #expect(list.text.contains("We will try again on 23 June"))
+            expectContains(list.text, "Not paid yet \(words), and no money was taken.")
+            expectContains(list.text, "We will try again on 23 June")
             try await expectEqual(GivingPageTests.raised(server, cause), 6_000)
         }
     }
@@ -163,17 +163,17 @@ import Testing
             _ = try await browser.send(browser.open(cause).form(), Self.monthly)
             // The newest is paused by its donor, the other one by the closing.
             let paused = try await browser.send(browser.open("/me/recurring").form())
-            let username = try #require(Username("organizer"))
-            let organizer = try #require(try await server.users.accounts.user(named: username)).record.id
-            let event = try #require(EventID(String(cause.dropFirst("/causes/".count))))
+            let username = try require(Username("organizer"))
+            let organizer = try require(try await server.users.accounts.user(named: username)).record.id
+            let event = try require(EventID(String(cause.dropFirst("/causes/".count))))
             _ = try await server.platform.events.bring(event, to: .closed, by: organizer, once: nil) { _ in
                 RecordedResponse(status: 200, content: [])
             }
             try await server.platform.work.workers.drain()
             let refused = try await browser.send(paused.form())
             expectEqual(refused.status, 409)
-            #expect(refused.text.contains("One of its causes no longer accepts gifts. You can only end this gift"))
-            #expect(refused.text.contains("Paused The cause no longer accepts gifts."), "\(refused.text)")
+            expectContains(refused.text, "One of its causes no longer accepts gifts. You can only end this gift")
+            expectContains(refused.text, "Paused The cause no longer accepts gifts.")
             expectEqual(refused.html.matches(of: #/>Resume</#).count, 1)
         }
     }

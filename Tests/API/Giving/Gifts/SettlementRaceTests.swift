@@ -3,6 +3,7 @@ import HTTPTypes
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -48,7 +49,7 @@ import Testing
                 let login = ["username": scene.payer.username, "password": scene.payer.password]
                 _ = try await browser.send(browser.open("/sign-in").form(), login)
                 let path = try await purchase.begin(scene)
-                let session = try #require(scene.sessions.last)
+                let session = try require(scene.sessions.last)
                 let settle: @Sendable () async -> Void = {
                     let count = snapshots.withLockedValue { count in
                         count += 1
@@ -65,7 +66,7 @@ import Testing
                 #expect(page.html.contains(purchase.thanks) || waits, "\(moment): \(page.text)")
             }
             guard snapshots.withLockedValue({ $0 }) < moment else { continue }
-            #expect(moment > 2)
+            expectComparison(moment, >, 2)
             return
         }
     }

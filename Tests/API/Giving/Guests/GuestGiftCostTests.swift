@@ -25,7 +25,7 @@ import Testing
         }
         let payment = try await model.commitSpans {
             let thanks = try await scene.payByCard(browser)
-            #expect(thanks.text.contains("Your $3 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $3 has arrived")
         }
         let all = await platform.work.workers.handlers
         let commits = JobHandlers(all.kinds.map(\.rawValue).filter { !all.isCall($0) }.compactMap { all[$0] })

@@ -21,7 +21,7 @@ import Testing
             _ = try await Browser(scene.client.client).send(form, Self.typed(["amount": "40"]))
             _ = try await browser.send(form, Self.typed(["amount": "40"]))
             let thanks = try await scene.payByCard(browser)
-            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $40 has arrived")
             expectEqual(scene.world.sessions(at: scene.now).count, 1)
             expect(try await browser.open(thanks.address + "/receipt").text.contains("Vera Verity"))
             try await expectEqual(browser.open("/me/gifts").address, "/guest")
@@ -37,10 +37,10 @@ import Testing
             expect(try await browser.open(cause + "/total" + query).html.hasPrefix(label + "\n"))
             // The form has neither of these fields.
             let page = try await browser.open(cause + query + "&source=wallet&to-7=5")
-            #expect(page.html.contains("data-label=\"\(label)\""))
+            expectContains(page.html, "data-label=\"\(label)\"")
             _ = try await browser.send(page.form(), Self.vera)
             let thanks = try await scene.payByCard(browser)
-            #expect(thanks.text.contains("$41.51"), "\(thanks.text)")
+            expectContains(thanks.text, "$41.51")
         }
     }
 
@@ -62,7 +62,7 @@ import Testing
             let form = try await browser.open("/causes/\(scene.event)").form()
             _ = try await browser.send(form, Self.typed(["amount": "40"]))
             let thanks = try await scene.payByCard(browser)
-            #expect(thanks.text.contains("Your $40 has arrived"), "\(thanks.text)")
+            expectContains(thanks.text, "Your $40 has arrived")
 
             let login = ["username": scene.organizer.username, "password": scene.organizer.password]
             let home = try await browser.send(browser.open("/sign-in").form(), login)
@@ -80,12 +80,12 @@ import Testing
             _ = try await scene.payByCard(browser)
 
             let other = Browser(scene.client.client)
-            let link = try #require(try await scene.links("/guest/open").first)
+            let link = try require(try await scene.links("/guest/open").first)
             expect(try await other.open("/guest/open?token=\(link)").address.hasPrefix("/me/gifts/"))
             let list = try await other.open("/me/recurring")
-            let end = try #require(list.html.firstMatch(of: #/href="([^"]*/end)"/#)?.1, "\(list.text)")
+            let end = try require(list.html.firstMatch(of: #/href="([^"]*/end)"/#)?.1, "\(list.text)")
             let ended = try await other.send(other.open(String(end)).form())
-            #expect(ended.text.contains("Your recurring gift has ended"), "\(ended.text)")
+            expectContains(ended.text, "Your recurring gift has ended")
             try await expectEqual(other.open("/guest/open?token=\(link.dropLast())").status, 410)
         }
     }
@@ -95,7 +95,7 @@ import Testing
             let browser = Browser(scene.client.client)
             let form = try await browser.open("/events/\(scene.event)").form()
             let held = try await browser.send(form, Self.typed(["places1": "3"]))
-            #expect(!held.html.contains(#"value="wallet""#))
+            expectNotContains(held.html, #"value="wallet""#)
             _ = try await browser.send(held.form())
             try await expectEqual(scene.payByCard(browser).address, held.address + "?returned")
             expectEqual(scene.world.charges(at: scene.now).map(\.amount), [3_600])
@@ -109,10 +109,10 @@ import Testing
             let browser = Browser(scene.client.client)
             let form = try await browser.open("/events/\(scene.event)").form()
             let waiting = try await browser.send(form, Self.typed(["places2": "2"]))
-            #expect(waiting.text.contains("open the link that we have sent"), "\(waiting.text)")
+            expectContains(waiting.text, "open the link that we have sent")
             try await expectEqual(browser.send(waiting.form()).status, 403)
 
-            let link = try #require(try await scene.links("/guest/open").first)
+            let link = try require(try await scene.links("/guest/open").first)
             let done = try await browser.send(browser.open("/guest/open?token=\(link)").form())
             expectEqual(done.address + "/confirm", waiting.address, "\(done.text)")
         }
@@ -123,13 +123,13 @@ import Testing
             _ = try await scene.history(scene.visit())
             let browser = Browser(scene.client.client)
             let sent = try await browser.send(browser.open("/guest").form(), ["email": "Vera@Example.org"])
-            #expect(sent.text.contains("a link is on its way"))
-            let path = "/guest/sign-in?token=" + (try #require(try await scene.links("/guest/sign-in").first))
+            expectContains(sent.text, "a link is on its way")
+            let path = "/guest/sign-in?token=" + (try require(try await scene.links("/guest/sign-in").first))
             // A mail filter opens it first.
             let filtered = try await Browser(scene.client.client).open(path).form()
             let gifts = try await browser.send(browser.open(path).form())
             expectEqual(gifts.address, "/me/gifts", "\(gifts.text)")
-            #expect(gifts.text.contains("A well"), "\(gifts.text)")
+            expectContains(gifts.text, "A well")
             try await expectEqual(Browser(scene.client.client).send(filtered).status, 410)
             expect(try await browser.open("/me/tickets").text.contains("Seat"))
             try await expectEqual(browser.open("/me/wallet").address, "/guest")
@@ -151,13 +151,14 @@ import Testing
             }
             let browser = Browser(scene.client.client)
             let button = #/href="([^"#]*)#give">Give</#
-            let link = try #require(try await browser.open(path).html.firstMatch(of: button)?.1)
+            let link = try require(try await browser.open(path).html.firstMatch(of: button)?.1)
             _ = try await browser.send(browser.open(String(link)).form(), Self.typed(["amount": "40"]))
             expect(try await scene.payByCard(browser).text.contains("Your $40 has arrived"))
 
             try await expectEqual(scene.send(.post, "/v1\(path)/close", token).status, 200)
             let closed = try await browser.open(path)
-            #expect(closed.text.contains("$40 raised of $500") && !closed.html.contains(button), "\(closed.text)")
+            expectContains(closed.text, "$40 raised of $500")
+            #expect(!closed.html.contains(button), "\(closed.text)")
         }
     }
 
@@ -181,7 +182,7 @@ import Testing
             let limited = try await browser.send(form, Self.typed(["own": "17"]))
             expectEqual(limited.status, 429)
             expectEqual(limited.headers[.retryAfter], "60")
-            #expect(limited.text.contains("from your network. Please wait 60 seconds"), "\(limited.text)")
+            expectContains(limited.text, "from your network. Please wait 60 seconds")
             scene.server.advance(seconds: 60)
             expect(try await browser.send(limited.form()).text.contains("$17 for A well"))
             expectEqual(scene.world.sessions(at: scene.now).count, 1)

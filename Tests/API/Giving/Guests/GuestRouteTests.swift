@@ -26,7 +26,8 @@ import Testing
             expectEqual(receipts.map(\.donor), ["Vera", "V. O'Neil"])
             let query = #"{"query": "select donor from gifts"}"#
             let report = try await scene.send(.post, "/v1/queries", scene.organizer.accessToken, query)
-            #expect(report.text.contains("Vera") && report.text.contains("V. O'Neil"), "\(report.text)")
+            expectContains(report.text, "Vera")
+            expectContains(report.text, "V. O'Neil")
         }
     }
 
@@ -49,7 +50,7 @@ import Testing
         try await GuestScene.run { scene in
             let visit = try await scene.visit()
             let id = try await scene.make("/v1/recurring-gifts", scene.gift(more: #", "interval": "monthly""#), visit)
-            let token = try await scene.token(of: try #require(try await scene.links("/guest/open").first))
+            let token = try await scene.token(of: try require(try await scene.links("/guest/open").first))
             let path = "/v1/recurring-gifts/\(id)"
             var headers: HTTPFields = [.authorization: "Bearer \(token)"]
             headers[.ifMatch] = try await scene.send(.get, path, token).headers[.eTag]
@@ -62,7 +63,7 @@ import Testing
         try await GuestScene.run { scene in
             for _ in 0..<2 { _ = try await scene.make("/v1/donations", scene.gift(), scene.visit()) }
             let link = try await scene.signInLink()
-            let token = try #require(try await scene.open(link, key: "mine").json["accessToken"].string)
+            let token = try require(try await scene.open(link, key: "mine").json["accessToken"].string)
             try await expectEqual(scene.send(.get, "/v1/users/me/donations", token).json["items"].array?.count, 2)
             try await expectEqual(scene.open(link, key: "mine").status, 201)
             try await expectEqual(scene.open(link).code, "link-expired")
@@ -106,12 +107,12 @@ import Testing
             try await expectEqual(counts(), [1, 0, 0, 0])
             try await expectEqual(scene.send(.get, donation, token).status, 404)
 
-            let user = try #require(UserID(account.id))
+            let user = try require(UserID(account.id))
             try await scene.server.users.accounts.confirm(FoldedAddress(GuestScene.address), of: user)
             try await expectEqual(counts(), [3, 1, 1, 1])
             try await expectEqual(scene.send(.get, donation, token).status, 200)
             let tickets = try await scene.send(.get, "/v1/users/me/tickets", token)
-            #expect(tickets.json["items"].array?.first?["code"].string != nil)
+            expect(tickets.json["items"].array?.first?["code"].string != nil)
             try await expectEqual(scene.send(.get, "/v1/users/me/export", token).json["donations"].array?.count, 3)
             try await expectEqual(scene.send(.delete, "/v1/recurring-gifts/\(ids["gift"] ?? "")", token).status, 204)
         }
@@ -147,8 +148,8 @@ import Testing
             try await expectEqual(Verification(platform.services.database).run().breaches, [])
 
             // The bank takes the same money back.
-            let payment = try await platform.payments.payment(try #require(gift.payment), for: gift.donor)
-            let dispute = try #require(scene.world.dispute(payment.intent ?? "", at: scene.now))
+            let payment = try await platform.payments.payment(try require(gift.payment), for: gift.donor)
+            let dispute = try require(scene.world.dispute(payment.intent ?? "", at: scene.now))
             try await platform.disputes.heard(ofDispute: dispute)
             try await scene.runJobs()
             expect(try await platform.services.database.snapshot().debts(of: gift.donor).isEmpty)
@@ -165,7 +166,7 @@ import Testing
             let token = try await scene.token(of: scene.signInLink())
             let export = try await scene.send(.get, "/v1/guests/me/export", token).json
             expectEqual(export["guestDonations"].array?.first?["name"].string, "Vera Verity")
-            #expect([202, 204].contains(try await scene.send(.delete, "/v1/guests/me", token).status))
+            expectContains([202, 204], try await scene.send(.delete, "/v1/guests/me", token).status)
             scene.server.backend.advance(by: .seconds(60))
             try await scene.runJobs()
 

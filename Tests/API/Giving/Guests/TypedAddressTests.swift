@@ -34,7 +34,7 @@ import Testing
             scene.server.backend.advance(by: .seconds(60))
             try await scene.runJobs()
             let donor = try await scene.donation(ids["donation"] ?? "").donor
-            let ended = try await database.snapshot().recurringGift(#require(RecurringGiftID(gift)), of: donor)
+            let ended = try await database.snapshot().recurringGift(require(RecurringGiftID(gift)), of: donor)
             expectEqual(ended?.record.status, .ended)
             try await expectEqual(scene.donation(later).guest?.name, "The next owner")
         }
@@ -42,11 +42,11 @@ import Testing
 
     @Test func aReplacedAddressCountsAsConfirmedUntilAnotherAccountConfirmsIt() async throws {
         try await GuestScene.run { scene in
-            let id = try #require(UserID(try await scene.claimAndChangeAddress().id))
+            let id = try require(UserID(try await scene.claimAndChangeAddress().id))
             let (database, address) = (scene.server.platform.services.database, FoldedAddress(GuestScene.address))
             try await expectEqual(database.snapshot().confirmedAddresses(of: id), [address])
             try await scene.patch("/v1/users/me", #"{"email": "\#(address.text)"}"#, scene.organizer.accessToken)
-            let other = try #require(UserID(scene.organizer.id))
+            let other = try require(UserID(scene.organizer.id))
             try await expectEqual(database.snapshot().confirmedAddresses(of: other), [])
             try await scene.server.users.accounts.confirm(address, of: other)
             try await expectEqual(database.snapshot().confirmedAddresses(of: id), [])
@@ -111,7 +111,7 @@ import Testing
             try await expectEqual(scene.send(.delete, "/v1/users/\(gift.donor)", scene.client.token).status, 204)
             try await scene.refund(gift)
             let owed = try await scene.send(.get, "/v1/guest-liabilities", scene.client.token).json["items"].array
-            let intent = try #require(scene.world.charges().first).id
+            let intent = try require(scene.world.charges().first).id
             expectEqual(owed?.first?["note"].string?.hasSuffix(intent), true)
         }
     }
@@ -134,7 +134,7 @@ import Testing
             expectEqual(answers.count { $0.status == 201 }, 7)
             expectEqual(answers.last?.code, "too-many-unconfirmed")
 
-            let first = try #require(answers[0].json["id"].string)
+            let first = try require(answers[0].json["id"].string)
             let link = try await scene.token(of: scene.link(to: first))
             try await expectEqual(scene.send(.post, "/v1/reservations/\(first)/payment", link, "{}").status, 200)
             try await expectEqual(hold(scene.visit()).status, 201)
@@ -142,8 +142,8 @@ import Testing
 
             let pass = try await scene.server.platform.guests.begin(.init(name: "Nemo", email: "nemo@example.org"))
             let draft = ReservationDraft(
-                event: try #require(EventID(scene.event)),
-                items: [.init(type: try #require(TicketTypeID(type)), quantity: 2)]
+                event: try require(EventID(scene.event)),
+                items: [.init(type: try require(TicketTypeID(type)), quantity: 2)]
             )
             let response = RecordedResponse(status: 201, content: [])
             let elsewhere = try await CardTesting.$clientNetwork.withValue("another network") {
@@ -203,7 +203,7 @@ import Testing
 extension GuestScene {
     fileprivate func claimAndChangeAddress() async throws -> TestUser {
         let account = try await client.user("vera")
-        try await server.users.accounts.confirm(FoldedAddress(Self.address), of: #require(UserID(account.id)))
+        try await server.users.accounts.confirm(FoldedAddress(Self.address), of: require(UserID(account.id)))
         try await patch("/v1/users/me", #"{"email": "new@example.org"}"#, account.accessToken)
         return account
     }
@@ -222,8 +222,8 @@ extension GuestScene {
     }
 
     fileprivate func chargeBack(_ gift: Donation) async throws -> String {
-        let payment = try await server.platform.payments.payment(#require(gift.payment), for: gift.donor)
-        let dispute = try #require(world.dispute(payment.intent ?? "", amount: 5_000, at: now))
+        let payment = try await server.platform.payments.payment(require(gift.payment), for: gift.donor)
+        let dispute = try require(world.dispute(payment.intent ?? "", amount: 5_000, at: now))
         try await server.platform.disputes.heard(ofDispute: dispute)
         return dispute
     }

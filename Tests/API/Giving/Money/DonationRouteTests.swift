@@ -15,14 +15,14 @@ import Testing
             let given = try await client.give([(a, 300), (b, 200)], key: "g", more: #", "message": "Good luck""#)
             expectEqual(given.status, 201)
             expectEqual(given.json["status"].string, "succeeded")
-            let id = try #require(given.json["id"].string)
+            let id = try require(given.json["id"].string)
             expectEqual(given.headers[.location], "/v1/donations/\(id)")
-            let transactions = try #require(given.json["transactions"].array)
+            let transactions = try require(given.json["transactions"].array)
             expectEqual(transactions.map { $0["eventId"].string }, [a, b])
             expectEqual(transactions.map { $0["amount"].int }, [300, 200])
             let seen = try await client.send(.get, "/v1/donations/\(id)").json
             expectEqual(seen["transactions"], given.json["transactions"])
-            let transaction = try #require(transactions[0]["id"].string)
+            let transaction = try require(transactions[0]["id"].string)
             let one = try await client.send(.get, "/v1/transactions/\(transaction)").json
             expectEqual(one["amount"].int, 300)
             expectEqual(one["eventId"].string, a)
@@ -171,7 +171,7 @@ import Testing
             let lost = try await client.give([(event, 4)], key: "g")
             expectEqual(lost.status, 504)
             expectEqual(lost.code, "outcome-unknown")
-            let location = try #require(lost.headers[.location])
+            let location = try require(lost.headers[.location])
             server.model.failures = .none
             try await expectEqual(client.send(.get, location).json["status"].string, "absent")
             let given = try await client.give([(event, 4)], key: "g")
@@ -195,7 +195,7 @@ import Testing
             let answer = try await client.give([(event, 4)], key: "g")
             expectEqual(answer.status, 503)
             expectEqual(answer.code, "no-leader")
-            #expect(answer.headers[.retryAfter] != nil)
+            expect(answer.headers[.retryAfter] != nil)
         }
     }
 
@@ -206,19 +206,20 @@ import Testing
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             let given = try await client.give([(event, 1)], key: "g", more: #", "anonymous": true, "message": "Hello""#)
-            let transaction = try #require(given.json["transactions"].array?.first?["id"].string)
+            let transaction = try require(given.json["transactions"].array?.first?["id"].string)
             for person in [.stranger, .donor, .organizer] as [MoneyServer.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
                 expectEqual(list.status, 200)
                 expectEqual(list.json["items"].array?.count, 1)
-                #expect(!list.text.contains("userId") && !list.text.contains("donationId"))
+                expectNotContains(list.text, "userId")
+                expectNotContains(list.text, "donationId")
                 #expect(list.text.contains("Hello") == (person == .organizer))
             }
             for person in [.organizer, .admin] as [MoneyServer.Person] {
                 let seen = try await client.send(.get, "/v1/transactions/\(transaction)", as: person)
                 expectEqual(seen.status, 200)
-                #expect(!seen.text.contains("userId"))
-                #expect(!seen.text.contains("donationId"))
+                expectNotContains(seen.text, "userId")
+                expectNotContains(seen.text, "donationId")
             }
         }
     }
@@ -231,7 +232,7 @@ import Testing
             for person in [.stranger, .donor] as [MoneyServer.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
                 expectEqual(list.json["items"].array?.count, 1)
-                #expect(!list.text.contains("userId"))
+                expectNotContains(list.text, "userId")
             }
             let list = try await client.send(.get, "/v1/events/\(event)/donations", as: .organizer).json
             expectEqual(list["items"].array?.first?["userId"].string, "7")
@@ -241,10 +242,10 @@ import Testing
     @Test func otherUsersMoneyIsNotFound() async throws {
         try await MoneyServer().test { client async throws in
             let event = try await client.event()
-            let topUp = try #require(try await client.topUp(10, key: "a").json["id"].string)
+            let topUp = try require(try await client.topUp(10, key: "a").json["id"].string)
             let given = try await client.give([(event, 1)], key: "g").json
-            let donation = try #require(given["id"].string)
-            let transaction = try #require(given["transactions"].array?.first?["id"].string)
+            let donation = try require(given["id"].string)
+            let transaction = try require(given["transactions"].array?.first?["id"].string)
             for uri in [
                 "/v1/donations/\(donation)", "/v1/transactions/\(transaction)", "/v1/wallet/top-ups/\(topUp)",
                 "/v1/transactions/\(topUp)", "/v1/donations/1", "/v1/donations/x", "/v1/transactions/1",
@@ -298,7 +299,7 @@ import Testing
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             _ = try await client.give([(event, 1)], key: "1")
-            let then = try #require(try await client.send(.get, "/v1/events/\(event)/totals").json["at"].string)
+            let then = try require(try await client.send(.get, "/v1/events/\(event)/totals").json["at"].string)
             _ = try await client.give([(event, 2)], key: "2")
             let past = try await client.send(.get, "/v1/events/\(event)/totals?at=\(then)").json
             expectEqual(past["raised"]["amount"].int, 1)

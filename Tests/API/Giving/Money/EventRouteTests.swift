@@ -17,16 +17,16 @@ import Testing
                 """
             let made = try await client.send(.post, "/v1/events", as: .organizer, body: body)
             expectEqual(made.status, 201)
-            let id = try #require(made.json["id"].string)
+            let id = try require(made.json["id"].string)
             expectEqual(made.headers[.location], "/v1/events/\(id)")
-            let tag = try #require(made.headers[.eTag])
+            let tag = try require(made.headers[.eTag])
             let read = try await client.send(.get, "/v1/events/\(id)", as: nil)
             expectEqual(read.headers[.eTag], tag)
             expectEqual(read.json["startsAt"].string, "2027-05-01T07:00:00.000Z")
             expectEqual(read.json["goal"]["amount"].int, 500_000)
             expectEqual(read.json["capacity"].int, 300)
             expectEqual(read.json["status"].string, "open")
-            #expect(read.json["createdAt"].string != nil)
+            expect(read.json["createdAt"].string != nil)
             try await expectEqual(client.send(.get, "/v1/events/\(id)", as: nil, [.ifNoneMatch: tag]).status, 304)
             let changed = try await client.send(
                 .patch,
@@ -70,7 +70,7 @@ import Testing
     @Test func onlyItsOwnerMayChangeAnEvent() async throws {
         try await MoneyServer().test { client async throws in
             let id = try await client.event()
-            let tag = try #require(try await client.send(.get, "/v1/events/\(id)").headers[.eTag])
+            let tag = try require(try await client.send(.get, "/v1/events/\(id)").headers[.eTag])
             let patch = try await client.send(.patch, "/v1/events/\(id)", as: .stranger, [.ifMatch: tag], body: "{}")
             expectEqual(patch.status, 403)
             try await expectEqual(client.send(.post, "/v1/events/\(id)/close", as: .stranger).status, 403)
@@ -108,7 +108,7 @@ import Testing
             expectEqual(again.bytes, first.bytes)
             expectEqual(again.headers[.idempotentReplayed], "true")
             expectEqual(again.headers[.eTag], first.headers[.eTag])
-            let id = try #require(first.json["id"].string)
+            let id = try require(first.json["id"].string)
             var tags: Set<String?> = []
             for isReplay in [nil, "true"] {
                 let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer, key: "c")
@@ -151,7 +151,7 @@ import Testing
                 expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             }
         }
-        #expect(server.model.contents.isEmpty)
+        expectEmpty(server.model.contents)
     }
 
     @Test func allEventsAreListedNewestFirst() async throws {
@@ -160,7 +160,7 @@ import Testing
             for _ in 0..<3 { made.append(try await client.event()) }
             let first = try await client.send(.get, "/v1/events?limit=2", as: nil).json
             #expect(first["items"].array?.map { $0["id"].string } == [made[2], made[1]])
-            let cursor = try #require(first["nextCursor"].string)
+            let cursor = try require(first["nextCursor"].string)
             let rest = try await client.send(.get, "/v1/events?cursor=\(cursor)", as: nil).json
             #expect(rest["items"].array?.map { $0["id"].string } == [made[0]])
         }
@@ -196,7 +196,7 @@ import Testing
             while let uri = path {
                 let page = try await client.send(.get, uri, as: nil)
                 expectEqual(page.status, 200)
-                #expect(page.bytes.count < 1_100_000)
+                expectComparison(page.bytes.count, <, 1_100_000)
                 seen += page.json["items"].array?.compactMap { $0["id"].string } ?? []
                 path = page.json["nextCursor"].string.map { "/v1/events?limit=1000&cursor=\($0)" }
                 pages += 1

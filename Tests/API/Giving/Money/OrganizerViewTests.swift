@@ -19,21 +19,21 @@ import Testing
                 return try await client.send(.post, uri, headers, body: body).json
             }
             let made = try await post("/v1/organizations", as: owner, #"{"name": "Clean Water"}"#)
-            let organization = try #require(made["id"].string)
+            let organization = try require(made["id"].string)
             let members = "/v1/organizations/\(organization)/members/"
             let role = #"{"role": "manager"}"#
             try await expectEqual(client.send(.put, members + manager.id, as: owner, body: role).status, 200)
             let draft = #"{"name": "Well", "currency": "USD", "organizationId": "\#(organization)"}"#
-            let event = try #require(try await post("/v1/events", as: manager, draft)["id"].string)
+            let event = try require(try await post("/v1/events", as: manager, draft)["id"].string)
             let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
             _ = try await post("/v1/wallet/top-ups", as: donor, topUp)
             let gift = #"{"allocations": [{"eventId": "\#(event)", "amount": 1}], "currency": "USD", "message": "Hi", "#
             let given = try await post("/v1/donations", as: donor, gift + #""source": {"type": "wallet"}}"#)
-            let transaction = try #require(given["transactions"].array?.first?["id"].string)
+            let transaction = try require(given["transactions"].array?.first?["id"].string)
 
             func expect(_ user: TestUser, sees: Bool, at moment: String = "") async throws {
                 let history = try await client.send(.get, "/v1/events/\(event)/donations" + moment, as: user)
-                let gift = try #require(history.json["items"].array?.first)
+                let gift = try require(history.json["items"].array?.first)
                 expectEqual(gift["amount"].int, 1)
                 #expect(gift["userId"].string == (sees ? donor.id : nil), "\(user.username)")
                 #expect(gift["message"].string == (sees ? "Hi" : nil), "\(user.username)")
@@ -44,7 +44,7 @@ import Testing
             try await expect(owner, sees: true)
             try await expect(successor, sees: false)
             let totals = try await client.send(.get, "/v1/events/\(event)/totals", as: donor)
-            let then = "?at=" + (try #require(totals.json["at"].string))
+            let then = "?at=" + (try require(totals.json["at"].string))
             try await expectEqual(client.send(.delete, members + manager.id, as: owner).status, 204)
             try await expectEqual(client.send(.put, members + successor.id, as: owner, body: role).status, 200)
             try await expect(manager, sees: false)

@@ -16,7 +16,7 @@ import Testing
             let user = try await client.user("amelie")
             func post(_ uri: String, _ body: String) async throws -> String {
                 let answer = try await client.send(.post, uri, as: user, body: body)
-                return uri + "/" + (try #require(answer.json["id"].string))
+                return uri + "/" + (try require(answer.json["id"].string))
             }
             let event = try await post("/v1/events", #"{"name": "A", "currency": "USD"}"#)
             let organization = try await post("/v1/organizations", #"{"name": "A"}"#)
@@ -51,7 +51,7 @@ import Testing
                     server.backend.failures = .none
                     expectEqual(answer.status, 504, "\(method) \(uri)")
                     expectEqual(answer.code, "outcome-unknown", "\(method) \(uri)")
-                    let location = try #require(answer.headers[.location])
+                    let location = try require(answer.headers[.location])
                     try await expectEqual(client.send(.get, location, as: user).status, 200, "\(uri): \(location)")
                     #expect(
                         location.hasPrefix("/v1/outcomes/")
@@ -68,7 +68,7 @@ import Testing
             let owner = try await client.user("olga")
             let guest = try await client.user("gus")
             let made = try await client.send(.post, "/v1/organizations", as: owner, body: #"{"name": "A"}"#)
-            let members = "/v1/organizations/\(try #require(made.json["id"].string))/members"
+            let members = "/v1/organizations/\(try require(made.json["id"].string))/members"
             let role = #"{"role": "member"}"#
             for (user, place) in [(owner, members), (guest, "/v1/organizations")] {
                 try await expectEqual(client.send(.put, "\(members)/\(guest.id)", as: owner, body: role).status, 200)
@@ -123,7 +123,7 @@ import Testing
             ]
             for list in lists {
                 let first = try await client.send(.get, "\(list)?limit=1").json
-                let cursor = try #require(first["nextCursor"].string, "\(list)")
+                let cursor = try require(first["nextCursor"].string, "\(list)")
                 for other in lists {
                     let answer = try await client.send(.get, "\(other)?cursor=\(cursor)")
                     #expect(answer.status == (other == list ? 200 : 422), "\(list) at \(other)")

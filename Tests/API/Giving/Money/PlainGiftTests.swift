@@ -35,8 +35,8 @@ import Testing
     func commonBodiesUseTheFastParser(text: String) throws {
         let body = Array(text.utf8)
         let found = PlainGift.read(body.span)
-        let plain = try #require(found)
-        let full = try #require(Self.inFull(body))
+        let plain = try require(found)
+        let full = try require(Self.inFull(body))
         #expect(Self.isSame(plain.request, full.request))
         expectEqual(plain.digest, full.digest)
     }
@@ -77,8 +77,8 @@ import Testing
             count += 1
             let full = Self.inFull(body)
             let isSame = full.map { Self.isSame(plain.request, $0.request) && plain.digest == $0.digest } ?? false
-            #expect(isSame, "\(String(decoding: body, as: UTF8.self))")
+            expect(isSame, "\(String(decoding: body, as: UTF8.self))")
         }
-        #expect(count > 5_000)
+        expectComparison(count, >, 5_000)
     }
 }

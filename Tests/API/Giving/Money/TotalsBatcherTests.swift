@@ -33,7 +33,7 @@ import Testing
                 group.addTask { try await batcher.totals(of: EventID(number % 3 + 1)).raised.amount }
             }
             group.addTask {
-                await #expect(throws: DomainError.notFound) { try await batcher.totals(of: EventID(9)) }
+                await expectThrows(DomainError.notFound) { try await batcher.totals(of: EventID(9)) }
                 return 0
             }
             // Lets all callers enqueue while the first read is blocked.
@@ -46,7 +46,7 @@ import Testing
         try await expectEqual(first.raised.amount, 1)
         let all = reads.withLockedValue { $0 }
         expectEqual(all.first, [EventID(1)])
-        #expect(all.count < 5)
+        expectComparison(all.count, <, 5)
     }
 
     @Test func aFailedReadDoesNotBlockLaterOnes() async throws {
@@ -59,7 +59,7 @@ import Testing
             if number == 1 { throw TransactionError.noLeader }
             return [events[0]: Causes.Totals(raised: Money(5, Self.usd), count: 1, at: .zero)]
         }
-        await #expect(throws: TransactionError.noLeader) { try await batcher.totals(of: EventID(1)) }
+        await expectThrows(TransactionError.noLeader) { try await batcher.totals(of: EventID(1)) }
         try await expectEqual(batcher.totals(of: EventID(1)).raised.amount, 5)
     }
 }

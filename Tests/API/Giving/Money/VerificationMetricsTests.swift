@@ -19,8 +19,8 @@ import Testing
             _ = try await client.topUp(10, key: "a")
             _ = try await client.send(.post, "/v1/verify", as: .admin)
             try await expectEqual(measure("breaches"), 0)
-            let first = try #require(try await measure("timestamp_seconds"))
-            #expect(first > 0)
+            let first = try require(try await measure("timestamp_seconds"))
+            expectComparison(first, >, 0)
 
             for entry in server.model.contents {
                 guard case .counter(let value) = entry.entry.content else { continue }
@@ -28,8 +28,8 @@ import Testing
             }
             let broken = try await client.send(.post, "/v1/verify", as: .admin).json
             expectEqual(broken["holds"], .bool(false))
-            try expectComparison(#require(try await measure("breaches")), >, 0)
-            try expectComparison(#require(try await measure("timestamp_seconds")), >=, first)
+            try expectComparison(require(try await measure("breaches")), >, 0)
+            try expectComparison(require(try await measure("timestamp_seconds")), >=, first)
         }
     }
 }

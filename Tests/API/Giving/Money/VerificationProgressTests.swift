@@ -23,7 +23,7 @@ import Testing
         try await server.test { client async throws in
             _ = try await client.topUp(10, key: "a")
             let plain = try await client.send(.post, "/v1/verify", as: .admin, [.accept: "*/*"]).json
-            let path = "/v1/verify?at=\(try #require(plain["at"].string))"
+            let path = "/v1/verify?at=\(try require(plain["at"].string))"
             let streamed = try await client.send(.post, path, as: .admin, Self.headers)
             expectEqual(lines(of: streamed).last?["report"], plain)
             expectEqual(plain["counts"]["topUps"].int, 1)
@@ -33,7 +33,7 @@ import Testing
     @Test func aFailureAfterTheHeadIsTheLastLine() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
-            let earlier = try #require(try await client.send(.post, "/v1/verify", as: .admin).json["at"].string)
+            let earlier = try require(try await client.send(.post, "/v1/verify", as: .admin).json["at"].string)
             server.model.forget(before: try await Database(server.model).snapshot().timestamp)
             let streamed = try await client.send(.post, "/v1/verify?at=\(earlier)", as: .admin, Self.headers)
             expectEqual(lines(of: streamed).last?["problem"]["status"].int, 410)

@@ -19,7 +19,7 @@ import Testing
             expectEqual(topUp.json["status"].string, "succeeded")
             expectEqual(topUp.json["amount"].int, 1_250)
             expectEqual(topUp.json["currency"].string, "USD")
-            let id = try #require(topUp.json["id"].string)
+            let id = try require(topUp.json["id"].string)
             expectEqual(topUp.headers[.location], "/v1/wallet/top-ups/\(id)")
             let seen = try await client.send(.get, "/v1/wallet/top-ups/\(id)")
             expectEqual(seen.status, 200)
@@ -73,7 +73,7 @@ import Testing
             let first = try await client.topUp(5, source, key: "a")
             expectEqual(first.status, 202)
             expectEqual(first.json["status"].string, "processing")
-            let location = try #require(first.headers[.location])
+            let location = try require(first.headers[.location])
             server.model.advance(by: .seconds(5))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
             try await expectEqual(client.send(.get, "/v1/wallet").json["balances"].array?.first?["amount"].int, 5)
@@ -111,7 +111,7 @@ import Testing
             expectEqual(answer.status, 422)
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
-        #expect(server.model.contents.isEmpty)
+        expectEmpty(server.model.contents)
     }
 
     @Test(arguments: [
@@ -126,12 +126,12 @@ import Testing
             expectEqual(answer.status, 400)
             expectEqual(answer.code, "malformed-json")
         }
-        #expect(server.model.contents.isEmpty)
+        expectEmpty(server.model.contents)
     }
 
     @Test func invalidUTF8IsRefused() throws {
         for bytes in [[0x22, 0xFF, 0x22], [0x22, 0xC0, 0x80, 0x22], [0x22, 0xED, 0xA0, 0x80, 0x22]] as [[UInt8]] {
-            #expect(throws: Problem.self) { try JSONParser.parse(.init(bytes: bytes)) }
+            expectThrows(Problem.self) { try JSONParser.parse(.init(bytes: bytes)) }
         }
     }
 
@@ -140,7 +140,7 @@ import Testing
             for number in 1...5 { _ = try await client.topUp(number, key: "\(number)") }
             let first = try await client.send(.get, "/v1/wallet/entries?limit=2").json
             expectEqual(first["items"].array?.map { $0["amount"].int }, [5, 4])
-            let cursor = try #require(first["nextCursor"].string)
+            let cursor = try require(first["nextCursor"].string)
             _ = try await client.topUp(6, key: "6")
             let rest = try await client.send(.get, "/v1/wallet/entries?limit=9&cursor=\(cursor)").json
             expectEqual(rest["items"].array?.map { $0["amount"].int }, [3, 2, 1])

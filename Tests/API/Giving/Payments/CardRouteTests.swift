@@ -22,7 +22,7 @@ import Testing
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
             expectEqual(given.status, 201)
             expectEqual(given.json["status"].string, "succeeded")
-            let payment = try #require(given.json["paymentId"].string)
+            let payment = try require(given.json["paymentId"].string)
             let seen = try await client.send(.get, "/v1/payments/\(payment)")
             expectEqual(seen.json["status"].string, "succeeded")
             expectEqual(seen.json["refunded"].int, 0)
@@ -45,7 +45,7 @@ import Testing
             let given = try await client.send(.post, "/v1/donations", key: "g", body: body)
             expectEqual(given.status, 202)
             expectEqual(given.json["status"].string, "processing")
-            let location = try #require(given.headers[.location])
+            let location = try require(given.headers[.location])
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 0)
             server.model.advance(by: .seconds(3))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
@@ -68,7 +68,7 @@ import Testing
             }
             let payment = try await client.send(.get, "/v1/users/me/payments").json["items"].array?.first
             expectEqual(payment?["status"].string, "declined")
-            #expect(payment?["reason"].string != nil)
+            expect(payment?["reason"].string != nil)
         }
     }
 
@@ -83,7 +83,7 @@ import Testing
             let topUp = #"{"amount": 5, "currency": "USD", "source": "tok_action", "returnUrl": "https://a.example/"}"#
             let taken = try await client.send(.post, "/v1/wallet/top-ups", key: "t", body: topUp)
             expectEqual(taken.status, 202)
-            #expect(taken.json["nextAction"]["url"].string != nil)
+            expect(taken.json["nextAction"]["url"].string != nil)
         }
     }
 
@@ -143,7 +143,7 @@ import Testing
             try await expectEqual(client.send(.get, refund.headers[.location] ?? "").json["status"].string, "succeeded")
             let seen = try await client.send(.get, "/v1/donations/\(given["id"].string ?? "")").json
             expectEqual(seen["refunded"].int, 500)
-            #expect(seen["createdAt"].string != nil)
+            expect(seen["createdAt"].string != nil)
             let verified = try await client.send(.post, "/v1/verify", as: .admin).json
             expectEqual(verified["holds"], .bool(true), "\(verified)")
         }
@@ -158,7 +158,7 @@ import Testing
             let balances = try await client.send(.get, "/v1/ledger/balances", as: .admin).json
             let clearing = balances["items"].array?.first { $0["account"].string == "gateway-clearing" }
             expectEqual(clearing?["amount"].int, -(500 - 5 + 100 - 1))
-            let at = try #require(balances["at"].string)
+            let at = try require(balances["at"].string)
             var cursor = ""
             var transfers: [ReadJSON] = []
             repeat {

@@ -22,13 +22,13 @@ import Testing
             let typed = ["name": "Vera Verity", "email": "vera@example.org", "amount": "3"]
             let waiting = try await browser.send(browser.open("/causes/\(scene.event)").form(), typed)
             expectEqual(waiting.status, 200, "\(waiting.text)")
-            #expect(waiting.text.contains("You are in the queue to pay"), "\(waiting.text)")
-            #expect(waiting.text.contains("Your turn is in about 9 seconds"))
+            expectContains(waiting.text, "You are in the queue to pay")
+            expectContains(waiting.text, "Your turn is in about 9 seconds")
             expectEqual(Self.refresh(of: waiting), "9")
             expect(try await browser.open(waiting.address).text.contains("You are in the queue to pay"))
             scene.server.backend.advance(by: .seconds(9))
             for _ in 0..<2 { #expect(Self.refresh(of: try await browser.open(waiting.address)).hasPrefix("0; url=")) }
-            let session = try #require(scene.sessions.last)
+            let session = try require(scene.sessions.last)
             scene.world.pay(session: session.id, at: scene.now)
             try await expectEqual(scene.callBack(session), 200)
             expect(try await browser.open(waiting.address).text.contains("Your $3 has arrived"))

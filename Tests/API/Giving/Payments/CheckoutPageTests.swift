@@ -30,16 +30,16 @@ import Testing
         _ scene: CheckoutScene,
         _ browser: Browser
     ) async throws -> Browser.Window {
-        let url = try #require(forwarded(page), "\(page.text)")
+        let url = try require(forwarded(page), "\(page.text)")
         if let card { scene.world.pay(session: url, with: card, at: scene.now) }
-        let back = try #require(scene.sessions.first { url.hasSuffix($0.id) }).parameters.successURL
+        let back = try require(scene.sessions.first { url.hasSuffix($0.id) }).parameters.successURL
         let returned = try await browser.open(String(back.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }))
         expectNil(forwarded(returned))
         return returned
     }
 
     private static func cancel(_ page: Browser.Window, _ browser: Browser) async throws -> Browser.Window {
-        let action = try #require(page.html.firstMatch(of: #/action="(/payments/[^"]*)"/#)?.1, "\(page.text)")
+        let action = try require(page.html.firstMatch(of: #/action="(/payments/[^"]*)"/#)?.1, "\(page.text)")
         return try await browser.send(page.form(String(action)))
     }
 
@@ -51,7 +51,7 @@ import Testing
             let page = try await browser.send(form, Self.forty)
             expectEqual(Self.forwarded(try await browser.send(form, Self.forty)), Self.forwarded(page))
             let open = try await Self.visit(page, .declined, scene, browser)
-            #expect(open.text.contains("We have not received your payment"), "\(open.text)")
+            expectContains(open.text, "We have not received your payment")
             expect(try await Self.visit(page, .ok, scene, browser).text.contains("Your $40 has arrived"))
             expectEqual(scene.charges, [4_000])
             expectEqual(scene.sessions.count, 1)
@@ -69,7 +69,7 @@ import Testing
                 scene.world.abandon(session: scene.sessions[0].id, at: scene.now)
                 ended = try await browser.open(ended.address)
             }
-            #expect(ended.text.contains(headline + " You have not been charged. Try again"), "\(ended.text)")
+            expectContains(ended.text, headline + " You have not been charged. Try again")
         }
     }
 
@@ -78,7 +78,7 @@ import Testing
             let form = try await browser.open("/causes/\(scene.event)").form()
             _ = try await browser.send(form, Self.forty)
             let asked = try await browser.send(form, ["amount": "15", "source": "card"])
-            #expect(asked.text.contains("Your earlier, unpaid gift has been cancelled"), "\(asked.text)")
+            expectContains(asked.text, "Your earlier, unpaid gift has been cancelled")
             _ = try await Self.visit(browser.send(asked.form()), .ok, scene, browser)
             expectEqual(scene.sessions.map(\.status), [.expired, .complete])
             expectEqual(scene.charges, [1_500])
@@ -91,9 +91,9 @@ import Testing
             let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "1"])
             let left = try await Self.visit(browser.send(held.form(), ["source": "card"]), nil, scene, browser)
             let again = try await Self.cancel(left, browser)
-            #expect(again.text.contains("One ticket is held for you"), "\(again.text)")
+            expectContains(again.text, "One ticket is held for you")
             let paid = try await Self.visit(browser.send(again.form(), ["source": "card"]), .ok, scene, browser)
-            #expect(paid.text.contains("You have one ticket"), "\(paid.text)")
+            expectContains(paid.text, "You have one ticket")
             expectEqual(scene.charges, [1_200], "\(paid.text)")
         }
     }
@@ -111,12 +111,13 @@ import Testing
             let page = try await browser.send(browser.open("/causes/\(scene.event)").form(), wish)
             expect(try await Self.visit(page, .ok, scene, browser).text.contains("You give every month"))
             let list = try await browser.open("/me/recurring")
-            let path = String(try #require(list.html.firstMatch(of: #/href="([^"]*/change)"/#)?.1))
+            let path = String(try require(list.html.firstMatch(of: #/href="([^"]*/change)"/#)?.1))
             var form = try await browser.open(path).form()
             try await expectEqual(browser.send(form, ["to-\(scene.event)": "much"]).status, 422)
             for _ in 0..<2 {
                 let saved = try await browser.send(form, ["to-\(scene.event)": "12.50"])
-                #expect(saved.text.contains("The amount is saved") && saved.text.contains("$12.50"), "\(saved.text)")
+                expectContains(saved.text, "The amount is saved")
+                expectContains(saved.text, "$12.50")
             }
             form.fields["step"] = "card"
             let change = try await browser.send(form)
@@ -138,14 +139,14 @@ import Testing
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
                 expectEqual(page.status, 422, "\(page.text)")
-                #expect(page.text.contains("The minimum card payment is $50.00"), "\(page.text)")
+                expectContains(page.text, "The minimum card payment is $50.00")
             }
             scene.world.limits = nil
             scene.world.expireKey()
             for (form, fields) in forms {
                 let page = try await browser.send(form, fields)
                 expectEqual(page.status, 503, "\(page.text)")
-                #expect(page.text.contains("refuses this site's account. You have not been charged"), "\(page.text)")
+                expectContains(page.text, "refuses this site's account. You have not been charged")
             }
         }
     }

@@ -17,19 +17,19 @@ import Testing
             expectEqual(given.status, 202)
             expectEqual(given.json["status"].string, "processing")
             try await expectEqual(scene.give(500).bytes, given.bytes)
-            let session = try #require(scene.sessions.first)
+            let session = try require(scene.sessions.first)
             expectEqual(scene.sessions.count, 1)
             expectNil(session.intent)
             expectEqual(session.parameters.item, "Gift to A well")
             expectEqual(session.parameters.submitType, "donate")
             expectEqual(session.parameters.customerEmail, "payer@example.org")
             expectEqual(session.parameters.metadata["payment"], given.json["paymentId"].string)
-            #expect(session.parameters.metadata["ledger"] != nil)
-            expectEqual(session.parameters.description?.contains(try #require(given.json["id"].string)), true)
+            expect(session.parameters.metadata["ledger"] != nil)
+            expectEqual(session.parameters.description?.contains(try require(given.json["id"].string)), true)
             // Neither a callback nor a declined card ends it.
             try await expectEqual(scene.callBack(session), 200)
             expect(try !scene.pay(given, with: .declined))
-            let intent = try #require(scene.sessions[0].intent)
+            let intent = try require(scene.sessions[0].intent)
             try await scene.server.platform.payments.heard(ofIntent: intent, payment: nil)
             try await scene.pass(20, steps: 4)
             try await expectEqual(scene.follow(given)["nextAction"], given.json["nextAction"])
@@ -38,7 +38,7 @@ import Testing
             try await expectEqual(scene.raised(), 500)
             expectEqual(scene.charges, [500])
             // The intent is stored, so the card can be refunded.
-            let path = try #require(given.headers[.location]) + "/refunds"
+            let path = try require(given.headers[.location]) + "/refunds"
             let headers: HTTPFields = [.authorization: scene.organizer.authorization, .idempotencyKey: "r"]
             try await expectEqual(scene.client.send(.post, path, headers, body: "{}").json["to"].string, "card")
         }
@@ -54,7 +54,7 @@ import Testing
                 case "job": try await scene.pass(6)
                 case "session callback": try await expectEqual(scene.callBack(scene.sessions[0]), 200)
                 default:
-                    let intent = try #require(scene.sessions[0].intent)
+                    let intent = try require(scene.sessions[0].intent)
                     try await scene.server.platform.payments.heard(ofIntent: intent, payment: nil)
                 }
                 try await expectEqual(scene.get("/v1/wallet")["balances"].array?.first?["amount"].int, 700)
@@ -77,7 +77,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let given = try await scene.give(500)
             if isPaid { try scene.pay(given) }
-            let path = "/v1/payments/\(try #require(given.json["paymentId"].string))/cancel"
+            let path = "/v1/payments/\(try require(given.json["paymentId"].string))/cancel"
             for _ in 0..<2 {
                 try await expectEqual(scene.post(path).json["status"].string, isPaid ? "succeeded" : "declined")
             }

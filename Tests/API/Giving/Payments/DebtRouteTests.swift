@@ -14,8 +14,8 @@ import Testing
 extension Platform {
     /// Has the bank take back a user's newest payment, and runs the jobs that follow.
     fileprivate func chargeBack(_ user: UserID, at world: SandboxWorld) async throws {
-        let payment = try #require(try await payments.history(of: user, PageRequest()).items.first).record
-        try await disputes.heard(ofDispute: #require(world.dispute(payment.intent ?? "")))
+        let payment = try require(try await payments.history(of: user, PageRequest()).items.first).record
+        try await disputes.heard(ofDispute: require(world.dispute(payment.intent ?? "")))
         try await work.workers.drain()
     }
 }
@@ -73,7 +73,7 @@ extension Platform {
                 key: "p",
                 body: Self.payout
             )
-            let payout = try #require(made.headers[.location])
+            let payout = try require(made.headers[.location])
             try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
             let queued = try await client.send(.get, "/v1/payouts?status=requested", as: .admin).json["items"].array?
                 .first
@@ -102,7 +102,7 @@ extension Platform {
                     [.authorization: user.authorization, .idempotencyKey: uri],
                     body: body
                 )
-                #expect(answer.status < 300, "\(uri): \(answer.text)")
+                expectComparison(answer.status, <, 300, "\(uri): \(answer.text)")
                 return answer.json["id"].string ?? ""
             }
             func signIn(_ user: TestUser) async throws -> Browser {
@@ -136,23 +136,23 @@ extension Platform {
                 ["amount": "12", "from": "sales", "bankAccount": "DE02120300000000202015"]
             )
             expectEqual(mistyped.status, 422)
-            #expect(mistyped.text.contains("This IBAN has a typing error."))
+            expectContains(mistyped.text, "This IBAN has a typing error.")
             let asked = try await scene.send(
                 form,
                 ["amount": "12", "from": "sales", "bankAccount": "de02120300000000202051"]
             )
-            #expect(asked.text.contains("DE02 1203 0000 0000 2020 51"), "\(asked.text)")
-            let queued = try #require(try await client.send(.get, "/v1/payouts").json["items"].array?.first)
+            expectContains(asked.text, "DE02 1203 0000 0000 2020 51")
+            let queued = try require(try await client.send(.get, "/v1/payouts").json["items"].array?.first)
             expectEqual(queued["requestedByName"].string, "organizer")
             expectEqual(queued["eventName"].string, "Run")
             let payout = "/v1/payouts/\(queued["id"].string ?? "")"
             try await expectEqual(client.send(.post, payout + "/approve").status, 200)
             try await expectEqual(client.send(.post, payout + "/pay", body: #"{"bankReference": "B-1"}"#).status, 200)
 
-            try await server.platform.chargeBack(#require(UserID(buyer.id)), at: world)
+            try await server.platform.chargeBack(require(UserID(buyer.id)), at: world)
             expect(try await guest.open("/me/wallet").text.contains("You owe $12.00"))
             let ending = try await scene.open("/organize/\(event)/end")
-            #expect(ending.text.contains("If you cancel, this event will owe $12.00"), "\(ending.text)")
+            expectContains(ending.text, "If you cancel, this event will owe $12.00")
             _ = try await scene.send(ending.form(), ["step": "cancel"])
             try await server.platform.work.workers.drain()
             expect(try await scene.open("/organize/\(event)/money").text.contains("This event owes $12.00"))

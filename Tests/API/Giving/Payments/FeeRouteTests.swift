@@ -16,7 +16,7 @@ import Testing
             let gift = #"{"amount": 5000, "samePayment": true}"#
             try await expectEqual(scene.client.send(.put, held + "/gift", as: scene.payer, body: gift).status, 204)
             let paid = try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.card("tok_ok"))}"#)
-            #expect(paid.json["giftDonationId"].string != nil, "\(paid.text)")
+            expect(paid.json["giftDonationId"].string != nil, "\(paid.text)")
             try await scene.pass(120, steps: 2)
             try await expectEqual(scene.raised(), 5_000)
             expectEqual(scene.charges, [30_500])
@@ -36,7 +36,7 @@ import Testing
             let parts =
                 bearer == "recipient"
                 ? ["0.50 Net $49.50", "2.55 Net $252.45", "are deducted"] : ["operator pays the card fees"]
-            for part in parts { #expect(page.contains(part), "\(page)") }
+            for part in parts { expectContains(page, part) }
         }
     }
 

@@ -31,11 +31,11 @@ import Testing
             for answer in answers {
                 expectEqual(answer.status, 503, "\(answer.text)")
                 expectEqual(answer.code, "gateway-unavailable", "\(answer.text)")
-                #expect(!answer.text.contains("API Key"))
+                expectNotContains(answer.text, "API Key")
             }
             expectEqual(logged.withLockedValue { $0 }, 1)
             let metrics = try await scene.client.send(.get, "/metrics").text
-            #expect(metrics.contains(#"gala_gateway_errors_total{class="key-refused"} 5"#))
+            expectContains(metrics, #"gala_gateway_errors_total{class="key-refused"} 5"#)
             await expectEqual(payments.checkKey()?.status, .failed)
             try await expectEqual(scene.get(reservation)["status"].string, "held")
 
@@ -43,7 +43,7 @@ import Testing
             try await scene.pass(120, steps: 4)
             #expect(scene.charges.isEmpty && scene.sessions.isEmpty)
             // The 503 was not stored under its key.
-            #expect([201, 202].contains(try await scene.give(500, source, key: "1").status))
+            expectContains([201, 202], try await scene.give(500, source, key: "1").status)
             await expectEqual(payments.checkKey()?.status, .ok)
         }
     }
@@ -68,7 +68,7 @@ import Testing
                 try await scene.post("/v1/wallet/top-ups", #"{"amount": 30, "currency": "USD", "source": \#(token)}"#),
             ] {
                 expectEqual(answer.status, 422, "\(answer.text)")
-                #expect(answer.text.contains("at least 0.50 USD"), "\(answer.text)")
+                expectContains(answer.text, "at least 0.50 USD")
             }
             expect(try await scene.payments().isEmpty)
         }
@@ -93,14 +93,14 @@ import Testing
             let body = #"{"source": \#(CheckoutScene.checkout)}"#
             let paid = try await scene.post(scene.hold(price: 2_125) + "/payment", body)
             expectEqual(paid.status, 422, "\(paid.text)")
-            #expect(paid.text.contains("because the total must end in 0"), "\(paid.text)")
+            expectContains(paid.text, "because the total must end in 0")
             let browser = Browser(scene.client.client)
             let login = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), login)
             let form = try await browser.open("/organize/\(scene.event)/tickets/new").form()
             let page = try await browser.send(form, ["name": "Seat", "price": "2.125"])
             expectEqual(page.status, 422, "\(page.text)")
-            #expect(page.text.contains("A card payment must be a multiple of"), "\(page.text)")
+            expectContains(page.text, "A card payment must be a multiple of")
         }
     }
 }

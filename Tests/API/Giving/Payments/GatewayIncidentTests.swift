@@ -16,13 +16,13 @@ import Testing
 @Suite struct GatewayIncidentTests {
     private static func check(_ name: String, _ scene: GuestScene) async throws -> ReadJSON? {
         let checks = try await scene.client.send(.get, "/v1/cluster/checks").json["checks"].array
-        return try #require(checks).first { $0["name"].string == name }
+        return try require(checks).first { $0["name"].string == name }
     }
 
     private static func admin(_ scene: GuestScene) async throws -> TestUser {
         let user = try await scene.client.user("adam")
         let path = "/v1/users/\(user.id)"
-        let headers: HTTPFields = [.ifMatch: try #require(try await scene.client.send(.get, path).headers[.eTag])]
+        let headers: HTTPFields = [.ifMatch: try require(try await scene.client.send(.get, path).headers[.eTag])]
         let changed = try await scene.client.send(.put, path + "/roles", headers, body: #"{"roles": ["admin"]}"#)
         try #require(changed.status < 300, "\(changed.text)")
         return user
@@ -31,13 +31,13 @@ import Testing
     private static func count(_ kind: String, for user: TestUser, _ scene: GuestScene) async throws -> Int {
         try await scene.runJobs()
         let inbox = scene.server.platform.notifications.inbox
-        return try await inbox.list(of: try #require(UserID(user.id)), PageRequest()).items.count { $0.kind == kind }
+        return try await inbox.list(of: try require(UserID(user.id)), PageRequest()).items.count { $0.kind == kind }
     }
 
     private static func mails(to user: TestUser, _ scene: GuestScene) async throws -> [String] {
-        let id = try #require(UserID(user.id))
+        let id = try require(UserID(user.id))
         let stored = try await scene.server.platform.services.database.snapshot().user(id)
-        return try await scene.mails(to: try #require(stored).profile.email)
+        return try await scene.mails(to: try require(stored).profile.email)
     }
 
     private static func pass(days: Int, _ scene: GuestScene) async throws {
@@ -107,10 +107,10 @@ import Testing
         try await GuestScene.run { scene in
             let admin = try await Self.admin(scene)
             _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
-            let intent = try #require(scene.world.charges().first).id
-            let dispute = try #require(scene.world.dispute(intent, at: scene.now))
+            let intent = try require(scene.world.charges().first).id
+            let dispute = try require(scene.world.dispute(intent, at: scene.now))
             for _ in 0..<2 { try await scene.server.platform.disputes.heard(ofDispute: dispute) }
-            let due = try #require(scene.world.with { $0.dispute(dispute, at: 0) }).dueBy
+            let due = try require(scene.world.with { $0.dispute(dispute, at: 0) }).dueBy
             let deadline = Instant(milliseconds: UInt64(due)).description
             try await expectEqual(Self.check("dispute", scene)?["detail"].string?.contains(deadline), true)
             try await expectEqual(Self.count("incident", for: admin, scene), 1)
@@ -127,7 +127,7 @@ import Testing
         try await GuestScene.run { scene in
             func warning(after ledger: String, signedWith secret: String) async throws -> String? {
                 let body = #"{"type": "x", "data": {"object": {"metadata": {"gala_ledger": "\#(ledger)"}}}}"#
-                let name = try #require(HTTPField.Name("Stripe-Signature"))
+                let name = try require(HTTPField.Name("Stripe-Signature"))
                 let signature = BodySignature.value(
                     for: Array(body.utf8),
                     secret: secret,
@@ -137,7 +137,7 @@ import Testing
                 _ = try await scene.client.send(.post, "/v1/gateway/callbacks", headers, body: body)
                 return try await Self.check("gateway-signature", scene)?["status"].string
             }
-            let ledger = try #require(try await scene.server.platform.payments.ledger.id())
+            let ledger = try require(try await scene.server.platform.payments.ledger.id())
             try await expectNil(warning(after: "another", signedWith: "whsec_other"))
             try await expectEqual(warning(after: ledger, signedWith: "whsec_other"), "warning")
             try await expectNil(warning(after: ledger, signedWith: CardSettings.secret))

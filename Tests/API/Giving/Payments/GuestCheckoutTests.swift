@@ -15,7 +15,7 @@ import Testing
             let token = try await scene.visit(more: #", "language": "\#(language)""#)
             let body = scene.gift(500, CheckoutScene.checkout, more: #", "interval": "monthly""#)
             _ = try await scene.send(.post, "/v1/recurring-gifts", token, body)
-            let page = try #require(scene.world.sessions().first).parameters
+            let page = try require(scene.world.sessions().first).parameters
             expectEqual(page.item, item)
             expectEqual(page.locale, language)
             expectEqual(page.statementSuffix, "A well")
@@ -31,8 +31,9 @@ import Testing
             if buysTickets { _ = try await browser.send(sent.form()) }
             let page = try await scene.payByCard(Browser(scene.client.client))
             expectEqual(page.status, 200, "\(page.text)")
-            #expect(page.text.contains("Your receipt comes by email"), "\(page.text)")
-            #expect(!page.html.contains("Vera") && !page.html.contains("A well"))
+            expectContains(page.text, "Your receipt comes by email")
+            expectNotContains(page.html, "Vera")
+            expectNotContains(page.html, "A well")
         }
     }
 }

@@ -3,6 +3,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -41,11 +42,11 @@ import Testing
             let gift = try await client.create("/v1/donations", Self.gift(to: event), as: user)
             try await client.create("/v1/donations/\(gift)/refunds", "{}", as: user)
             // A chargeback of a refunded payment leaves the payer in debt.
-            let id = try #require(UserID(user.id))
-            let payment = try #require(try await server.platform.payments.history(of: id, PageRequest()).items.first)
+            let id = try require(UserID(user.id))
+            let payment = try require(try await server.platform.payments.history(of: id, PageRequest()).items.first)
                 .record
             try await server.platform.disputes.heard(
-                ofDispute: #require(world.dispute(payment.intent ?? "", amount: 100_000))
+                ofDispute: require(world.dispute(payment.intent ?? "", amount: 100_000))
             )
             for number in 0..<21 {
                 let body = #"{"currency": "USD", "amount": \#(101 + number), "reason": "Gone"}"#
@@ -71,10 +72,11 @@ import Testing
     /// Expects a row on the second and last page of a list.
     private static func expect(_ row: String, after label: String, on path: String, _ browser: Browser) async throws {
         let first = try await browser.open(path)
-        let link = try #require(first.html.matches(of: /href="([^"]*)">([^<]*)</).first { $0.2 == label })
+        let link = try require(first.html.matches(of: /href="([^"]*)">([^<]*)</).first { $0.2 == label })
         let second = try await browser.open(String(Browser.unescaped(String(link.1)).prefix { $0 != "#" }))
-        #expect(!first.text.contains(row))
-        #expect(second.text.contains(row) && !second.text.contains(label))
+        expectNotContains(first.text, row)
+        expectContains(second.text, row)
+        expectNotContains(second.text, label)
     }
 }
 
@@ -88,6 +90,6 @@ extension TestServer.Client {
             [.authorization: user.authorization, .idempotencyKey: body],
             body: body
         )
-        return try #require(response.json["id"].string, "\(response.text)")
+        return try require(response.json["id"].string, "\(response.text)")
     }
 }

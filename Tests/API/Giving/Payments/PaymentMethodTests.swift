@@ -13,7 +13,7 @@ import Testing
 /// Payments on the gateway's page without a card.
 @Suite struct PaymentMethodTests {
     private static func pay(_ begun: APIResponse, with method: String, _ scene: CheckoutScene) async throws {
-        let url = try #require(begun.json["nextAction"]["url"].string, "\(begun.text)")
+        let url = try require(begun.json["nextAction"]["url"].string, "\(begun.text)")
         scene.world.pay(session: url, method: method, at: scene.now)
         try await scene.pass(10, steps: 2)
     }
@@ -32,15 +32,15 @@ import Testing
                 browser.open("/causes/\(scene.event)").form(),
                 ["amount": "40", "source": "card"]
             )
-            scene.world.pay(session: try #require(scene.sessions.first).id, method: method, at: scene.now)
+            scene.world.pay(session: try require(scene.sessions.first).id, method: method, at: scene.now)
             try await scene.pass(10, steps: 2)
             scene.server.backend.level = .newest
 
             let list = try await browser.open("/me/gifts")
-            #expect(list.text.lowercased().contains(", \(title.lowercased())"), "\(list.text)")
-            let path = try #require(list.html.firstMatch(of: #/href="([^"]*/receipt)"/#)?.1)
+            expectContains(list.text.lowercased(), ", \(title.lowercased())", "\(list.text)")
+            let path = try require(list.html.firstMatch(of: #/href="([^"]*/receipt)"/#)?.1)
             let receipt = try await browser.open(String(path)).text
-            #expect(receipt.contains("Paid with \(title)"), "\(receipt)")
+            expectContains(receipt, "Paid with \(title)")
 
             let books = "/v1/organizations/\(scene.organizer.id)"
             let gift = try await scene.client.send(.get, books + "/gifts", as: scene.organizer).json["items"].array?
@@ -49,7 +49,7 @@ import Testing
             #expect(gift?["gatewayMethod"].string == (title == "Card" ? nil : method))
             for file in ["/gifts.csv", "/books.csv"] {
                 let text = try await scene.client.send(.get, books + file, as: scene.organizer).text
-                #expect(text.contains(",\(title.lowercased()),"), "\(text)")
+                expectContains(text, ",\(title.lowercased()),")
             }
         }
     }
@@ -61,7 +61,7 @@ import Testing
             try await expectEqual(scene.payments().map { $0["gatewayMethod"].string }, ["ideal"])
             let path = "/v1/organizations/\(scene.organizer.id)/books.csv"
             let text = try await scene.client.send(.get, path, as: scene.organizer).text
-            #expect(text.contains(",ideal,"), "\(text)")
+            expectContains(text, ",ideal,")
         }
     }
 }

@@ -63,8 +63,8 @@ import Testing
             default: try await world.put("/members/\(manager.id)", #"{"role": "member"}"#)
             }
             let warnings = try await client.send(.get, uri).json["warnings"].array ?? []
-            let warning = try #require(warnings.first { $0["code"].string == "override-needed" })
-            let detail = try #require(warning["detail"].string)
+            let warning = try require(warnings.first { $0["code"].string == "override-needed" })
+            let detail = try require(warning["detail"].string)
             expectEqual(warning["reason"].string, reason)
             expectEqual(warnings.count, 1)
             try await expectEqual(world.get(uri).json["warnings"].array, [])
@@ -76,7 +76,7 @@ import Testing
             try await world.setRole("admin", of: admin)
             let browser = try await world.browser(admin)
             let page = try await browser.open("/console/payouts/\(id)")
-            #expect(page.text.contains(detail))
+            expectContains(page.text, detail)
             try await expectEqual(browser.send(page.form(), ["step": "approve", "override": "on"]).status, 200)
             let paid = try await client.send(.post, uri + "/pay", body: #"{"bankReference": "B-1"}"#)
             expectEqual(paid.json["status"].string, "paid")

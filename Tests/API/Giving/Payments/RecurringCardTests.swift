@@ -31,7 +31,7 @@ import Testing
         _ made: APIResponse,
         key: String = "c"
     ) async throws -> APIResponse {
-        let path = try #require(made.headers[.location]) + "/card"
+        let path = try require(made.headers[.location]) + "/card"
         return try await scene.post(path, #"{"source": \#(CheckoutScene.checkout)}"#, key: key)
     }
 
@@ -64,7 +64,7 @@ import Testing
             expectEqual(change.status, 202)
             expectNil(scene.sessions.last?.parameters.amount)
             try scene.pay(change)
-            try await expectEqual(scene.callBack(try #require(scene.sessions.last)), 200)
+            try await expectEqual(scene.callBack(try require(scene.sessions.last)), 200)
             let listed = try await scene.get("/v1/users/me/recurring-gifts")["items"].array?.first
             expectEqual(listed?["cardChange"].string, "succeeded")
             expectEqual(listed?["status"].string, "paused")
@@ -104,8 +104,8 @@ import Testing
     @Test func aLostDisputePauses() async throws {
         try await CheckoutScene.run { scene in
             let made = try await Self.weekly(scene)
-            let intent = try #require(scene.sessions[0].intent)
-            let dispute = try #require(scene.world.dispute(intent, at: scene.now))
+            let intent = try require(scene.sessions[0].intent)
+            let dispute = try require(scene.world.dispute(intent, at: scene.now))
             scene.world.lose(dispute: dispute, at: scene.now)
             try await scene.server.platform.disputes.heard(ofDispute: dispute)
             try await Self.renew(scene)
@@ -132,7 +132,7 @@ import Testing
     @Test func endingClosesTheFirstPage() async throws {
         try await CheckoutScene.run { scene in
             let made = try await scene.give(500, interval: "weekly")
-            _ = try await scene.client.send(.delete, try #require(made.headers[.location]), as: scene.payer)
+            _ = try await scene.client.send(.delete, try require(made.headers[.location]), as: scene.payer)
             try await scene.pass(2)
             expect(try !scene.pay(made))
         }

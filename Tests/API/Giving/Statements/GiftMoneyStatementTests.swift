@@ -101,7 +101,7 @@ import Testing
             let isByCard = !books.wallet.contains { $0.kind == .donation }
             expectEqual(page.text.contains(fee), isByCard, "\(page.text)")
             scene.expectRow(page.text.replacing(fee, with: "", maxReplacements: 1), books, format: Dollars.short)
-            #expect(page.html.contains(#"<b class="num">\#(kept)</b>"#), "\(page.text)")
+            expectContains(page.html, #"<b class="num">\#(kept)</b>"#, "\(page.text)")
             #expect(page.text.contains("\(Dollars.short(books.paid)) given") == (books.returned > 0), "\(page.text)")
         }
         let summary = try await scene.organizerPage(donor).text
@@ -109,7 +109,7 @@ import Testing
         let dollars = String(books.kept / 100)
         expectEqual(given, dollars, "\(summary)")
         let donors = try await scene.organizerPage(root + "/donors").text
-        #expect(donors.contains("Name of dora"), "\(donors)")
+        expectContains(donors, "Name of dora")
         Dollars.check(donors, exactly: [books.kept])
         let activity = try await scene.organizerPage(root + "/activity").text
         #expect(activity.contains("refunded a gift") == (books.refunded > 0), "\(activity)")
@@ -136,7 +136,7 @@ import Testing
         let given = donors[0]["Given"] == "0" ? "0.00" : donors[0]["Given"]
         expectEqual(given, Dollars.decimal(books.kept))
 
-        let id = try #require(gifts[0]["Gift ID"])
+        let id = try require(gifts[0]["Gift ID"])
         let refundPage = try await scene.organizerPage("/organize/\(scene.event)/gifts/\(id.dropFirst())").text
         scene.expectRow(refundPage, books)
     }
@@ -172,7 +172,7 @@ import Testing
 
     private static func expectYearlyStatements(_ books: BookedMoney, _ scene: StatementScene) async throws {
         let list = try await scene.payerPage("/me/statements").text
-        #expect(list.contains("(PDF) \(Dollars.exact(books.kept))"), "\(list)")
+        expectContains(list, "(PDF) \(Dollars.exact(books.kept))")
         Dollars.check(list, exactly: [books.kept])
 
         // The model store's clock starts in June 2025.

@@ -72,7 +72,7 @@ import Testing
         if !state.isFree { try await scene.post(path + "/payment", #"{"source": \#(state.card)}"#, as: site.dora) }
         try await scene.settle()
         let reservation = try await site.client.send(.get, path, as: site.dora).json
-        let ticket = try #require(reservation["tickets"].array?.first?["id"].string)
+        let ticket = try require(reservation["tickets"].array?.first?["id"].string)
         return Sale(id: id, ticket: ticket)
     }
 
@@ -120,11 +120,13 @@ import Testing
         let price = books.paid / 2
         let page = try await scene.payerPage("/reservations/\(sale.id)").text
         let headline = words(for: state).headline
-        #expect(page.contains(headline) && !page.contains("You gave"), "\(page)")
+        expectContains(page, headline)
+        expectNotContains(page, "You gave")
         scene.expectSentences(page, books)
         Dollars.check(page, among: books.all + [price])
         let list = try await scene.payerPage("/me/tickets").text
-        #expect(!list.contains("Given back") && !list.contains("Released"), "\(list)")
+        expectNotContains(list, "Given back")
+        expectNotContains(list, "Released")
         #expect(books.refunded > 0 || !list.contains("Refunded"), "\(list)")
         let question = try await scene.payerPage("/tickets/\(sale.ticket)/give-back").text
         Dollars.check(question, exactly: validTickets(in: state) == 2 ? [price] : [])
@@ -141,13 +143,13 @@ import Testing
         let label = words(for: state).label
         for address in [root + "/sales", "\(root)/sales/\(sale.id)"] {
             let page = try await scene.organizerPage(address).text
-            #expect(page.contains(label), "\(page)")
+            expectContains(page, label)
             Dollars.check(page, among: all)
             if address.hasSuffix("sales") { scene.expectRow(page, books) }
         }
         let sales = "Tickets \(Dollars.short(books.kept)) "
         let dashboard = try await scene.organizerPage(root).text
-        #expect(dashboard.contains(sales), "\(dashboard)")
+        expectContains(dashboard, sales)
         Dollars.check(dashboard, among: all)
         let analytics = try await scene.organizerPage(root + "/analytics").text
         #expect(books.kept == 0 || analytics.contains(sales), "\(analytics)")
@@ -193,10 +195,10 @@ import Testing
         )
         for file in ["gifts.csv", "donors.csv"] {
             let rows = try await scene.table("/organizations/\(scene.organization)/\(file)")
-            #expect(rows.isEmpty, "\(rows)")
+            expectEmpty(rows)
         }
         let statements = try await scene.payerPage("/me/statements").text
-        #expect(statements.contains("After your first gift"), "\(statements)")
+        expectContains(statements, "After your first gift")
     }
 
     // MARK: Mails and PDFs

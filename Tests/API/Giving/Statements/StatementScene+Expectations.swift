@@ -18,7 +18,7 @@ extension StatementScene {
             let isComplete = page.contains("\(text) \(sentence)") || page.contains("\(sentence) \(text)")
             #expect(amount == 0 || isComplete, "\(sentence) in \(page)")
         }
-        #expect(!page.contains("on its way"), "\(page)")
+        expectNotContains(page, "on its way")
     }
 
     /// Checks a row of an organizer's list.
@@ -34,7 +34,7 @@ extension StatementScene {
     func expectWallet(_ books: BookedMoney) async throws {
         let page = try await payerPage("/me/wallet").text
         let balance: Int64 = books.walletChanges.reduce(0, +)
-        #expect(page.contains("Balance \(Dollars.exact(balance)) "), "\(page)")
+        expectContains(page, "Balance \(Dollars.exact(balance)) ")
         let listed: [String] = page.matches(of: #/[+−]\$\d+\.\d\d/#).map { String($0.output) }.sorted()
         let booked: [String] = books.walletChanges.map { ($0 > 0 ? "+" : "") + Dollars.exact($0) }.sorted()
         expectEqual(listed, booked, "\(page)")
@@ -42,7 +42,7 @@ extension StatementScene {
         expectEqual(page.contains("Gift: Roofs"), hasGift, "\(page)")
         #expect(page.contains("Refund") == (books.toWallet > 0), "\(page)")
         for text in ["You owe", "held for", "on its way", "to your payment method"] {
-            #expect(!page.contains(text), "\(page)")
+            expectNotContains(page, text)
         }
     }
 
@@ -68,10 +68,10 @@ extension StatementScene {
         let amount = Dollars.short(raised)
         for address in ["/causes/\(event)", "/embed/causes/\(event)"] {
             let page = try await organizerPage(address).text
-            #expect(page.contains("\(amount) raised"), "\(page)")
+            expectContains(page, "\(amount) raised")
         }
         let screen = try await organizerPage("/causes/\(event)/screen")
-        #expect(screen.text.contains("\(amount) raised"), "\(screen.text)")
+        expectContains(screen.text, "\(amount) raised")
         #expect(screen.html.contains(#"<b class="num">\#(amount)</b></li>"#) == (raised > 0), "\(screen.text)")
         Dollars.check(screen.text, exactly: [raised])
         for address in ["/?all=1", "/o/\(organization)"] {
@@ -81,13 +81,13 @@ extension StatementScene {
         }
         for address in ["/organize", "/dashboards/\(organization)"] {
             let page = try await organizerPage(address).text
-            #expect(page.contains("Roofs"), "\(page)")
+            expectContains(page, "Roofs")
             #expect(page.contains("\(Dollars.short(ticketMoney)) from tickets") == (ticketMoney > 0), "\(page)")
             Dollars.check(page, exactly: [raised, ticketMoney])
         }
         for address in ["/organize/\(event)", "/organize/\(event)/analytics"] {
             let page = try await organizerPage(address).text
-            #expect(page.contains("Raised \(amount) "), "\(page)")
+            expectContains(page, "Raised \(amount) ")
         }
     }
 
@@ -95,7 +95,7 @@ extension StatementScene {
     func expectReport(from table: String, _ books: BookedMoney) async throws {
         let body = #"{"organizationId": "\#(organization)", "query": "select amount, returned from \#(table)"}"#
         let response = try await site.post("/v1/queries", body, as: site.olga)
-        let rows = try #require(response.json["rows"].array, "\(response.text)")
+        let rows = try require(response.json["rows"].array, "\(response.text)")
         var (paid, returned): (Int64, Int64) = (0, 0)
         for row in rows {
             paid += Int64(row.array?.first?.int ?? 0)

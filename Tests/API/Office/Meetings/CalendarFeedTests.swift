@@ -53,7 +53,7 @@ import Testing
             try await browser.signUp("ada")
             let form = try await browser.open("/account/calendar").form()
             let page = try await browser.send(form)
-            let path = String(try #require(page.html.firstMatch(of: #/webcal://[^/]*([^"]*)/#)).1)
+            let path = String(try require(page.html.firstMatch(of: #/webcal://[^/]*([^"]*)/#)).1)
             _ = try await browser.send(form)
             expect(try await browser.open(path).html.hasPrefix("BEGIN:VCALENDAR"))
             expect(try await browser.send(page.form(), ["step": "remove"]).text.contains("no longer works"))

@@ -33,7 +33,7 @@ import Testing
         try await InvitationSite.test { world in
             let messages = try await world.messages(after: ["ATTENDEE;PARTSTAT=DECLINED:mailto:aide@example.org"])
             try #require(messages.count == 1)
-            #expect(messages[0].contains("from aide@example.org, which is not the invited"))
+            expectContains(messages[0], "from aide@example.org, which is not the invited")
             try await expectEqual(world.guestRecord()["answer"].string, "invited")
             let onBehalf = #"ATTENDEE;SENT-BY="mailto:aide@example.org";PARTSTAT=ACCEPTED:MAILTO:Gus@example.org"#
             try await expectEqual(world.messages(after: [onBehalf]), messages)
@@ -69,7 +69,7 @@ extension InvitationSite {
         text: String = ""
     ) async throws -> [String] {
         let invitation = try await newest("invited").calendar
-        let organizer = try #require(invitation.line("ORGANIZER")?.split(separator: "mailto:").last)
+        let organizer = try require(invitation.line("ORGANIZER")?.split(separator: "mailto:").last)
         let head: [String] = [
             "From: gus@example.org", "To: \(organizer)", "Subject: Board", "Auto-Submitted: auto-generated",
             "Content-Type: multipart/alternative; boundary=b", "", "--b", "Content-Type: text/plain", "", text, "--b",

@@ -76,7 +76,8 @@ import Testing
             )
             try await guest.submit(link + date(9), ["answer": "maybe", "note": "Early bus"])
             let messages = try await olga.open(world.page + "/messages").text
-            #expect(messages.contains("Late train") && messages.contains("Early bus"))
+            expectContains(messages, "Late train")
+            expectContains(messages, "Early bus")
 
             try await olga.submit(world.page + "/attendees", ["people": "all@example.org"])
             let whole = try await guest.open(world.guestPage(of: "all@example.org") + "/dates").text
@@ -87,7 +88,7 @@ import Testing
             _ = try await world.client.send(.post, "/v1/meetings/\(later)/attendees", as: world.olga, body: body)
             let partial = try await guest.open(world.guestPage(of: "late@example.org") + date(2)).text
             expectEqual(partial.ranges(of: "January 2090").count, 3, "\(partial)")
-            #expect(!partial.contains("Salaries"), "\(partial)")
+            expectNotContains(partial, "Salaries")
 
             try await olga.submit(world.page + "/cancel", [:])
             try await guest.open(link + date(30)).text.expect(has: "This date is cancelled")
@@ -114,8 +115,8 @@ import Testing
             try await olga.submit(editor, ["agenda": "The roof"])
             let conflict = try await olga.send(form, ["agenda": "The cellar"])
             expectEqual(conflict.status, 409)
-            #expect(conflict.html.contains("The roof"))
-            #expect(conflict.html.contains("The cellar"))
+            expectContains(conflict.html, "The roof")
+            expectContains(conflict.html, "The cellar")
             let text = try await olga.send(form, ["minutes": "No quorum", "step": "cancel"]).text
             text.expect(has: "This date is cancelled", "The roof", "No quorum")
         }

@@ -27,7 +27,7 @@ struct InvitationSite: Sendable {
             let olga = try await client.signedUp("olga", email: "olga@example.org")
             let ada = try await client.signedUp("ada", email: adasAddress)
             let body = #"{"name": "Board", "start": "2090-01-02T10:00", "timeZone": "Europe/Berlin"\#(members)}"#
-            let id = try #require(try await client.send(.post, "/v1/meetings", as: olga, body: body).json["id"].string)
+            let id = try require(try await client.send(.post, "/v1/meetings", as: olga, body: body).json["id"].string)
             let world = InvitationSite(site: site, client: client, olga: olga, ada: ada, path: "/v1/meetings/\(id)")
             try await world.confirmAddress(of: olga)
             try await world.invite(#"{"username": "ada"}, {"username": "olga"}, {"email": "\#(guest)", "name": "Gus"}"#)
@@ -40,13 +40,13 @@ struct InvitationSite: Sendable {
     /// Creates another meeting of Olga's, without attendees.
     func another(start: String = "2090-02-02T10:00", _ members: String = "") async throws -> InvitationSite {
         let body = #"{"name": "Outing", "start": "\#(start)", "timeZone": "UTC"\#(members)}"#
-        let path = try #require(try await client.send(.post, "/v1/meetings", as: olga, body: body).headers[.location])
+        let path = try require(try await client.send(.post, "/v1/meetings", as: olga, body: body).headers[.location])
         return InvitationSite(site: site, client: client, olga: olga, ada: ada, path: path)
     }
 
     func confirmAddress(of user: TestUser) async throws {
         let token = try await site.token("welcome", to: user.username + "@example.org")
-        try #require(
+        try require(
             try await client.post("/v1/users/me/email/confirm", strings: ["token": token], as: user).status < 300
         )
     }
@@ -63,7 +63,7 @@ struct InvitationSite: Sendable {
 
     /// Returns a list below the meeting, as Olga sees it.
     func items(_ list: String) async throws -> [ReadJSON] {
-        try #require(try await client.send(.get, path + "/" + list, as: olga).json["items"].array)
+        try require(try await client.send(.get, path + "/" + list, as: olga).json["items"].array)
     }
 
     @discardableResult func answer(_ answer: String, as user: TestUser) async throws -> APIResponse {
@@ -99,11 +99,11 @@ struct InvitationSite: Sendable {
 
     func guestRecord() async throws -> ReadJSON {
         let items = try await client.send(.get, path + "/attendees", as: olga).json["items"].array
-        return try #require(items?.first { $0["name"].string == "Gus" })
+        return try require(items?.first { $0["name"].string == "Gus" })
     }
 
     func newest(_ kind: String, to address: String = guest) async throws -> MailedSite.Mail {
-        try #require(try await site.mails(to: address, "meeting-" + kind).last, "no \(kind) to \(address)")
+        try require(try await site.mails(to: address, "meeting-" + kind).last, "no \(kind) to \(address)")
     }
 
     func notices(_ kind: String, of user: TestUser) async throws -> [String] {
@@ -121,7 +121,7 @@ struct InvitationSite: Sendable {
         more: String = "",
         address: (String) -> String = { $0 }
     ) async throws -> Bool {
-        let organizer = try #require(mail.calendar.line("ORGANIZER")?.split(separator: "mailto:").last)
+        let organizer = try require(mail.calendar.line("ORGANIZER")?.split(separator: "mailto:").last)
         let lines = [
             "BEGIN:VCALENDAR", "METHOD:REPLY", "BEGIN:VEVENT", mail.calendar.line("UID") ?? "",
             mail.calendar.line("SEQUENCE") ?? "", "DTSTAMP:20200101T10\(minute)00Z", more,

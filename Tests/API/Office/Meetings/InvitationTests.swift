@@ -13,7 +13,7 @@ import Testing
     @Test func mailsFollowAMeetingUntilItIsCancelled() async throws {
         try await InvitationSite.test { world in
             let invitation = try await world.newest("invited")
-            #expect(invitation.text.contains("Content-Type: text/calendar; charset=utf-8; method=REQUEST"))
+            expectContains(invitation.text, "Content-Type: text/calendar; charset=utf-8; method=REQUEST")
             expectEqual(invitation.calendar.line("SEQUENCE"), "SEQUENCE:0")
             expectEqual(invitation.calendar.count("ATTENDEE"), 1)
             let adas = try await world.newest("invited", to: InvitationSite.adasAddress).calendar

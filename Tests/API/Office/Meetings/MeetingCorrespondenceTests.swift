@@ -15,7 +15,7 @@ import Testing
     @Test func aWrittenReplyReachesTheOrganizerOnce() async throws {
         try await InvitationSite.test { world in
             let invitation = try await world.newest("invited")
-            let address = try #require(invitation.text.firstMatch(of: #/Reply-To: <([^>]+)>/#)).1
+            let address = try require(invitation.text.firstMatch(of: #/Reply-To: <([^>]+)>/#)).1
             let token = invitation.token(after: "/rsvps/")
             let mail = "From: gus@home.example\r\nTo: \(address)\r\n\r\nIs there parking?\r\n> /rsvps/\(token)\r\n"
             for body in [mail, mail, "Auto-Submitted: auto-replied\r\n" + mail + "Away"] {
@@ -31,9 +31,11 @@ import Testing
             }
             try await expectEqual(world.items("messages").map { $0["from"].string }, ["gus@home.example"])
             let relayed = try await world.newest("message", to: "olga@example.org").text
-            #expect(relayed.contains("> Is there parking?") && relayed.contains("Reply-To: <gus@home.example>"))
+            expectContains(relayed, "> Is there parking?")
+            expectContains(relayed, "Reply-To: <gus@home.example>")
             let page = try await world.browser().open(world.page + "/messages").text
-            #expect(page.contains("Is there parking?") && !(page + relayed).contains(token))
+            expectContains(page, "Is there parking?")
+            expectNotContains(page + relayed, token)
             try await expectEqual(world.client.send(.get, world.path + "/messages", as: world.ada).status, 404)
         }
     }
@@ -41,7 +43,7 @@ import Testing
     @Test func repliesGoToTheContactAddressIfThereIsOne() async throws {
         try await InvitationSite.test { world in
             let club = try await world.client.post("/v1/organizations", strings: ["name": "Club"], as: world.olga)
-            let id = try #require(club.json["id"].string)
+            let id = try require(club.json["id"].string)
             _ = try await world.client.send(
                 .put,
                 "/v1/organizations/\(id)/profile",
@@ -94,7 +96,7 @@ import Testing
             for (name, count) in [("jo", 1), ("kim", 0), ("ada", 0)] {
                 try await expectEqual(world.site.mails(to: name + "@example.org", "meeting-feedback").count, count)
             }
-            let link = try #require(
+            let link = try require(
                 try await world.newest("feedback", to: "jo@example.org").text.firstMatch(of: #//rsvps/\S+/#)
             )
             expect(try await Browser(world.client.client).open(String(link.0)).text.contains("How was it?"))

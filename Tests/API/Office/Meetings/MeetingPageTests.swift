@@ -21,23 +21,22 @@ import Testing
             try await ada.signUp("ada")
             let form = try await ada.open("/meetings/new").form()
             let attendees = try await ada.send(form, Self.weekly)
-            #expect(attendees.text.contains("The meeting is created"), "\(attendees.text)")
+            expectContains(attendees.text, "The meeting is created")
             try await expectEqual(ada.send(form, Self.weekly).address, attendees.address)
             let base = String(attendees.address.prefix { $0 != "?" }.dropLast("/attendees".count))
 
             let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, @nobody"])
             expectEqual(unknown.status, 422)
-            #expect(unknown.text.contains("“nobody” is neither a username nor an email address"))
+            expectContains(unknown.text, "“nobody” is neither a username nor an email address")
             let invited = try await ada.send(unknown.form(), ["people": "Gus Grey <gus@example.org>"])
-            #expect(invited.text.contains("Gus Grey gus@example.org No answer"), "\(invited.text)")
+            expectContains(invited.text, "Gus Grey gus@example.org No answer")
 
             let link = "/rsvps/" + (try await site.invitationToken(of: "gus@example.org"))
             let invitation = try await gus.open(link)
-            #expect(
-                invitation.text.contains("Board <b>") && invitation.text.contains("Tuesday 17 June, 10 am to 11 am")
-            )
-            #expect(invitation.html.contains("href=\"https://meet.example.org/board\""))
-            #expect(!invitation.html.contains("href=\"\(base)"))
+            expectContains(invitation.text, "Board <b>")
+            expectContains(invitation.text, "Tuesday 17 June, 10 am to 11 am")
+            expectContains(invitation.html, "href=\"https://meet.example.org/board\"")
+            expectNotContains(invitation.html, "href=\"\(base)")
             expect(try await gus.send(invitation.form(), ["answer": "accepted"]).text.contains("Gus Grey : Coming"))
             let date = try await gus.open(link + "/dates/2025-06-24T10:00")
             expect(try await gus.send(date.form(), ["answer": "rejected"]).text.contains("Not coming"))
@@ -46,26 +45,26 @@ import Testing
             let editor = try await ada.open(base + "/dates/2025-06-17T10:00/edit").form()
             for _ in 0..<2 {
                 let moved = try await ada.send(editor, ["start": "2025-06-18 14:00"])
-                #expect(moved.text.contains("Moved from Tuesday 17 June, 10 am"), "\(moved.text)")
+                expectContains(moved.text, "Moved from Tuesday 17 June, 10 am")
             }
             try await expectEqual(ada.send(editor, ["start": "2025-06-19T14:00"]).status, 409)
             let last = try await ada.open(base + "/dates/2025-07-01T10:00/edit").form()
             expect(try await ada.send(last, ["step": "cancel"]).text.contains("This date is cancelled"))
             let dates = try await gus.open(link + "/dates").text
-            #expect(dates.contains("Wednesday 18 June, 2 pm to 3 pm") && dates.contains("11 am Cancelled"), "\(dates)")
+            expectContains(dates, "Wednesday 18 June, 2 pm to 3 pm")
+            expectContains(dates, "11 am Cancelled")
 
             let rating = try await gus.open(link + "/rate")
             try await expectEqual(gus.send(rating.form()).status, 422)
             expect(try await gus.send(rating.form(), ["rating": "4", "comment": "Brisk"]).text.contains("Thank you"))
             let feedback = try await ada.open(base + "/feedback").text
-            #expect(
-                feedback.contains("Average 4 of 5 Ratings 1 Brisk 10 June 2025") && !feedback.contains("Gus"),
-                "\(feedback)"
-            )
+            expectContains(feedback, "Average 4 of 5 Ratings 1 Brisk 10 June 2025")
+            expectNotContains(feedback, "Gus")
 
             // The series has begun, so this is refused unless the picker reproduces the rule.
             let renamed = try await ada.send(ada.open(base + "/edit").form(), ["name": "Council"])
-            #expect(renamed.text.contains("Saved") && renamed.text.contains("1. Budget"), "\(renamed.text)")
+            expectContains(renamed.text, "Saved")
+            expectContains(renamed.text, "1. Budget")
             expect(
                 try await ada.send(ada.open(base + "/dates/2025-06-10T10:00/edit").form(), ["minutes": "A new roof"])
                     .text.contains(
@@ -82,8 +81,8 @@ import Testing
     }
 
     @Test func thePickerBuildsRulesAndReportsInvalidChoices() async throws {
-        let start = try #require(LocalDateTime("2027-03-30T10:00"))
-        let zone = try #require(NamedTimeZone("Europe/Berlin"))
+        let start = try require(LocalDateTime("2027-03-30T10:00"))
+        let zone = try require(NamedTimeZone("Europe/Berlin"))
         let rules: [(fields: [String: String], rule: String)] = [
             (["repeat": "daily", "every": "2", "on-FR": "yes"], "FREQ=DAILY;INTERVAL=2"),
             (["repeat": "weekly", "on-FR": "yes", "on-TU": "yes", "times": "9"], "FREQ=WEEKLY;BYDAY=TU,FR;COUNT=9"),

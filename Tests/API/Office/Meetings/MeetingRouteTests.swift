@@ -26,7 +26,7 @@ import Testing
                 client,
                 as: ada
             )
-            let first = try #require(created.headers[.location])
+            let first = try require(created.headers[.location])
             let following = first + "/occurrences/2025-10-28T10:00/following"
             let split = try await client.send(
                 .patch,
@@ -35,7 +35,7 @@ import Testing
                 ifMatch: created.headers[.eTag],
                 body: #"{"location": "Hall"}"#
             )
-            let later = "/v1/meetings/" + (try #require(split.json["id"].string))
+            let later = "/v1/meetings/" + (try require(split.json["id"].string))
             for (query, count) in [("", 0), ("?scope=series", 1)] {
                 let guest = #"{"attendees": [{"email": "gus@example.org"}]}"#
                 try await expectEqual(
@@ -59,7 +59,7 @@ import Testing
             let ada = try await client.user("ada")
             let members = #""start": "2025-10-21T10:00", "recurrence": "FREQ=WEEKLY;COUNT=3", "agenda": "a\r\n\tb\n""#
             let created = try await Self.create(members, client, as: ada)
-            let uri = try #require(created.headers[.location], "\(created.text)")
+            let uri = try require(created.headers[.location], "\(created.text)")
             let expected: [String: ReadJSON] = [
                 "status": .string("scheduled"), "startsAt": .string("2025-10-21T08:00:00.000Z"), "sequence": .int(0),
                 "durationMinutes": .int(60), "reminderMinutes": .int(1_440), "organizationId": .string(ada.id),
@@ -116,11 +116,11 @@ import Testing
             // It has begun, and lasts for a day.
             let members = #""start": "2025-06-15T12:00", "durationMinutes": 1440, "capacity": 1"#
             let created = try await Self.create(members, client, as: ada)
-            let uri = try #require(created.headers[.location])
+            let uri = try require(created.headers[.location])
             let people = #"{"attendees": [{"username": "berta"}, {"email": "gus@example.org", "name": "Gus"}]}"#
             let keyed: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
             let invited = try await client.send(.post, uri + "/attendees", keyed, body: people)
-            let items = try #require(invited.json["items"].array, "\(invited.text)")
+            let items = try require(invited.json["items"].array, "\(invited.text)")
             expectEqual(items.map { $0["name"].string }, ["berta", "Gus"])
             let replay = try await client.send(.post, uri + "/attendees", keyed, body: people)
             expectEqual(replay.text, invited.text)
@@ -142,7 +142,7 @@ import Testing
             try await expectEqual(client.send(.post, uri + "/cancel", as: berta).status, 403)
 
             try await expectEqual(client.send(.put, link + "/feedback", nobody, body: #"{"rating": 5}"#).status, 200)
-            let gus = try #require(items[1]["id"].string)
+            let gus = try require(items[1]["id"].string)
             try await expectEqual(client.send(.delete, uri + "/attendees/" + gus, as: ada).status, 204)
             try await expectEqual(client.send(.get, link, nobody).status, 404)
             try await expectEqual(client.send(.put, uri + "/rsvp", as: berta, body: accept).status, 200)
@@ -151,7 +151,8 @@ import Testing
             let feedback = try await client.send(.get, uri + "/feedback", as: ada)
             expectEqual(feedback.json["count"].int, 2)
             expectEqual(feedback.json["average"], .fraction(4.5))
-            #expect(!feedback.text.contains("berta") && !feedback.text.contains(berta.id))
+            expectNotContains(feedback.text, "berta")
+            expectNotContains(feedback.text, berta.id)
 
             let export = try await client.send(.get, "/v1/users/me/export", as: berta).json["meetingInvitations"]
             expectEqual(export.array?.first?["feedback"].array?.first?["comment"].string, "Short")
@@ -166,11 +167,11 @@ import Testing
             var files: [String] = []
             for _ in 0..<2 {
                 let stored = try await client.send(.post, "/v1/attachments?name=plan.txt", upload, body: "The plan")
-                files.append(try #require(stored.json["id"].string))
+                files.append(try require(stored.json["id"].string))
             }
             let members = #""start": "2025-10-21T10:00", "attachmentIds": ["\#(files[0])"]"#
             try await expectEqual(Self.create(members, client, as: berta).status, 422)
-            let uri = try #require(try await Self.create(members, client, as: ada).headers[.location])
+            let uri = try require(try await Self.create(members, client, as: ada).headers[.location])
             let file = "/v1/attachments/" + files[0]
             try await expectEqual(client.send(.get, file, as: berta).status, 404)
             let people = #"{"attendees": [{"username": "berta"}, {"email": "gus@example.org"}]}"#
@@ -191,7 +192,7 @@ import Testing
 extension MailedSite {
     /// Returns the token in the link of the newest invitation to an address.
     func invitationToken(of address: String) async throws -> String {
-        let mail = try #require(try await mails(to: address, "meeting-invited").last)
-        return String(try #require(mail.text.firstMatch(of: #//rsvps/([a-z0-9]+)/#), "\(mail.text)").1)
+        let mail = try require(try await mails(to: address, "meeting-invited").last)
+        return String(try require(mail.text.firstMatch(of: #//rsvps/([a-z0-9]+)/#), "\(mail.text)").1)
     }
 }

@@ -93,7 +93,7 @@ import Testing
             }
             let feed = try await world.client.send(.get, CalendarFeedTests.path(of: url))
             expectEqual(feed.status, 200)
-            #expect(!feed.text.contains("Outing"))
+            expectNotContains(feed.text, "Outing")
             try await world.site.advance(seconds: 4 * 86_400)
             let admin: HTTPFields = [.authorization: "Bearer " + (try await world.site.server.adminToken())]
             try await expectEqual(
@@ -120,7 +120,7 @@ import Testing
     @Test func anAdminModeratesAMeetingFromItsLink() async throws {
         try await InvitationSite.test { world in
             let user = "/v1/users/" + world.ada.id
-            let tag = try #require(try await world.client.send(.get, user).headers[.eTag])
+            let tag = try require(try await world.client.send(.get, user).headers[.eTag])
             let roles = #"{"roles": ["donor", "admin"]}"#
             try await expectEqual(world.client.send(.put, user + "/roles", [.ifMatch: tag], body: roles).status, 200)
             try await world.site.advance(seconds: 2)
@@ -140,7 +140,7 @@ import Testing
     @Test func messagesForARemovedCreatorGoToAnOwner() async throws {
         try await InvitationSite.test { world in
             let club = try await world.client.post("/v1/organizations", strings: ["name": "Club"], as: world.ada)
-            let id = try #require(club.json["id"].string)
+            let id = try require(club.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(world.olga.id)"
             _ = try await world.client.send(.put, member, as: world.ada, body: #"{"role": "manager"}"#)
             try await world.another(#", "organizationId": "\#(id)""#).invite(#"{"email": "jo@example.org"}"#)
@@ -165,7 +165,7 @@ import Testing
                     body: String(repeating: "a", count: 600_000)
                 )
             }
-            let id = try #require(try await upload().json["id"].string)
+            let id = try require(try await upload().json["id"].string)
             try await world.change(#"{"attachmentIds": ["\#(id)"]}"#)
             try await expectEqual(upload().code, "storage-quota-exceeded")
             try await world.change(#"{"attachmentIds": []}"#)

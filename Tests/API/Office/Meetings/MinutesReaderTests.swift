@@ -21,7 +21,7 @@ import Testing
                 "attachmentIds": ["\(file.string ?? "")"]}
                 """
             let made = try await client.send(.post, "/v1/meetings", as: ada, body: draft)
-            let meeting = try #require(made.headers[.location], "\(made.text)")
+            let meeting = try require(made.headers[.location], "\(made.text)")
             let date = meeting + "/occurrences/2025-10-21T10:00"
             let version = try await client.send(.get, meeting, as: ada).headers[.eTag]
             _ = try await client.send(.patch, date, as: ada, ifMatch: version, body: #"{"minutes": "Zebra, okapi"}"#)
@@ -47,7 +47,7 @@ import Testing
 
             let cancelledByAdmin = try await client.send(.post, meeting + "/cancel")
             expectEqual(cancelledByAdmin.status, 200)
-            #expect(!cancelledByAdmin.text.contains("Zebra"))
+            expectNotContains(cancelledByAdmin.text, "Zebra")
             expect(try await client.send(.get, meeting, as: ada).text.contains("Zebra"))
         }
     }
@@ -59,7 +59,7 @@ import Testing
             .user(username: "berta"),
         ]
         expectEqual(list.invitees, expected)
-        #expect(list.ambiguous.isEmpty)
+        expectEmpty(list.ambiguous)
         expectEqual(InviteeList("berta, carl").invitees, [.user(username: "berta"), .user(username: "carl")])
     }
 

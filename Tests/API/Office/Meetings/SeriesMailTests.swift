@@ -14,7 +14,7 @@ import Testing
             for start in ["2090-01-11T10:00", "2090-01-09T10:00"] {
                 try await world.changeDate("2090-01-09T10:00", #"{"start": "\#(start)"}"#)
                 let mail = try await world.newest("changed")
-                #expect(mail.text.contains(mail.token(after: "/rsvps/") + "/dates/2090-01-09T10:00"))
+                expectContains(mail.text, mail.token(after: "/rsvps/") + "/dates/2090-01-09T10:00")
                 let statuses = try SchedulingMessage(mail: mail.text)?.instances().map(\.status)
                 expectEqual(statuses, ["ACCEPTED", "NEEDS-ACTION", "ACCEPTED", "ACCEPTED"])
             }
@@ -34,8 +34,9 @@ import Testing
         try await InvitationSite.test(Self.weekly) { world in
             try await world.change(#"{"recurrence": "FREQ=WEEKLY;COUNT=1"}"#)
             let mail = try await world.newest("cancelled")
-            #expect(mail.text.contains("this date and the following ones are cancelled"))
-            #expect(mail.text.contains("2090-01-09 10:00") && !mail.text.contains("2090-01-02 10:00"))
+            expectContains(mail.text, "this date and the following ones are cancelled")
+            expectContains(mail.text, "2090-01-09 10:00")
+            expectNotContains(mail.text, "2090-01-02 10:00")
             try expectEqual(SchedulingMessage(mail: mail.text)?.instances().count, 1)
         }
     }
@@ -61,7 +62,7 @@ import Testing
     @Test func erasureReachesTheInboxOfASuccessor() async throws {
         try await InvitationSite.test { world in
             let club = try await world.client.post("/v1/organizations", strings: ["name": "Club"], as: world.ada)
-            let id = try #require(club.json["id"].string)
+            let id = try require(club.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(world.olga.id)"
             _ = try await world.client.send(.put, member, as: world.ada, body: #"{"role": "manager"}"#)
             let kim = try await world.client.signedUp("kim", email: "kim@example.org")

@@ -13,15 +13,15 @@ import Testing
     @Test func theDashboardAndTheDaysAgreeWithTheTotalsAtTheirSnapshot() async throws {
         try await Site.test { site async throws in
             let (client, olga) = (site.client, site.olga)
-            let donation = try #require(try await site.give().json["id"].string)
+            let donation = try require(try await site.give().json["id"].string)
             _ = try await site.give(source: #"{"type": "card", "token": "tok_ok"}"#)
-            let code = try #require(try await site.reserve(as: site.dora).json["tickets"].array?.first?["code"].string)
+            let code = try require(try await site.reserve(as: site.dora).json["tickets"].array?.first?["code"].string)
             _ = try await site.reserve(as: olga)
             _ = try await site.post("/v1/check-ins", #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#, as: olga)
             try await Backfills(site.server.platform.services.database, capabilities: Capabilities.all).complete()
 
             let dashboard = try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: olga).json
-            let row = try #require(dashboard["events"].array?.first)
+            let row = try require(dashboard["events"].array?.first)
             expectEqual(row["id"].string, site.event)
             expectEqual(row["name"].string, Site.eventName)
             let counts = ["gifts", "sold", "used", "available", "openRefunds"].map { row[$0].int }
@@ -29,11 +29,11 @@ import Testing
             expectEqual(row["raised"]["amount"].int, 1_000)
 
             _ = try await site.make("/v1/donations/\(donation)/refunds", "{}", as: olga)
-            let at = try #require(dashboard["at"].string)
+            let at = try require(dashboard["at"].string)
             let totals = try await client.send(.get, "/v1/events/\(site.event)/totals?at=\(at)", as: olga).json
             expectEqual(totals["raised"]["amount"].int, 1_000)
             let analytics = try await client.send(.get, "/v1/events/\(site.event)/analytics", as: olga).json
-            let day = try #require(analytics["days"].array?.first)
+            let day = try require(analytics["days"].array?.first)
             expectEqual(
                 [day["gifts"], day["raised"]["amount"], day["tickets"], day["sales"]["amount"]].map(\.int),
                 [
@@ -67,7 +67,7 @@ import Testing
             _ = try await site.give()
             try await expectEqual(ages(), ["unknown: 5"])
             let page = try await site.browser(site.olga).open("/organize/\(site.event)/analytics")
-            #expect(page.text.contains("Not given 5"), "\(page.text)")
+            expectContains(page.text, "Not given 5")
         }
     }
 
@@ -82,25 +82,24 @@ import Testing
                 along: ["/organize", "/organizations/\(site.olga.id)", dashboard, "/organize/\(site.event)", analytics]
             )
             let all = try await browser.open(dashboard)
-            #expect(all.html.contains("&lt;b&gt;Yen"))
-            #expect(
-                all.text.contains("Raised ¥0 $5 Gifts 1") && all.text.contains("1 sold, 0 checked in"),
-                "\(all.text)"
-            )
+            expectContains(all.html, "&lt;b&gt;Yen")
+            expectContains(all.text, "Raised ¥0 $5 Gifts 1")
+            expectContains(all.text, "1 sold, 0 checked in")
 
             // The charts of an event that is long over end with its last activity.
             for later in [0, 100] {
                 site.server.backend.advance(by: .seconds(later * 86_400))
                 let reader = try await site.browser(site.olga)
                 let one = try await reader.open(analytics + "?days=90")
-                #expect(one.text.contains("$5 in 90 days") && one.text.contains("All days 1 $5 1 $0"), "\(one.text)")
-                #expect(one.html.contains(#"role="img" aria-label="Tickets per day: 1 from "#))
+                expectContains(one.text, "$5 in 90 days")
+                expectContains(one.text, "All days 1 $5 1 $0")
+                expectContains(one.html, #"role="img" aria-label="Tickets per day: 1 from "#)
                 #expect(one.text.contains("Today") == (later == 0))
                 expect(try await reader.open("/organize/\(site.event)").text.contains("$5 in 14 days"))
             }
             let stranger = try await site.browser(site.dora)
             for path in [dashboard, dashboard + "/live", analytics, analytics + "/live"] {
-                #expect([403, 404].contains(try await stranger.open(path).status), "\(path)")
+                expectContains([403, 404], try await stranger.open(path).status, "\(path)")
             }
         }
     }

@@ -13,7 +13,7 @@ import Testing
                 let headers: HTTPFields = [.authorization: ada.authorization, .idempotencyKey: "k"]
                 return try await client.send(.post, path, headers, body: Array(body.utf8))
             }
-            let event = try #require(
+            let event = try require(
                 try await post("/v1/events", #"{"name": "Well", "currency": "USD"}"#).json["id"].string
             )
             _ = try await post("/v1/wallet/top-ups", #"{"amount": 1250, "currency": "USD", "source": "tok_ok"}"#)
@@ -49,7 +49,7 @@ import Testing
                 try await client.send(.post, "/v1/queries", as: ada, body: "{\(members)}")
             }
             let wrong = try await post(#""query": "select id,\n  emial from gifts""#)
-            let error = try #require(wrong.json["errors"].array?.first)
+            let error = try require(wrong.json["errors"].array?.first)
             expectEqual(wrong.status, 422)
             expectEqual(wrong.code, "invalid-query")
             expectEqual(error["pointer"], .string("/query"))

@@ -30,17 +30,19 @@ import Testing
             let form = try await browser.open(reports).form()
             let wrong = try await browser.send(form, ["from": "2025-06-30", "to": "2025-06-01", "timeZone": "Mars"])
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("The last day is before the first day."))
-            #expect(wrong.text.contains("Please enter a name such as Europe/Berlin."))
+            expectContains(wrong.text, "The last day is before the first day.")
+            expectContains(wrong.text, "Please enter a name such as Europe/Berlin.")
 
             let typed = ["period": "thisMonth", "timeZone": "europe/berlin"]
             let waiting = try await browser.send(form, typed)
-            #expect(waiting.text.contains("Waiting") && waiting.text.contains("2025-06-01 to 2025-06-30"))
+            expectContains(waiting.text, "Waiting")
+            expectContains(waiting.text, "2025-06-01 to 2025-06-30")
             try await expectEqual(browser.send(form, typed).address, waiting.address)
             try await expectEqual(browser.open(waiting.address + "/file").address, waiting.address)
             try await client.runReportJobs()
             let ready = try await browser.open(waiting.address)
-            #expect(ready.text.contains("Download CSV") && ready.text.contains("Rows 1"), "\(ready.text)")
+            expectContains(ready.text, "Download CSV")
+            expectContains(ready.text, "Rows 1")
             expect(try await browser.open(ready.address + "/file").html.contains("Well,USD,12.50"))
 
             let stranger = Browser(client.client)
@@ -56,7 +58,7 @@ import Testing
     @Test func anOwnerConfirmsTheScheduleOfAFormerManager() async throws {
         try await SupportScene.run { scene in
             let (owner, author, manager) = (scene.jo, scene.gil, scene.hana)
-            let club = try #require(
+            let club = try require(
                 try await scene.post("/v1/organizations", as: owner, #"{"name": "Club"}"#).json["id"].string
             )
             let members = "/v1/organizations/\(club)/members/"
@@ -87,28 +89,29 @@ import Testing
                 ["query": "\r\nselect id,\r\n  mesage from gifts", "step": "save"]
             )
             expectEqual(wrong.status, 422)
-            #expect(wrong.text.contains("Line 2, column 3:"))
-            #expect(wrong.html.contains("<mark>mesage</mark>") && wrong.text.contains("Name : Please fill this in."))
+            expectContains(wrong.text, "Line 2, column 3:")
+            expectContains(wrong.html, "<mark>mesage</mark>")
+            expectContains(wrong.text, "Name : Please fill this in.")
             let query = "select message from gifts where at >= :from and at < :to"
             let preview = try await browser.send(form, ["query": query, "step": "preview"])
-            #expect(preview.html.contains("&lt;b&gt;Grüße") && !preview.html.contains("<b>Grüße"))
+            expectContains(preview.html, "&lt;b&gt;Grüße")
+            expectNotContains(preview.html, "<b>Grüße")
 
             let editor = try await browser.send(preview.form(), ["name": "Messages", "step": "schedule"])
             editor.text.expect(has: "Cash and cheques are dated at the start of their day", lacks: "Outlook")
             let past = try await browser.send(editor.form(), ["start": "2020-01-01T08:00", "repeat": "once"])
             expectEqual(past.status, 422)
-            #expect(past.text.contains("This time has passed"))
+            expectContains(past.text, "This time has passed")
             let made = try await browser.send(editor.form(), ["timeZone": "Europe/Berlin"])
-            #expect(
-                made.text.contains("Active Every month") && made.text.contains("Tuesday 1 July, 8 am"),
-                "\(made.text)"
-            )
-            #expect(made.text.contains("Recipients: Name of fay"))
+            expectContains(made.text, "Active Every month")
+            expectContains(made.text, "Tuesday 1 July, 8 am")
+            expectContains(made.text, "Recipients: Name of fay")
 
             let edited = try await browser.send(browser.open(made.address + "/edit").form(), ["format": "json"])
-            #expect(edited.text.contains("Format JSON") && edited.text.contains("Tuesday 1 July, 8 am"))
+            expectContains(edited.text, "Format JSON")
+            expectContains(edited.text, "Tuesday 1 July, 8 am")
             let paused = try await browser.send(edited.form(), ["step": "pause"])
-            #expect(paused.text.contains("Paused Every month"))
+            expectContains(paused.text, "Paused Every month")
             _ = try await browser.send(paused.form(), ["step": "resume"])
             server.backend.advance(by: .seconds(16 * 86_400))
             try await client.runReportJobs()
@@ -119,10 +122,10 @@ import Testing
             let saved = try await browser.open("/report-definitions/" + (try editor.form().fields["report"] ?? ""))
                 .form()
             let renamed = try await browser.send(saved, ["name": "Greetings", "step": "save"])
-            #expect(renamed.text.contains("The query is saved."))
+            expectContains(renamed.text, "The query is saved.")
             let stale = try await browser.send(saved, ["name": "Words", "step": "save"])
             expectEqual(stale.status, 409)
-            #expect(stale.text.contains("It now says: Greetings"))
+            expectContains(stale.text, "It now says: Greetings")
             try await expectEqual(browser.send(stale.form(), ["step": "save"]).status, 200)
             try await expectEqual(browser.send(saved, ["step": "delete"]).status, 409)
             try await expectEqual(browser.send(made.form(), ["step": "delete"]).address, reports + "/schedules")

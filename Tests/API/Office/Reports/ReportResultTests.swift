@@ -25,13 +25,13 @@ import Testing
             try await expectEqual(world.file(json).json["warnings"], direct["warnings"])
             let csv = "\u{FEFF}amount\r\n12.50\r\n"
             try await expectEqual(world.file(world.report(query, "csv")).bytes, Array(csv.utf8))
-            #expect(try await world.printedText(world.report(query, "pdf")).contains(advice))
+            expectContains(try await world.printedText(world.report(query, "pdf")), advice)
             try await expectEqual(world.mails("report-ready", to: "amelie").first?.firstText.contains(advice), true)
 
             let browser = try await world.browser(world.owner)
-            #expect(try await browser.open("/reports/\(json)").text.contains(advice))
+            expectContains(try await browser.open("/reports/\(json)").text, advice)
             let editor = try await browser.open("/reports/of/\(world.organization)/queries/new").form()
-            #expect(try await browser.send(editor, ["query": text, "step": "preview"]).text.contains(advice))
+            expectContains(try await browser.send(editor, ["query": text, "step": "preview"]).text, advice)
         }
     }
 
@@ -42,14 +42,16 @@ import Testing
                 + #""start": "2025-07-01T08:00""#
             let schedule = try await world.create("/v1/report-schedules", world.owned(members))
             let page = try await world.browser(world.owner).open("/report-schedules/\(schedule)").text
-            #expect(page.contains("The last whole quarter") && page.contains("The query ignores the chosen period"))
+            expectContains(page, "The last whole quarter")
+            expectContains(page, "The query ignores the chosen period")
             try await world.advance(to: "2025-07-01T09:00:00Z")
-            let report = try #require(
+            let report = try require(
                 try await world.get("/v1/reports?scheduleId=\(schedule)").json["items"].array?.first
             )
             expectEqual(report["warnings"].array?.map { $0["code"].string }, ["period-ignored"])
             let text = try await world.printedText(report["id"].string ?? "")
-            #expect(text.contains("Period: All time") && text.contains("The query ignores the chosen period"))
+            expectContains(text, "Period: All time")
+            expectContains(text, "The query ignores the chosen period")
         }
     }
 
@@ -60,10 +62,10 @@ import Testing
             try await world.advance(to: "2025-06-28T08:28:00Z")
             try await world.give(100, as: world.owner)
             let query = #""query": "select day(at) from gifts""#
-            #expect(try await world.post("/v1/queries", world.owned(query)).text.contains("2025-06-27"))
+            expectContains(try await world.post("/v1/queries", world.owned(query)).text, "2025-06-27")
             let inUTC = world.owned(query + #", "timeZone": "UTC""#)
-            #expect(try await world.post("/v1/queries", inUTC).text.contains("2025-06-28"))
-            #expect(try await world.file(world.report(query, "csv")).text.contains("2025-06-27"))
+            expectContains(try await world.post("/v1/queries", inUTC).text, "2025-06-28")
+            expectContains(try await world.file(world.report(query, "csv")).text, "2025-06-27")
             let daily = query + #", "format": "csv", "period": "end-of-day", "start": "2026-01-01T22:00""#
             try await expectEqual(world.post("/v1/report-schedules", world.owned(daily)).json["timeZone"].string, zone)
 
@@ -73,7 +75,8 @@ import Testing
                 try await expectEqual(browser.open(base + path).form().fields["timeZone"], zone)
             }
             let made = try await browser.send(browser.open(base).form(), ["period": "lastQuarter", "timeZone": ""])
-            #expect(made.text.contains("2025-01-01 to 2025-03-31") && made.text.contains(zone))
+            expectContains(made.text, "2025-01-01 to 2025-03-31")
+            expectContains(made.text, zone)
         }
     }
 
@@ -89,9 +92,8 @@ import Testing
             let browser = try await world.browser(world.owner)
             for path in ["", "/edit"] {
                 let text = try await browser.open("/report-schedules/\(id)" + path).text
-                #expect(
-                    text.contains("Invited user (ID ending in \(bob.id.suffix(4)))") && !text.contains("Name of bob")
-                )
+                expectContains(text, "Invited user (ID ending in \(bob.id.suffix(4)))")
+                expectNotContains(text, "Name of bob")
             }
         }
     }
@@ -101,14 +103,14 @@ import Testing
             try await world.give(1_250, as: world.owner)
             let query = #""report": "donations""#
             _ = try await world.report(query, "csv")
-            let first = try #require(try await world.mails("report-ready", to: "amelie").last)
+            let first = try require(try await world.mails("report-ready", to: "amelie").last)
             #expect(first.attachedFiles.isEmpty && first.firstText.contains("Confirm your email address"))
 
-            let owner = try #require(UserID(world.owner.id))
+            let owner = try require(UserID(world.owner.id))
             try await Accounts(world.server.platform.services, secrets: SimulatedOutbound(seed: 2))
                 .confirm(FoldedAddress("amelie@example.org"), of: owner)
             let id = try await world.report(query, "csv")
-            let file = try #require(try await world.mails("report-ready", to: "amelie").last?.attachedFiles.first)
+            let file = try require(try await world.mails("report-ready", to: "amelie").last?.attachedFiles.first)
             let bytes = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
             try await expectEqual(Data(world.file(id).bytes), bytes)
             expectEqual(file.value("Content-Disposition")?.contains("donations-\(id).csv"), true)
@@ -117,7 +119,7 @@ import Testing
 
     @Test func aLargeFileIsOnlyLinked() async throws {
         try await CharityWorld.run { world in
-            let owner = try #require(UserID(world.owner.id))
+            let owner = try require(UserID(world.owner.id))
             try await Accounts(world.server.platform.services, secrets: SimulatedOutbound(seed: 2))
                 .confirm(FoldedAddress("amelie@example.org"), of: owner)
             try await world.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
@@ -131,9 +133,9 @@ import Testing
                 try await world.create("/v1/donations", gift)
             }
             let id = try await world.report(#""query": "select \#(items.joined(separator: ", ")) from gifts""#, "csv")
-            let mail = try #require(try await world.mails("report-ready", to: "amelie").last)
+            let mail = try require(try await world.mails("report-ready", to: "amelie").last)
             #expect(mail.attachedFiles.isEmpty && mail.firstText.contains("too large to attach"))
-            #expect(mail.firstText.contains("/reports/\(id)"))
+            expectContains(mail.firstText, "/reports/\(id)")
         }
     }
 }

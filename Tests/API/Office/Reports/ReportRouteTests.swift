@@ -25,13 +25,13 @@ import Testing
                 return try await client.send(.post, "/v1/reports", headers, body: body)
             }
             let accepted = try await request("csv")
-            let path = try #require(accepted.headers[.location])
+            let path = try require(accepted.headers[.location])
             expectEqual(accepted.status, 202)
             expectEqual(accepted.json["status"].string, "queued")
             try await expectEqual(request("csv").headers[.location], path)
             try await expectEqual(client.send(.get, path + "/file", as: ada).code, "not-ready")
-            let json = try #require(try await request("json").headers[.location])
-            let pdf = try #require(try await request("pdf").headers[.location])
+            let json = try require(try await request("json").headers[.location])
+            let pdf = try require(try await request("pdf").headers[.location])
             try await client.runReportJobs()
 
             let ready = try await client.send(.get, path, as: ada).json
@@ -70,7 +70,7 @@ import Testing
             let ada = try await client.user("ada")
             let period = #""from": "2025-05-01T00:00:00Z", "to": "2025-06-01T00:00:00Z""#
             let body = #"{"report": "donations", "format": "csv", \#(period)}"#
-            let path = try #require(try await client.send(.post, "/v1/reports", as: ada, body: body).headers[.location])
+            let path = try require(try await client.send(.post, "/v1/reports", as: ada, body: body).headers[.location])
             try await client.runReportJobs()
             let file = try await client.send(.get, path + "/file", as: ada)
             expectEqual(file.headers[.contentDisposition]?.contains("-2025-05-01-to-2025-05-31-"), true)
@@ -84,9 +84,9 @@ import Testing
             let ada = try await client.user("ada")
             let body = #"{"name": "Gifts", "query": "\#(Self.query)"}"#
             let saved = try await client.send(.post, "/v1/report-definitions", as: ada, body: body)
-            let (id, path) = (try #require(saved.json["id"].string), try #require(saved.headers[.location]))
+            let (id, path) = (try require(saved.json["id"].string), try require(saved.headers[.location]))
             let first = try await client.send(.get, "/v1/report-definitions?limit=4", as: ada).json
-            let cursor = try #require(first["nextCursor"].string)
+            let cursor = try require(first["nextCursor"].string)
             let second = try await client.send(.get, "/v1/report-definitions?limit=4&cursor=\(cursor)", as: ada).json
             expectEqual(second["items"].array?.map { $0["id"].string }, ["statement", "orders", id])
             expect(try await client.send(.get, "/v1/report-definitions/sales", as: ada).json["query"].string != nil)
@@ -95,7 +95,7 @@ import Testing
                 #"{"report": "\#(id)", "format": "csv", "start": "2020-01-01T00:00", "timeZone": "UTC", "#
                 + #""recurrence": "FREQ=DAILY", "period": "all", "recipients": ["\#(ada.id)"]}"#
             let made = try await client.send(.post, "/v1/report-schedules", as: ada, body: draft)
-            let schedule = try #require(made.headers[.location], "\(made.text)")
+            let schedule = try require(made.headers[.location], "\(made.text)")
             expectEqual(made.status, 201)
             expectEqual(made.json["status"].string, "active")
             let change = #"{"query": "select id from gifts"}"#

@@ -97,7 +97,7 @@ import Testing
         try await FileWorld.run { world async throws in
             let ada = try await world.client.user("ada")
             var ids: [String] = []
-            for _ in 0..<50 { ids.append(try #require(try await world.upload(as: ada).json["id"].string)) }
+            for _ in 0..<50 { ids.append(try require(try await world.upload(as: ada).json["id"].string)) }
             try await expectEqual(world.upload(as: ada).code, "too-many-files")
             try await expectEqual(world.upload(Self.large, as: ada).code, "too-many-files")
             _ = try await world.raiseCase(with: [ids[0]], by: ada)
@@ -115,18 +115,18 @@ import Testing
     @Test func aFileIsBoundOnceAndReadByTheOwnersReaders() async throws {
         try await FileWorld.run { world async throws in
             let (ada, bob) = (try await world.client.user("ada"), try await world.client.user("bob"))
-            let id = try #require(try await world.upload(as: ada).json["id"].string)
+            let id = try require(try await world.upload(as: ada).json["id"].string)
             let staged = try await world.server.platform.attachments.stage(
                 .init(name: "a", mediaType: nil, content: [1])
             )
             for (ids, user) in [([id], bob), ([id, id], ada), ([id, "77"], ada), (["\(staged)"], ada)] {
-                let error = await #expect(throws: DomainError.self) { try await world.raiseCase(with: ids, by: user) }
+                let error = await expectThrows(DomainError.self) { try await world.raiseCase(with: ids, by: user) }
                 expectEqual(error?.faults.map(\.pointer), ["/attachmentIds/\(ids.count - 1)"])
             }
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(id)").status, 404)
 
             _ = try await world.raiseCase(with: [id], by: ada)
-            await #expect(throws: DomainError.self) { try await world.raiseCase(with: [id], by: ada) }
+            await expectThrows(DomainError.self) { try await world.raiseCase(with: [id], by: ada) }
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(id)").status, 200)
             try await expectEqual(world.download(id, as: bob).status, 404)
             try await world.runJobs(after: AttachmentLimits.stagedLifetime + .seconds(1))
@@ -137,7 +137,7 @@ import Testing
     @Test func filesAreExportedAndErased() async throws {
         try await FileWorld.run { world async throws in
             let ada = try await world.client.user("ada")
-            let id = try #require(try await world.upload(name: "bound.txt", as: ada).json["id"].string)
+            let id = try require(try await world.upload(name: "bound.txt", as: ada).json["id"].string)
             _ = try await world.raiseCase(with: [id], by: ada)
             _ = try await world.upload(name: "unbound.txt", as: ada)
             let export = try await world.client.send(.get, "/v1/users/me/export", as: ada).json
@@ -152,7 +152,7 @@ import Testing
     @Test func verificationFindsAMissingPart() async throws {
         try await FileWorld.run { world async throws in
             let file = try await world.upload(as: world.client.user("ada"))
-            let key = AttachmentKeys.part(0, of: try #require(file.json["id"].string.flatMap { AttachmentID($0) }))
+            let key = AttachmentKeys.part(0, of: try require(file.json["id"].string.flatMap { AttachmentID($0) }))
                 .bytes
             let backend = world.server.backend
             let part = backend.contents.first { $0.key == key }?.entry.content

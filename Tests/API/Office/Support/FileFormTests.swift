@@ -46,7 +46,7 @@ import Testing
     @Test func refusesATruncatedFormAndSurvivesADamagedOne() {
         let whole = Self.body(["text": "a"], files: [("a.txt", "content")])
         for count in 0..<whole.count - 2 {
-            #expect(throws: Problem.self) { try MultipartForm(Array(whole[..<count]), contentType: Self.contentType) }
+            expectThrows(Problem.self) { try MultipartForm(Array(whole[..<count]), contentType: Self.contentType) }
         }
         var random = SeededGenerator(seed: 1)
         let alphabet = Array("\r\n-\";=:a\u{FF}".utf8)
@@ -84,10 +84,10 @@ import Testing
             let files = [("<b>.txt", "small"), ("big.txt", "too large")]
             let (refused, again) = (try await send(fields, files), try await send(fields, files))
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("“big.txt” is larger than 5 bytes."))
+            expectContains(refused.text, "“big.txt” is larger than 5 bytes.")
             let ticked = try refused.form().fields.filter { $0.key.hasPrefix("file-") }
             expectEqual(Array(ticked.values), ["<b>.txt"])
-            #expect(!refused.html.contains("<b>.txt"))
+            expectNotContains(refused.html, "<b>.txt")
             expectEqual(world.storedParts, 1)
             try expectEqual(again.form().fields.filter { $0.key.hasPrefix("file-") }, ticked)
 
@@ -98,7 +98,7 @@ import Testing
             fields["name"] = "Trustees"
             let signIn = try await send(fields, [("b.txt", "b")])
             expectEqual(signIn.status, 401)
-            #expect(signIn.html.contains("Trustees"))
+            expectContains(signIn.html, "Trustees")
             expectEqual(world.storedParts, 1)
             let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
             expect(try await send(fields, large).html.contains("Trustees"))

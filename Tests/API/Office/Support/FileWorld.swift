@@ -62,10 +62,10 @@ struct FileWorld {
         let files = ids.compactMap { AttachmentID($0) }
         let draft = SupportCases.Draft(subject: "Help", text: "Please", attachments: files)
         var id: SupportCaseID?
-        _ = try await registry[SupportCases.self].raise(draft, by: try #require(UserID(user.id)), once: nil) {
+        _ = try await registry[SupportCases.self].raise(draft, by: try require(UserID(user.id)), once: nil) {
             id = $0.id
             return RecordedResponse(status: 201, content: [])
         }
-        return try #require(id)
+        return try require(id)
     }
 }

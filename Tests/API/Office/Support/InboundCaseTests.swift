@@ -18,14 +18,14 @@ import Testing
             let body = "--x\n\nHello\n--x\nContent-Disposition: attachment; filename=a.txt\n\nfile\n--x--"
             let header = "Content-Type: multipart/mixed; boundary=x"
             async let (first, second) = (world.mail("1", header, body), world.mail("1", header, body))
-            let id = try #require(try await first)
+            let id = try require(try await first)
             try await expectEqual(second, id)
             try await expectEqual(world.mail("1", header, body), id)
 
             let found = try await world.read(id)
             expectEqual(found.record.requester, .mail("ada@example.org"))
             expectEqual(found.messages.map(\.text), ["Hello"])
-            let file = try #require(found.messages.first?.attachments.first)
+            let file = try require(found.messages.first?.attachments.first)
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(file)").text, "file")
             // The case belongs to the address, not to the account that names it.
             try await expectEqual(world.download("\(file)", as: world.client.user("ada")).status, 404)
@@ -41,8 +41,8 @@ import Testing
 
     @Test func onlyTheRequestersReplyJoinsACase() async throws {
         try await FileWorld.run { world async throws in
-            let id = try #require(try await world.mail("first"))
-            let sent = try #require(try await world.sentMail(to: "ada@example.org").first)
+            let id = try require(try await world.mail("first"))
+            let sent = try require(try await world.sentMail(to: "ada@example.org").first)
             let clues = [
                 "In-Reply-To: \(sent.value("Message-ID") ?? "")", "Cc: \(sent.value("Reply-To") ?? "")",
                 "References: <first@example.org> <unknown@example.org>", "Subject: Re: [#1001] Help",
@@ -50,7 +50,7 @@ import Testing
             let body = "More\n\nOn Monday, Gala wrote:\n> Old"
             for (index, clue) in clues.enumerated() {
                 try await expectEqual(world.mail("own-\(index)", from: "ADA@example.org", clue, body), id, "\(clue)")
-                let other = try #require(
+                let other = try require(
                     try await world.mail("other-\(index)", from: "eve\(index)@example.org", clue, body)
                 )
                 try await expectEqual(world.read(other).messages.map(\.text), [body])
@@ -68,7 +68,7 @@ import Testing
             try await expectComparison(world.mail("1", "Subject: [#1001]"), !=, id)
             try await expectComparison(world.mail("2", from: "eve@example.org", answer), !=, id)
             try await expectEqual(world.mail("3", answer), id)
-            let message = try #require(try await world.read(id).messages.last)
+            let message = try require(try await world.read(id).messages.last)
             expectEqual(message.author.user?.description, ada.id)
             expectEqual(message.text, "(no text)")
             try await expectEqual(world.download(message.attachments.first?.description, as: ada).text, "Hello")
@@ -77,7 +77,7 @@ import Testing
 
     @Test func onlyAPersonsReplyReopensACase() async throws {
         try await FileWorld.run { world async throws in
-            let id = try #require(try await world.mail("first"))
+            let id = try require(try await world.mail("first"))
             let (reply, automatic) = ("In-Reply-To: <first@example.org>", "\nAuto-Submitted: auto-replied")
             try await world.close(id)
             try await expectEqual(world.mail("away", reply + automatic), id)
@@ -131,9 +131,9 @@ import Testing
                 "--x\nContent-Disposition: attachment; filename=f\(number)\n\n\(number == 0 ? text + text : "a")\n"
             }
             let header = "Subject: \u{7}\(text.prefix(900))\nContent-Type: multipart/mixed; boundary=x"
-            let id = try #require(try await world.mail("1", header, "--x\n\n\(text)\n\(files.joined())--x--"))
+            let id = try require(try await world.mail("1", header, "--x\n\n\(text)\n\(files.joined())--x--"))
             let found = try await world.read(id)
-            let message = try #require(found.messages.first)
+            let message = try require(found.messages.first)
             expectEqual(found.record.subject.count, 200)
             expectEqual(message.attachments.count, 20)
             #expect(
@@ -149,7 +149,7 @@ import Testing
                 try await world.inbound(#"{"subject": "", \#(members)}"#, type: "application/json")
             }
             let first = try await chat(#""id": "1", "from": "@ada", "text": " Hi\r\n\tthere\u0007 ""#)
-            let id = try #require(first.json["caseId"].string.flatMap { SupportCaseID($0) })
+            let id = try require(first.json["caseId"].string.flatMap { SupportCaseID($0) })
             try await expectEqual(chat(#""id": "1", "from": "@ada", "text": "Edited""#).text, first.text)
             try await expectEqual(
                 chat(#""id": "2", "from": "@ada", "text": "More", "inReplyTo": "1""#).text,
@@ -166,7 +166,7 @@ import Testing
             try await expectEqual(chat(#""from": "@ada", "text": " ""#).json["errors"].array?.count, 2)
             try await expectEqual(chat("").code, "malformed-json")
             try await world.runJobs()
-            #expect(world.outside.mails.isEmpty)
+            expectEmpty(world.outside.mails)
         }
     }
 
@@ -175,7 +175,7 @@ import Testing
             let link = "https://example.org/rsvps/" + String(repeating: "secret", count: 7)
             let body = #"{"id": "1", "from": "@ada", "subject": "\#(link)", "text": "\#(link)"}"#
             let response = try await world.inbound(body, type: "application/json")
-            let found = try await world.read(#require(response.json["caseId"].string.flatMap { SupportCaseID($0) }))
+            let found = try await world.read(require(response.json["caseId"].string.flatMap { SupportCaseID($0) }))
             for text in [found.record.subject, found.messages[0].text] {
                 text.expect(has: "/rsvps/xxx", lacks: "secret")
             }

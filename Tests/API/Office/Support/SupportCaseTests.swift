@@ -84,7 +84,7 @@ import Testing
                     headers,
                     body: #"{"subject": "A", "text": "B"}"#
                 )
-                let path = try #require(new.headers[.location])
+                let path = try require(new.headers[.location])
                 try await expectEqual(
                     scene.client.send(.post, path + "/messages", headers, body: #"{"text": "C"}"#).status,
                     201
@@ -210,7 +210,7 @@ import Testing
             var agents = [scene.gil]
             for number in 1...20 { agents.append(try await SupportScene.agent("agent\(number)", scene.client)) }
             // As for an agent from an earlier release.
-            let key = AgentIndex.key(of: try #require(UserID(scene.gil.id)))
+            let key = AgentIndex.key(of: try require(UserID(scene.gil.id)))
             _ = try await scene.server.platform.services.database.transact { $0.delete(key) }
             _ = try await scene.raise()
             for agent in agents { try await expectEqual(scene.notices(of: agent), ["[#1001] New support case"]) }
@@ -220,7 +220,7 @@ import Testing
     @Test func listsShowOrganizersTheirOrganizationsCasesAndAgentsAll() async throws {
         try await SupportScene.run { scene in
             let (jo, cleo, cases) = (scene.jo, try await scene.client.user("cleo"), SupportScene.cases)
-            let id = try #require(
+            let id = try require(
                 try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string
             )
             let member = "/v1/organizations/\(id)/members/\(cleo.id)"
@@ -248,7 +248,7 @@ import Testing
                     "\(query)"
                 )
             }
-            let cursor = try #require(try await scene.get(cases + "?limit=1", as: jo).json["nextCursor"].string)
+            let cursor = try require(try await scene.get(cases + "?limit=1", as: jo).json["nextCursor"].string)
             try await expectEqual(scene.list("subject", "\(cases)?cursor=\(cursor)", as: jo), ["Shared café"])
             try await expectEqual(scene.client.send(.delete, member, as: jo).status, 204)
             try await expectEqual(scene.get(shared, as: cleo).status, 404)
@@ -273,9 +273,10 @@ import Testing
             let mails = scene.mails(to: "x@example.com")
             try #require(mails.count == 2)
             let subject = Data("[#1001] We have received your message".utf8).base64EncodedString()
-            #expect(mails[0].contains("Subject: =?utf-8?B?\(subject)?="), "\(mails[0])")
-            #expect(!mails[0].replacing("=\r\n", with: "").lowercased().contains("pills"))
-            #expect(mails[1].contains("No thanks") && mails[1].contains("In-Reply-To: <first@example.com>"))
+            expectContains(mails[0], "Subject: =?utf-8?B?\(subject)?=")
+            expectNotContains(mails[0].replacing("=\r\n", with: "").lowercased(), "pills")
+            expectContains(mails[1], "No thanks")
+            expectContains(mails[1], "In-Reply-To: <first@example.com>")
 
             try await scene.post(path + "/close", as: scene.gil)
             _ = try await platform.services.database.transact { txn in

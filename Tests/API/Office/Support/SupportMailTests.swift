@@ -32,10 +32,10 @@ import Testing
             let mail = try await scene.lastMail(to: ada)
             expectEqual(mail.files.map(\.name), ["a.txt"])
             expectEqual(mail.files.first?.content, Array("x".utf8))
-            let link = String(try #require(mail.text.firstMatch(of: #//support/files/\w+/#)).0)
+            let link = String(try require(mail.text.firstMatch(of: #//support/files/\w+/#)).0)
             let isEqual =
                 try await Array(scene.client.client.execute(uri: link, method: .get).body.readableBytesView) == large
-            #expect(isEqual)
+            expect(isEqual)
             _ = try await scene.client.send(.put, path + "/requester", body: #"{"requester": "ben@example.com"}"#)
             try await expectEqual(Browser(scene.client.client).open(link).status, 404)
         }
@@ -48,7 +48,7 @@ import Testing
             _ = try await visitor.send(visitor.open("/support/ask?lang=de").form(), question)
             let receipt = try await scene.lastMail(to: ada)
             #expect(receipt.isAutomatic && receipt.text.contains("Wir antworten so bald wie möglich."))
-            let id = try #require(try await scene.list("id", SupportScene.cases, as: scene.gil).first)
+            let id = try require(try await scene.list("id", SupportScene.cases, as: scene.gil).first)
             try await scene.say("Hier", in: "\(SupportScene.cases)/\(id)", as: scene.gil)
             let answer = try await scene.lastMail(to: ada)
             expectEqual(answer.subject, "Re: [#1001] Mein Beleg")
@@ -116,7 +116,8 @@ import Testing
             try await expectEqual(scene.get(file, as: scene.gil).text, original)
             try await expectEqual(scene.get(file, as: scene.jo).status, 404)
             let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
-            #expect(page.text.contains("The roof") && page.text.contains("Original email"))
+            expectContains(page.text, "The roof")
+            expectContains(page.text, "Original email")
         }
     }
 
@@ -139,7 +140,8 @@ import Testing
             try await expectEqual(scene.list("event", path + "/history", as: scene.gil).last, "undelivered")
             try await expectEqual(scene.notices(of: scene.gil).last, "[#1001] An answer was not delivered")
             let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
-            #expect(page.text.contains("Email bounced") && page.text.contains("Email to this address has bounced"))
+            expectContains(page.text, "Email bounced")
+            expectContains(page.text, "Email to this address has bounced")
             try await expectEqual(scene.say("Second", in: path, as: scene.gil).json["mailStatus"].string, "blocked")
             try await scene.pass()
 
@@ -182,7 +184,7 @@ import Testing
             let automatic = "Auto-Submitted: auto-generated"
             let form = { "From: web@example.com\nReply-To: \(ada)\n\(automatic)\n\nQuestion \($0 as Int)" }
             for number in 1...10 { try await scene.receive(form(number)) }
-            let id = try #require(try await scene.receive(form(11)).json["heldId"].string)
+            let id = try require(try await scene.receive(form(11)).json["heldId"].string)
             try await expectEqual(scene.receive(form(11)).json["heldId"].string, id)
             try await scene.receive("From: \(scene.ownAddress)\n\(automatic)\n\nFrom the site")
             try await scene.receive("From: \(ada)\n\(automatic)\nReferences: <1@example.net>\n\nTicket 1")
@@ -199,7 +201,8 @@ import Testing
             expect(try await gil.open("/support").text.contains("Review the held email"))
             let queue = try await gil.open("/support/held").form()
             let released = try await gil.send(queue, ["release": id])
-            #expect(released.text.contains("Question 11") && released.text.contains(ada))
+            expectContains(released.text, "Question 11")
+            expectContains(released.text, ada)
             try await expectEqual(
                 scene.post("\(SupportScene.held)/\(id)/release", as: scene.hana).json["number"],
                 .int(1_011)
@@ -257,9 +260,9 @@ import Testing
         try await SupportScene.withInbound { scene in
             try await scene.pass()
             let (path, gil) = (try await scene.raise(), "gil@example.org")
-            let address = try #require(try await scene.lastMail(to: gil).replyTo?.address)
+            let address = try require(try await scene.lastMail(to: gil).replyTo?.address)
             try await scene.mail("#note Careful", from: gil, "To: \(address)")
-            let noteAddress = try #require(try await scene.lastMail(to: "hana@example.org").replyTo?.address)
+            let noteAddress = try require(try await scene.lastMail(to: "hana@example.org").replyTo?.address)
             try await scene.mail("Indeed", from: "hana@example.org", "To: \(noteAddress)")
             let history = "From: Gala\nSent: Monday\n\n\(AgentReply.marker)\nCareful"
             try await scene.mail("Done \(address)\n\n\(history)", from: gil, "To: \(address)")
@@ -272,7 +275,7 @@ import Testing
             let answer = try await scene.lastMail(to: "joe@example.org")
             #expect(answer.text.contains("Done") && answer.files.isEmpty)
             expect(try await !scene.get(path + "/messages", as: scene.jo).text.contains("Careful"))
-            let original = try #require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
+            let original = try require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
             try await expectEqual(scene.get("/v1/attachments/\(original)", as: scene.jo).status, 404)
         }
     }
@@ -281,17 +284,18 @@ import Testing
         try await SupportScene.withInbound { scene in
             try await scene.pass()
             let (path, gil) = (try await scene.raise(), "gil@example.org")
-            let address = try #require(try await scene.lastMail(to: gil).replyTo?.address)
+            let address = try require(try await scene.lastMail(to: gil).replyTo?.address)
             let header = "To: \(address)\nDelivered-To: \(address.uppercased())"
             let text = "Done\n\nOn Monday, Gala wrote:\n> \(AgentReply.marker)\n> Reply-To: \(address)"
             try await expectEqual(scene.mail(text, from: gil, header), path)
             try await scene.receive("From: gil@example.net\n\(header)\n\n\(text)")
 
-            let held = try #require(try await scene.list("originalId", SupportScene.held, as: scene.hana).first)
-            let added = try #require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
+            let held = try require(try await scene.list("originalId", SupportScene.held, as: scene.hana).first)
+            let added = try require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
             for uri in [path + "/messages", SupportScene.held, "/v1/attachments/\(held)", "/v1/attachments/\(added)"] {
                 let shown = try await scene.get(uri, as: scene.hana).text
-                #expect(shown.contains("Done") && !shown.lowercased().contains(address), "\(uri)")
+                expectContains(shown, "Done", "\(uri)")
+                expectNotContains(shown.lowercased(), address, "\(uri)")
             }
         }
     }
@@ -302,7 +306,7 @@ import Testing
             try await scene.confirmAddress(of: scene.gil)
             let (path, gil, hana) = (try await scene.mail("Hello"), "gil@example.org", "hana@example.org")
             func header(_ from: String, replyingAs recipient: String) async throws -> String {
-                "From: \(from)\nTo: " + (try #require(try await scene.lastMail(to: recipient).replyTo?.address))
+                "From: \(from)\nTo: " + (try require(try await scene.lastMail(to: recipient).replyTo?.address))
             }
             let (gils, hanas) = try await (header(gil, replyingAs: gil), header(hana, replyingAs: hana))
             let forged = try await [
@@ -321,7 +325,7 @@ import Testing
                 "/v1/users/\(scene.gil.id)/block",
                 body: "{}"
             )
-            #expect(blocked.status < 300, "\(blocked.text)")
+            expectComparison(blocked.status, <, 300, "\(blocked.text)")
             for header in [gils, hanas] { try await scene.receive(header + "\n\nToo late") }
             let ida = try await SupportScene.agent("ida", scene.client)
             try await expectEqual(scene.list("text", path + "/messages", as: ida), ["Hello"])

@@ -21,9 +21,10 @@ import Testing
         try await SupportScene.run { scene in
             let jo = try await Self.browser(of: scene.jo, scene)
             let page = try await jo.send(jo.open("/support/new?lang=de").form(), ["subject": "Beleg", "text": "Fehlt"])
-            #expect(page.text.contains("Anfrage schließen"), "\(page.text)")
+            expectContains(page.text, "Anfrage schließen")
             let desk = try await Self.browser(of: scene.gil, scene).open(page.address + "?lang=de")
-            #expect(desk.html.contains(#"<html lang="en">"#) && desk.text.contains("Close the case"))
+            expectContains(desk.html, #"<html lang="en">"#)
+            expectContains(desk.text, "Close the case")
         }
     }
 
@@ -35,11 +36,11 @@ import Testing
             form.fields.merge(["text": "Unfinished", "priority": "high"]) { $1 }
             var page = try await gil.open(address)
             for step in ["claim", "wait", "close", "reopen"] {
-                #expect(page.html.contains(#"form="reply" name="step" value="\#(step)""#))
+                expectContains(page.html, #"form="reply" name="step" value="\#(step)""#)
                 page = try await gil.send(form, ["step": step])
                 form = try page.form()
                 expectEqual(page.status, 200, "\(page.text)")
-                #expect(page.text.contains("not sent yet"), "\(page.text)")
+                expectContains(page.text, "not sent yet")
                 expectEqual(form.fields["text"], "Unfinished")
                 expectEqual(form.fields["priority"], "high")
             }
@@ -92,31 +93,34 @@ import Testing
             let form = try await jo.open("/support/new").form()
             let refused = try await jo.send(form, ["text": "Kept"])
             expectEqual(refused.status, 422)
-            #expect(refused.text.contains("Subject"))
-            #expect(refused.text.contains("Kept"))
+            expectContains(refused.text, "Subject")
+            expectContains(refused.text, "Kept")
             let typed = ["subject": "<b>Twice</b>", "text": " Charged\ttwice?\r\nHelp "]
             let page = try await jo.send(form, typed).address
             try await expectEqual(jo.send(form, typed).address, page)
             let queue = try await gil.open("/support")
-            #expect(queue.text.contains("<b>Twice</b> 1001, Name of joe New Answer within"), "\(queue.text)")
+            expectContains(queue.text, "<b>Twice</b> 1001, Name of joe New Answer within")
 
             let (gils, hanas) = (try await gil.open(page), try await hana.open(page))
             expect(try await hana.send(hanas.form(), ["step": "claim"]).text.contains("with you"))
             let late = try await gil.send(gils.form(), ["text": "Only once"])
             expectEqual(late.status, 409, "\(late.text)")
-            #expect(late.text.contains("Name of hana took this case first"), "\(late.text)")
+            expectContains(late.text, "Name of hana took this case first")
             let noted = try await gil.send(late.form(), ["to": "note"])
-            #expect(noted.text.contains("Internal note, Name of gil") && noted.text.contains("Only once"))
+            expectContains(noted.text, "Internal note, Name of gil")
+            expectContains(noted.text, "Only once")
 
             // The case has changed since this form was rendered, but not its priority.
             let edited = try await gil.send(gils.form(), ["priority": "high", "save": "yes"])
-            #expect(edited.text.contains("with Name of hana"), "\(edited.text)")
+            expectContains(edited.text, "with Name of hana")
             try expectEqual(edited.form().fields["priority"], "high")
             _ = try await hana.send(hana.open(page).form(), ["text": "All is well", "then": "close"])
 
             let closed = try await jo.open(page)
-            #expect(closed.text.contains("All is well") && !closed.html.contains("Only once"))
-            #expect(!closed.html.contains("Internal") && closed.text.contains("Closed"))
+            expectContains(closed.text, "All is well")
+            expectNotContains(closed.html, "Only once")
+            expectNotContains(closed.html, "Internal")
+            expectContains(closed.text, "Closed")
             expect(try await jo.send(closed.form(page + "?rate"), ["score": "5"]).text.contains("Rated 5 of 5"))
             try await expectEqual(jo.open(page + "/history").status, 404)
             expect(try await gil.open(page + "/history").text.contains("Changed priority: high"))
@@ -156,11 +160,13 @@ import Testing
             let form = try await gil.open("/support").form()
             _ = try await gil.send(form, ["step": "move", "newTeam": "money", boxes[0]: "on"])
             let filtered = try await gil.open("/support?team=money").text
-            #expect(filtered.contains("Refund") && !filtered.contains("Parking"))
+            expectContains(filtered, "Refund")
+            expectNotContains(filtered, "Parking")
 
             try await scene.post(paths[0] + "/claim", as: scene.hana)
             let taken = try await gil.send(form, ["step": "claim", boxes[0]: "on", boxes[1]: "on"]).text
-            #expect(taken.contains("Not changed: 1 of 2") && taken.contains("with you"), "\(taken)")
+            expectContains(taken, "Not changed: 1 of 2")
+            expectContains(taken, "with you")
             _ = try await gil.send(form, ["step": "close", boxes[0]: "on", boxes[1]: "on"])
             for path in paths { try await expectEqual(scene.status(path), "closed") }
         }
@@ -176,7 +182,7 @@ import Testing
             expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
             let target = try await gil.send(form, ["into": "# 1002"])
             expectEqual(target.address, pages[1])
-            #expect(target.text.contains("About A"))
+            expectContains(target.text, "About A")
             expect(try await gil.open(pages[0]).text.contains("This case continues in another case"))
         }
     }
@@ -194,12 +200,12 @@ import Testing
 
             let team = ["name": "Money", "categories": "Refunds\r\n\r\n Payouts", "member-\(scene.gil.id)": "on"]
             let saved = try await admin.send(admin.open("/console/support/team").form(), team)
-            #expect(saved.text.contains("Money Refunds, Payouts Name of gil"), "\(saved.text)")
+            expectContains(saved.text, "Money Refunds, Payouts Name of gil")
             let editor = try await admin.open("/console/support/team?team=Money")
             try expectEqual(editor.form().fields["member-\(scene.gil.id)"], "on")
             let deleted = try await admin.send(editor.form("/console/support/team?delete"), ["step": "delete"])
             expectEqual(deleted.status, 200)
-            #expect(!deleted.text.contains("Refunds"))
+            expectNotContains(deleted.text, "Refunds")
         }
     }
 }

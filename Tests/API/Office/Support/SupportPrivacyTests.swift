@@ -28,8 +28,8 @@ import Testing
         }
         let export = try await scene.get("/v1/users/me/export", as: user).json
         for section in ["supportCases", "supportMessages"] {
-            let rows = try #require(export[section].array)
-            #expect(!rows.isEmpty)
+            let rows = try require(export[section].array)
+            expect(!rows.isEmpty)
             seen += rows.flatMap { ($0.object ?? [:]).map { "\($0.key): \($0.value)" }.sorted() }
         }
         return seen
@@ -68,7 +68,7 @@ import Testing
         try await SupportScene.run { scene in
             let (jo, cleo) = (scene.jo, try await scene.client.user("cleo"))
             let created = try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#)
-            let id = try #require(created.json["id"].string)
+            let id = try require(created.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(cleo.id)"
             _ = try await scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#)
             let path = try await scene.raise("Shared", #", "organizationId": "\#(id)""#)

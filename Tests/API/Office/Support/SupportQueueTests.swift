@@ -20,10 +20,12 @@ import Testing
             try await expectEqual(scene.list("subject", path, as: scene.gil), ["Q120.", "Q119."])
             try await expectEqual(scene.list("subject", path + "&order=deadline", as: scene.gil), ["Q1.", "Q2."])
             let refused = try await scene.get(path + "&order=oldest", as: scene.gil)
-            #expect(refused.text.contains("must be one of newest, deadline"))
+            expectContains(refused.text, "must be one of newest, deadline")
             let queue = try await Self.agentsBrowser(scene).open("/support").text
-            #expect(queue.contains("Q1.") && queue.contains("Q100.") && !queue.contains("Q101."))
-            #expect(queue.contains("More cases"))
+            expectContains(queue, "Q1.")
+            expectContains(queue, "Q100.")
+            expectNotContains(queue, "Q101.")
+            expectContains(queue, "More cases")
         }
     }
 
@@ -34,7 +36,8 @@ import Testing
             let page = try await Self.agentsBrowser(scene).open(
                 "/support/cases/\(SupportScene.id(in: path))?all=1&before=2"
             )
-            #expect(page.text.contains("Second.") && !page.text.contains("Third."))
+            expectContains(page.text, "Second.")
+            expectNotContains(page.text, "Third.")
         }
     }
 

@@ -56,7 +56,8 @@ import Testing
             try await expectEqual(scene.mail("Me too", from: "ben@example.com", "To: \(ada)\n\(reply)"), path)
             try await expectComparison(scene.mail("Me too", from: "eve@example.com", "To: \(ada)\n\(reply)"), !=, path)
             let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path)).text
-            #expect(page.contains("Also to ben@example.com.") && page.contains("From ben@example.com."))
+            expectContains(page, "Also to ben@example.com.")
+            expectContains(page, "From ben@example.com.")
         }
     }
 
@@ -101,7 +102,7 @@ import Testing
             try await scene.merge(scene.mail("zebra again", from: from, "Subject: zebra"), into: path)
             for number in 0..<21 { try await scene.note("zebra \(number)", in: path, as: scene.gil) }
             try await scene.pass()
-            #expect(!tables(with: "zebra", scene).isEmpty)
+            expect(!tables(with: "zebra", scene).isEmpty)
             try await expectEqual(scene.client.send(.delete, scene.raise(), as: scene.jo).status, 403)
             try await expectEqual(scene.client.send(.delete, path, as: scene.gil).status, 204)
             for _ in 0..<2 { try await scene.pass(hours: 1) }
@@ -198,9 +199,10 @@ import Testing
                 try await expectEqual(scene.list("id", SupportScene.cases + query, as: cleo), [])
             }
             try await expectEqual(scene.notices(of: cleo), [])
-            #expect(!scene.mails(to: "cleo@example.org").joined().contains("zebra"))
+            expectNotContains(scene.mails(to: "cleo@example.org").joined(), "zebra")
             let export = try await scene.get("/v1/users/me/export", as: cleo).text
-            #expect(export.contains("About Door") && !export.contains("zebra"))
+            expectContains(export, "About Door")
+            expectNotContains(export, "zebra")
         }
     }
 
@@ -210,7 +212,8 @@ import Testing
             let form = try await gil.open("/support/call").form()
             let typed = ["requester": "+49 30 901820", "name": "Ada", "subject": "Receipt", "text": "It is missing"]
             let page = try await gil.send(form, typed)
-            #expect(page.text.contains("by telephone, logged by Name of gil") && page.text.contains("+49 30 901820"))
+            expectContains(page.text, "by telephone, logged by Name of gil")
+            expectContains(page.text, "+49 30 901820")
             try await expectEqual(gil.send(form, typed).address, page.address)
             try await scene.post(
                 "/v1/support/calls",
@@ -242,7 +245,7 @@ import Testing
             scene.settings.set(.supportVisitorCases, to: 5)
             let refused = try await visitor.send(form, typed.merging(["email": "ben@example.com"]) { $1 })
             expectEqual(refused.status, 429)
-            #expect(refused.text.contains("I cannot sign in"))
+            expectContains(refused.text, "I cannot sign in")
         }
     }
 

@@ -25,7 +25,7 @@ import Testing
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         let folder = tests.appending(path: "MailParsingTests/Fixtures")
         let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".eml") }
-        #expect(names.count >= 14)
+        expectComparison(names.count, >=, 14)
         return try names.sorted().map {
             ($0, String(decoding: try Data(contentsOf: folder.appending(path: $0)), as: UTF8.self))
         }
@@ -46,13 +46,13 @@ import Testing
     @Test(arguments: [false, true]) func everySampleToAMeetingIsKept(isForwarded: Bool) async throws {
         try await SupportScene.withInbound { scene in
             let draft = #"{"name": "Board", "start": "2025-07-01T10:00", "timeZone": "UTC"}"#
-            let meeting = try #require(try await scene.post("/v1/meetings", as: scene.jo, draft).headers[.location])
+            let meeting = try require(try await scene.post("/v1/meetings", as: scene.jo, draft).headers[.location])
             try await scene.post(
                 meeting + "/attendees",
                 as: scene.jo,
                 #"{"attendees": [{"email": "\#(ada)", "name": "Ada"}]}"#
             )
-            let address = try #require(try await scene.lastMail(to: ada).replyTo?.address)
+            let address = try require(try await scene.lastMail(to: ada).replyTo?.address)
             var count = 0
             for (name, sample) in try Self.samples() {
                 let response = try await scene.receive(
@@ -64,7 +64,7 @@ import Testing
                 #expect(isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
                 count = messages
             }
-            #expect(count > 0)
+            expectComparison(count, >, 0)
         }
     }
 
@@ -75,10 +75,12 @@ import Testing
             _ = try await scene.hold(
                 "From: \(ada)\n\(header)\n\nAway\n> https://example.org/rsv=\nps/secretsecretsecretsecret"
             )
-            let original = try #require(try await scene.list("originalId", SupportScene.held, as: scene.gil).first)
+            let original = try require(try await scene.list("originalId", SupportScene.held, as: scene.gil).first)
             for uri in [SupportScene.held, "/v1/attachments/\(original)"] {
                 let shown = try await scene.get(uri, as: scene.gil).text
-                #expect(shown.contains(ada) && shown.contains("Away") && !shown.contains("secret"), "\(shown)")
+                expectContains(shown, ada)
+                expectContains(shown, "Away")
+                expectNotContains(shown, "secret")
             }
         }
     }
@@ -86,7 +88,7 @@ import Testing
     @Test func agentsSeeNoAccessLinkOnAnyPath() async throws {
         try await SupportScene.withInbound { scene in
             let welcome = try await scene.lastMail(to: "joe@example.org").text
-            let link = try #require(welcome.firstMatch(of: /\S+token=(\S+)/))
+            let link = try require(welcome.firstMatch(of: /\S+token=(\S+)/))
             let (url, secret) = (String(link.0), String(link.1.suffix(16)))
             let body = """
                 Subject: \(url)
@@ -100,7 +102,7 @@ import Testing
                 --outer
                 Content-Type: message/rfc822
 
-                \(try #require(scene.mails(to: "joe@example.org").last))
+                \(try require(scene.mails(to: "joe@example.org").last))
                 --outer--
                 """
             let headers = ["X-Mailer: Direct", "In-Reply-To: <0@example.com>", rule, "X-Spam-Flag: YES"]
@@ -113,13 +115,13 @@ import Testing
                     try await scene.get(SupportScene.held, as: scene.gil).text.expect(has: "token=xxx", lacks: secret)
                     id = try await scene.post("\(SupportScene.held)/\(held)/release", as: scene.gil).json["id"].string
                 }
-                let path = SupportScene.cases + "/" + (try #require(id))
+                let path = SupportScene.cases + "/" + (try require(id))
                 for uri in [path, path + "/messages"] {
                     try await scene.get(uri, as: scene.gil).text.expect(has: "token=xxx", lacks: secret)
                 }
                 let message = try await scene.lastMessage(path)
                 for file in [message["envelope"]["originalId"].string, message["attachmentIds"].array?.first?.string] {
-                    let stored = try await scene.get("/v1/attachments/" + (try #require(file)), as: scene.gil).text
+                    let stored = try await scene.get("/v1/attachments/" + (try require(file)), as: scene.gil).text
                     (stored + ParsedMail(Array(stored.utf8)).text).expect(has: "token=xxx", lacks: secret)
                 }
             }
@@ -306,6 +308,6 @@ extension SupportScene {
     /// Returns the id under which a mail is held.
     fileprivate func hold(_ mail: String) async throws -> String {
         let response = try await receive(mail)
-        return try #require(response.json["heldId"].string, "\(response.text)")
+        return try require(response.json["heldId"].string, "\(response.text)")
     }
 }

@@ -21,7 +21,7 @@ import Testing
                 let token = try await scene.base.visit()
                 var raise = Raise(scene: scene, token: token, party: try await scene.buy(scene.seat, as: token))
                 try await scene.must(.post, scene.event + "/paddles", "{}")
-                raise.first = try #require(try await raise.enter(50_000).json["id"].string)
+                raise.first = try require(try await raise.enter(50_000).json["id"].string)
                 try await script(raise, scene)
             }
         }
@@ -81,10 +81,9 @@ import Testing
             let (browser, consent) = (Browser(scene.base.client.client), raise.party.path + "/commitments/consent")
             try await expectEqual(scene.send(.put, consent, #"{"showName": true}"#).status, 404)
             let page = try await browser.open("/causes/\(scene.id)/screen").text
-            #expect(
-                page.contains("Promised by paddle 101") && page.contains("$500 promised") && !page.contains("Vera"),
-                "\(page)"
-            )
+            expectContains(page, "Promised by paddle 101")
+            expectContains(page, "$500 promised")
+            expectNotContains(page, "Vera")
             for isShown in [false, true] {
                 try await scene.must(.put, consent, #"{"showName": \#(isShown)}"#, as: raise.token)
                 try await expectEqual(
@@ -101,7 +100,7 @@ import Testing
             try await expectEqual(raise.pay(50_000).code, "commitments-changed")
             try await expectEqual(raise.pay(60_000, by: #"{"type": "card", "token": "tok_declined"}"#).status, 402)
             try await expectEqual(raise.screen(), [0, 60_000])
-            let gift = try #require(try await raise.pay(60_000).json["id"].string)
+            let gift = try require(try await raise.pay(60_000).json["id"].string)
             try await expectEqual(raise.screen(), [60_000, 0])
             try await expectEqual(raise.pay(60_000).code, "commitments-changed")
             try await expectEqual(raise.change("undo").code, "illegal-transition")
@@ -120,7 +119,7 @@ import Testing
 
     @Test func aChequePaysOnceAndABouncedOneOpensTheCommitmentAgain() async throws {
         try await Raise.run { raise, scene in
-            let gift = try #require(try await raise.cheque().json["id"].string)
+            let gift = try require(try await raise.cheque().json["id"].string)
             try await expectEqual(raise.cheque().code, "already-paid")
             try await expectEqual(raise.screen(), [50_000, 0])
             try await expectEqual(scene.balance("undeposited"), 50_000)
@@ -131,8 +130,8 @@ import Testing
 
     @Test func aChequeThatMovesToAnotherCauseOpensTheCommitmentAgain() async throws {
         try await Raise.run { raise, scene in
-            let gift = try #require(try await raise.cheque().json["id"].string)
-            let owner = try #require(scene.organization.split(separator: "/").last)
+            let gift = try require(try await raise.cheque().json["id"].string)
+            let owner = try require(scene.organization.split(separator: "/").last)
             let cause = try await scene.make(
                 "/v1/events",
                 #"{"name": "B", "currency": "USD", "organizationId": "\#(owner)"}"#
@@ -152,7 +151,7 @@ import Testing
             try await expectEqual(raise.pay(50_000).code, "payment-in-progress")
             try await expectComparison((meanwhile == "undo" ? raise.change("undo") : raise.cheque()).status, <, 300)
             try await scene.base.runJobs()
-            let session = try #require(scene.base.world.sessions(at: scene.base.now).last)
+            let session = try require(scene.base.world.sessions(at: scene.base.now).last)
             scene.base.world.pay(session: session.id, at: scene.base.now)
             try await scene.wait(hours: 1)
             let own = try await scene.get(raise.party.path + "/commitments", as: raise.token)
@@ -169,7 +168,7 @@ import Testing
                 counts.append(try await raise.reminders())
             }
             expectEqual(counts, [0, 1, 2, 3, 3])
-            let link = try #require(try await scene.base.links("/guest/open", inMailsWith: "commitments-reminder").last)
+            let link = try require(try await scene.base.links("/guest/open", inMailsWith: "commitments-reminder").last)
             let browser = Browser(scene.base.client.client)
             _ = try await browser.send(browser.open("/guest/open?token=\(link)&page=commitments").form())
             expect(try await scene.base.payByCard(browser).text.contains("Thank you for your gift"))

@@ -66,14 +66,14 @@ struct DinnerScene: Sendable {
     }
 
     @discardableResult func make(_ path: String, _ body: String, as token: String? = nil) async throws -> String {
-        try #require(try await must(.post, path, body, as: token).json["id"].string)
+        try require(try await must(.post, path, body, as: token).json["id"].string)
     }
 
     func get(_ path: String, as token: String? = nil) async throws -> ReadJSON {
         try await must(.get, path, as: token).json
     }
 
-    func items(_ path: String) async throws -> [ReadJSON] { try #require(try await get(path)["items"].array) }
+    func items(_ path: String) async throws -> [ReadJSON] { try require(try await get(path)["items"].array) }
 
     func browser(_ user: TestUser? = nil) async throws -> Browser {
         let (browser, user) = (Browser(base.client.client), user ?? base.organizer)
@@ -98,7 +98,7 @@ struct DinnerScene: Sendable {
         var path: String { "/v1/reservations/\(id)" }
 
         init(_ response: APIResponse) throws {
-            id = try #require(response.json["id"].string, "\(response.text)")
+            id = try require(response.json["id"].string, "\(response.text)")
             tickets = response.json["tickets"].array?.compactMap { $0["id"].string } ?? []
         }
     }

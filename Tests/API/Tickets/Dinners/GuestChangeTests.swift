@@ -37,7 +37,9 @@ import Testing
             try await scene.must(.put, "/v1/tickets/\(place)/attendee", answer, as: pat)
             try await scene.change(place, #""note": "Wheelchair""#)
             let seen = try await scene.must(.get, party.path + "/guests", as: host).text
-            #expect(seen.contains("pat@example.org") && !seen.contains("Vegan") && !seen.contains("Wheelchair"))
+            expectContains(seen, "pat@example.org")
+            expectNotContains(seen, "Vegan")
+            expectNotContains(seen, "Wheelchair")
             try await scene.must(.post, party.path + "/guests/mails", #"{"ticketIds": ["\#(place)"]}"#, as: host)
             try await expectEqual(scene.base.mails(to: "pat@example.org").count, 2)
 
@@ -50,10 +52,10 @@ import Testing
         try await DinnerScene.run { scene in
             let (vera, cleo) = (try await scene.base.visit(), scene.clerk.accessToken)
             let place = try await scene.buy(scene.seat, as: vera).tickets[0]
-            let code = try #require(try await scene.get("/v1/tickets/\(place)", as: vera)["code"].string)
+            let code = try require(try await scene.get("/v1/tickets/\(place)", as: vera)["code"].string)
             let carl = #""replaces": 0, "firstName": "Carl", "lastName": "Cole""#
             for _ in 0..<2 { try await scene.change(place, carl, as: cleo) }
-            let guest = try #require(try await scene.items(scene.event + "/guests?q=cole").first)
+            let guest = try require(try await scene.items(scene.event + "/guests?q=cole").first)
             expectEqual(guest["guestNumber"].int, 1)
             expectNil(guest["email"].string)
             let scan = #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#
@@ -110,22 +112,22 @@ import Testing
             let form = try await office.open(list + "/names?order=\(party.id)").form()
             let refused = try await office.send(form, ["names": "Ada Zorn\nBo Young, Beef"])
             expectEqual(refused.status, 422, "\(refused.text)")
-            #expect(refused.text.contains("Line 2"), "\(refused.text)")
+            expectContains(refused.text, "Line 2")
             let names = "Ada Zorn\tvegan\nHugh\tBell\thugh@example.org"
             for saved in ["2 guests", "0 guests"] {
                 expect(try await office.send(refused.form(), ["names": names]).text.contains(saved))
             }
             let seated = try await office.send(office.open(list).form(), ["all": "yes", "step": "seat", "seat": "3"])
-            #expect(seated.text.contains("Saved: 10 guests."), "\(seated.text)")
+            expectContains(seated.text, "Saved: 10 guests.")
 
             let door = try await scene.browser(scene.clerk)
             let found = try await door.open("/events/\(scene.id)/door/guests?q=acme&arrival=expected")
-            #expect(found.text.contains("Let in all 10"))
-            #expect(!found.html.contains("hugh@") && !found.html.contains("Vegan"))
+            expectContains(found.text, "Let in all 10")
+            expectNotContains(found.html, "hugh@")
+            expectNotContains(found.html, "Vegan")
             let admitted = try await door.send(found.form(), ["admit": party.tickets.joined(separator: ",")])
-            #expect(
-                admitted.text.contains("Come in: 10 guests. Table 3.") && admitted.text.contains("No guest matches")
-            )
+            expectContains(admitted.text, "Come in: 10 guests. Table 3.")
+            expectContains(admitted.text, "No guest matches")
             try await expectEqual(scene.items(scene.event + "/guests?arrived=true&table=3").count, 10)
         }
     }
@@ -137,7 +139,8 @@ import Testing
             let door = try await scene.browser(scene.clerk)
             let form = try await door.open("/events/\(scene.id)/door/guests?q=quiet").form()
             let page = try await door.send(form, ["guest\(place)-last": "Sudden"]).text
-            #expect(page.contains("Sudden") && !page.contains("No guest matches"), "\(page)")
+            expectContains(page, "Sudden")
+            expectNotContains(page, "No guest matches")
         }
     }
 
@@ -165,7 +168,7 @@ import Testing
             let file = try await scene.must(.get, scene.event + "/guests/export").text
             let office = try await scene.browser()
             let saved = try await office.send(office.open("/organize/\(scene.id)/guests/names").form(), ["names": file])
-            #expect(saved.text.contains("Saved: 0 guests."), "\(saved.text)")
+            expectContains(saved.text, "Saved: 0 guests.")
         }
     }
 }
@@ -183,7 +186,7 @@ extension DinnerScene {
     }
 
     fileprivate func link(mailedTo address: String) async throws -> String {
-        let mail = try #require(try await base.mails(to: address).first)
-        return String(try #require(mail.firstMatch(of: #/open\?token=([A-Za-z0-9]+)/#)).1)
+        let mail = try require(try await base.mails(to: address).first)
+        return String(try require(mail.firstMatch(of: #/open\?token=([A-Za-z0-9]+)/#)).1)
     }
 }

@@ -58,7 +58,7 @@ import Testing
                 browser.open(page + party.id + "/refund").form(),
                 ["date": "2020-01-03"]
             )
-            #expect(effect.text.contains("They cost $120.00, of which $0.00 is due"), "\(effect.text)")
+            expectContains(effect.text, "They cost $120.00, of which $0.00 is due")
             expect(try await browser.send(effect.form(), ["step": "confirm"]).text.contains("Refunded 3 January"))
             try await expectEqual(scene.dueBack(), [0])
 
@@ -131,7 +131,7 @@ import Testing
             }
             let browser = try await scene.browser()
             let page = try await browser.open("/organize/\(scene.id)/commitments/\(party.id)")
-            #expect(page.text.contains("Undo the write-off"))
+            expectContains(page.text, "Undo the write-off")
             _ = try await browser.send(page.form(), ["step": "reopen"])
             try await expectEqual(scene.promised(), 4_000)
         }
@@ -145,7 +145,7 @@ import Testing
             let upload = try await scene.make(scene.organization + "/imports?eventId=\(scene.id)", file)
             try await scene.must(.post, "/v1/imports/\(upload)/confirm", "{}")
             try await scene.base.runJobs()
-            let gift = try #require(try await scene.items(scene.organization + "/gifts").first?["id"].string)
+            let gift = try require(try await scene.items(scene.organization + "/gifts").first?["id"].string)
             try await scene.must(
                 .post,
                 scene.event + "/promisers/\(party.id)/attached-gifts",
@@ -170,8 +170,9 @@ import Testing
             let (browser, path) = (try await scene.browser(), "/organize/\(scene.id)/commitments/\(party.id)")
             expect(try await !browser.open(path).text.contains("Okafor Trust"))
             let found = try await browser.open(path + "?q=okafor")
-            #expect(found.text.contains("Okafor Trust") && !found.text.contains("Bell Fund"), "\(found.text)")
-            let id = try #require(found.html.firstMatch(of: #/name="giftId" value="([0-9]+)"/#)?.1)
+            expectContains(found.text, "Okafor Trust")
+            expectNotContains(found.text, "Bell Fund")
+            let id = try require(found.html.firstMatch(of: #/name="giftId" value="([0-9]+)"/#)?.1)
             _ = try await browser.send(found.form(), ["step": "attach", "giftId": String(id)])
             try await expectEqual(scene.promised(), 2_000)
             expect(try await browser.open(path + "?q=okafor").text.contains("No gift of that donor can be attached."))
@@ -336,9 +337,9 @@ import Testing
             for zone in ["Pacific/Pago_Pago", "Pacific/Kiritimati"] {
                 try await scene.must(.put, scene.organization + "/profile", #"{"timeZone": "\#(zone)"}"#)
                 let form = try await browser.open("/organize/\(scene.id)/sales/\(party.id)/payment").form()
-                days.append(try #require(form.fields["date"]))
+                days.append(try require(form.fields["date"]))
             }
-            #expect(days[0] < days[1])
+            expectComparison(days[0], <, days[1])
         }
     }
 }
@@ -348,10 +349,10 @@ extension DinnerScene {
     fileprivate func years(of report: DefaultReport, _ column: String = "amount") async throws -> [Int: Int] {
         let (id, query) = (try await get(organization)["id"].string ?? "", report.query.replacing("\n", with: " "))
         let result = try await must(.post, "/v1/queries", #"{"query": "\#(query)", "organizationId": "\#(id)"}"#).json
-        let index = try #require(report.plan.columns.firstIndex { $0.name == column })
+        let index = try require(report.plan.columns.firstIndex { $0.name == column })
         var sums: [Int: Int] = [:]
         for row in (result["rows"].array ?? []).compactMap(\.array) {
-            let year = try #require(row[1].string.flatMap { Int($0.prefix(4)) })
+            let year = try require(row[1].string.flatMap { Int($0.prefix(4)) })
             sums[year, default: 0] += row[index].int ?? 0
         }
         return sums

@@ -84,7 +84,7 @@ extension DinnerScene {
                 404
             )
 
-            let bell = try #require(try await scene.promisers().last?["id"].string)
+            let bell = try require(try await scene.promisers().last?["id"].string)
             try await scene.must(.put, scene.event + "/promisers/\(bell)/address", #"{"email": "bell@example.org"}"#)
             try await scene.sendLinks()
             for address in [GuestScene.address, "ann@example.org", "bell@example.org"] {
@@ -137,7 +137,7 @@ extension DinnerScene {
     @Test func giftsAreAppliedByAmountToTheOldestPromise() async throws {
         try await DinnerScene.run { scene in
             let (party, token) = try await scene.seatVera()
-            let first = try #require(try await scene.promise(500_000)["id"].string)
+            let first = try require(try await scene.promise(500_000)["id"].string)
             try await scene.promise(10_000)
             let bounced = try await scene.cheque(100_000, from: party.id)
             try await expectEqual(scene.balances(), [[100_000, 400_000, 0], [0, 10_000, 0]])
@@ -208,7 +208,7 @@ extension DinnerScene {
             }
             try await expectEqual(scene.screen(), [120_000, 0])
             try await expectEqual(scene.get(path + "/likely-gifts")["gifts"].array, [])
-            let attached = try #require(try await scene.promisers().first?["gifts"].array?.first?["id"].string)
+            let attached = try require(try await scene.promisers().first?["gifts"].array?.first?["id"].string)
             try await scene.must(.delete, path + "/attached-gifts/\(attached)")
             try await expectEqual(scene.screen(), [120_000, 60_000])
         }
@@ -221,7 +221,7 @@ extension DinnerScene {
             try await scene.sendLinks()
             let browser = Browser(scene.base.client.client)
             expect(try await !browser.open("/causes/\(scene.id)").text.contains("$600"))
-            let link = try #require(try await scene.base.links("/guest/open", inMailsWith: "commitments-due").last)
+            let link = try require(try await scene.base.links("/guest/open", inMailsWith: "commitments-due").last)
             _ = try await browser.open("/guest/open?token=\(link)")
             expect(try await browser.open("/causes/\(scene.id)").text.contains("Pay your promise of $600"))
         }
@@ -248,7 +248,7 @@ extension DinnerScene {
             try await scene.cheque(10_000, from: party.id)
             let (path, clerk) = (scene.event + "/commitments", scene.clerk.accessToken)
             let again = try await scene.must(.post, path, #"{"paddle": 101, "amount": 10000}"#, as: clerk).json
-            for entry in [again, try #require(try await scene.get(path, as: clerk)["items"].array?.first)] {
+            for entry in [again, try require(try await scene.get(path, as: clerk)["items"].array?.first)] {
                 expectEqual(entry["status"].string, "open")
                 expectEqual(entry["gifts"].array, [])
                 expectNil(entry["balance"]["paid"].int)
@@ -302,7 +302,7 @@ extension DinnerScene {
             try await scene.wait(hours: 2)
             try await expectEqual(scene.base.tables(containing: "Vera Verity"), [PersonalDataWorld.receiptsTable])
             let tables = try await scene.base.tables(containing: GuestScene.address)
-            #expect(tables.isEmpty, "\(tables)")
+            expectEmpty(tables)
             try await expectEqual(scene.balances(), [[10_000, 0, 0]])
         }
     }
@@ -323,7 +323,7 @@ extension DinnerScene {
             try await expectComparison(scene.base.client.send(.delete, "/v1/users/\(zelda.id)").status, <, 300)
             try await scene.wait(hours: 2)
             let tables = try await scene.base.tables(containing: "zelda@example.org")
-            #expect(tables.isEmpty, "\(tables)")
+            expectEmpty(tables)
             expect(try await scene.must(.get, scene.organization + "/donors").text.contains("Acme Ltd"))
         }
     }
@@ -333,9 +333,9 @@ extension DinnerScene {
         at scene: DinnerScene,
         _ change: (inout PartyCommitments) -> Void
     ) async throws {
-        let (id, event) = (try #require(PromiserID(party.id)), try #require(EventID(scene.id)))
+        let (id, event) = (try require(PromiserID(party.id)), try require(EventID(scene.id)))
         _ = try await scene.base.server.platform.services.database.transact { txn in
-            let old = try #require(try await txn.commitments(of: id, at: event))
+            let old = try require(try await txn.commitments(of: id, at: event))
             var own = old
             change(&own)
             try await txn.store(own, replacing: old)

@@ -51,7 +51,8 @@ import Testing
             )
             expectEqual(rows.json["rows"], .array([.array([.int(income), .int(due)])]), "\(rows.text)")
             let overview = try await scene.browser().open("/organize/\(scene.id)").text
-            #expect(overview.contains("$1,630.01") && overview.contains("$600.01"), "\(overview)")
+            expectContains(overview, "$1,630.01")
+            expectContains(overview, "$600.01")
         }
     }
 
@@ -67,7 +68,7 @@ import Testing
             try await expectEqual(scene.documents("receipts"), ["R-000001 valid"])
             expect(try await scene.items(scene.event + "/sales?unpaid=true").isEmpty)
 
-            let second = try #require(
+            let second = try require(
                 try await scene.get(party.path + "/sale")["offlinePayments"].array?.last?["id"].string
             )
             try await scene.must(.post, scene.event + "/offline-sales/\(second)/void")
@@ -93,8 +94,8 @@ import Testing
                 #"{"bankDetails": "Sort code 12-34-56"}"#
             )
             let party = try await scene.add("Vera", scene.table, Self.byInvoice)
-            let request = try #require(try await scene.base.mails().first { $0.contains("not paid yet") })
-            for text in ["Pay $1,000.01", "Sort code 12-34-56", "INV-000001"] { #expect(request.contains(text)) }
+            let request = try require(try await scene.base.mails().first { $0.contains("not paid yet") })
+            for text in ["Pay $1,000.01", "Sort code 12-34-56", "INV-000001"] { expectContains(request, text) }
             let token = try await scene.base.token(of: scene.base.link(to: party.id))
             try await expectEqual(scene.send(.post, party.path + "/refunds", "{}", as: token).code, "not-refundable")
             let declined = #"{"source": {"type": "card", "token": "\#(SandboxCard.declined.rawValue)"}}"#
@@ -120,11 +121,11 @@ import Testing
             let checkout = #"{"source": \#(CheckoutScene.checkout)}"#
             try await expectEqual(scene.send(.post, party.path + "/payment", checkout, as: token).status, 202)
             try await scene.must(.post, party.path + "/refunds", "{}")
-            let session = try #require(scene.base.world.sessions(at: scene.base.now).last)
+            let session = try require(scene.base.world.sessions(at: scene.base.now).last)
             scene.base.world.pay(session: session.id, at: scene.base.now)
             try await scene.wait(hours: 1)
             try await expectEqual(scene.get(party.path + "/sale")["paid"]["amount"].int, 0)
-            let charge = try #require(scene.base.world.charges().first)
+            let charge = try require(scene.base.world.charges().first)
             let refunds = scene.base.world.with { $0.refunds(of: charge.id, at: scene.base.now) }
             expectEqual(refunds.map(\.amount), [12_000])
         }
@@ -142,7 +143,7 @@ import Testing
             let browser = try await scene.browser()
             let form = try await browser.open("/organize/\(scene.id)/sales/\(party.id)/reminder").form()
             let page = try await browser.send(form, ["payBy": "\(NamedTimeZone.utc.localTime(at: later))"])
-            #expect(page.text.contains("Unpaid"), "\(page.text)")
+            expectContains(page.text, "Unpaid")
             try await scene.wait(hours: 25)
             try await expectEqual(notices(), 2)
             try await expectEqual(scene.available(), 23)
@@ -213,9 +214,9 @@ import Testing
             }
             let notices = try await scene.base.mails(to: "olga@example.org").filter { $0.contains("your email quota") }
             expectEqual(notices.count, 1)
-            #expect(notices.joined().contains("confirm your email address"))
+            expectContains(notices.joined(), "confirm your email address")
             let page = try await scene.browser().open("/organize/\(scene.id)/guests/new")
-            #expect(page.text.contains("are delayed"))
+            expectContains(page.text, "are delayed")
         }
     }
 }

@@ -61,13 +61,13 @@ import Testing
             try await scene.must(.post, scene.event + "/tables", Self.tables)
             try await scene.must(.put, scene.event + "/parties/\(party.id)/table", #"{"table": 2}"#)
             try await scene.must(.post, scene.event + "/paddles", "{}")
-            let code = try #require(try await scene.get("/v1/tickets/\(party.tickets[0])")["code"].string)
+            let code = try require(try await scene.get("/v1/tickets/\(party.tickets[0])")["code"].string)
             let door = try await scene.browser(scene.clerk)
             let scanned = try await door.send(
                 door.open("/events/\(scene.id)/door").form(),
                 ["code": code, "gate": "A"]
             )
-            #expect(scanned.text.contains("Table 2"), "\(scanned.text)")
+            expectContains(scanned.text, "Table 2")
             let (office, lists) = (try await scene.browser(), "/organize/\(scene.id)/seating/lists?by=")
             expect(try await office.open(lists + "name").text.contains("<Speaker>, Sam 2 101"))
             expect(try await office.open(lists + "table").text.contains("Table 2 Guest Party Paddle Sam <Speaker>"))

@@ -14,7 +14,7 @@ import Testing
     @Test func aGuestWithoutAnAddressIsListedUnderTheirOwnName() async throws {
         try await DinnerScene.run { scene in
             try await scene.add("Sam Speaker", scene.seat)
-            let guest = try #require(try await scene.items(scene.event + "/guests?q=speaker").first)
+            let guest = try require(try await scene.items(scene.event + "/guests?q=speaker").first)
             expectEqual(guest["name"].string, "Sam Speaker")
             expectNil(guest["email"].string)
             let organization = try await scene.get(scene.organization)["id"].string ?? ""
@@ -61,7 +61,7 @@ import Testing
             try await scene.must(.post, sales + "/\(bounced.id)/void")
             let browser = try await scene.browser()
             let page = try await browser.send(browser.open("/organize/\(scene.id)/end").form(), ["step": "cancel"])
-            #expect(page.text.contains("You must return $1,000.01"), "\(page.text)")
+            expectContains(page.text, "You must return $1,000.01")
             for _ in 0..<2 { try await scene.must(.post, sales + "/\(kept.id)/return", #"{"date": "2020-02-01"}"#) }
             try await expectEqual(scene.send(.post, sales + "/\(kept.id)/void").code, "illegal-transition")
             try await expectEqual(scene.items(sales).map { $0["dueBack"] }, [.bool(false), .bool(false)])
@@ -77,7 +77,7 @@ import Testing
             try await scene.base.runJobs()
             try await scene.must(.post, party.path + "/refunds", "{}")
             let mails = try await scene.base.mails()
-            #expect(mails.joined().contains("You paid the organizer directly"), "\(mails)")
+            expectContains(mails.joined(), "You paid the organizer directly", "\(mails)")
         }
     }
 

@@ -10,7 +10,7 @@ import Testing
         try await DinnerScene.run { scene in
             let (vera, walt) = (try await scene.base.visit(), try await scene.base.visit("Walt", "walt@example.org"))
             let party = try await scene.buy(scene.table, as: vera)
-            let tickets = try #require(try await scene.get(party.path, as: vera)["tickets"].array)
+            let tickets = try require(try await scene.get(party.path, as: vera)["tickets"].array)
             expectEqual(tickets.map { $0["groupId"].string }, Array(repeating: party.tickets.first, count: 10))
             try await scene.buy(scene.seat, 5, as: walt)
             try await expectEqual(scene.available(), 9)
@@ -33,15 +33,15 @@ import Testing
             )
             let browser = try await scene.browser(scene.clerk)
             let waiting = try await browser.open("/events/\(scene.id)/waitlist?type=\(scene.table)")
-            #expect(waiting.text.contains("For one table: Table"), "\(waiting.text)")
+            expectContains(waiting.text, "For one table: Table")
             let event = try await browser.open("/events/\(scene.id)")
-            #expect(event.text.contains("You are on the waitlist for one table"), "\(event.text)")
+            expectContains(event.text, "You are on the waitlist for one table")
             let part = try await scene.send(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[3])"]}"#)
             expectEqual(part.status, 422)
-            #expect(part.text.contains("incomplete"))
+            expectContains(part.text, "incomplete")
             try await scene.must(.post, party.path + "/refunds", "{}")
             try await scene.base.runJobs()
-            let offer = try #require(try await scene.get("/v1/users/me/reservations", as: cleo)["items"].array?.first)
+            let offer = try require(try await scene.get("/v1/users/me/reservations", as: cleo)["items"].array?.first)
             expectEqual(offer["items"].array?.first?["admits"].int, 10)
             try await expectEqual(scene.available(), 4)
         }
@@ -53,10 +53,10 @@ import Testing
             let party = try await scene.buy(scene.table, as: scene.base.visit())
             let browser = Browser(scene.base.client.client)
             let bought = try await browser.open("/guest/open?token=" + scene.base.link(to: party.id))
-            #expect(bought.text.contains("Name your guests"))
+            expectContains(bought.text, "Name your guests")
             let typed = ["guest2-first": "Pat <Partner>", "guest2-email": " Pat@Example.org", "guest3-last": "Quinn"]
             let saved = try await browser.send(browser.open("/reservations/\(party.id)/guests").form(), typed)
-            #expect(saved.text.contains("1 guest has their ticket"), "\(saved.text)")
+            expectContains(saved.text, "1 guest has their ticket")
             try await expectEqual(scene.base.mails(to: "pat@example.org").count, 1)
             let names = try await scene.items(scene.event + "/guests").map { $0["name"].string }
             expectEqual(names.compactMap(\.self), ["Vera Verity", "Pat <Partner>", "Quinn"])
@@ -78,7 +78,7 @@ import Testing
             )
             expectEqual(read.json["admits"].int, 10)
             expectEqual(changed.status, 422)
-            #expect(changed.text.contains("/admits"))
+            expectContains(changed.text, "/admits")
         }
     }
 

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -36,8 +37,8 @@ struct TableDamage {
             var reader = FieldReader(handle)
             return try block(&reader)
         }
-        let properties = try entries(of: table[try #require(named["rocksdb.properties"])])
-        var size = FieldReader(try #require(properties["rocksdb.data.size"]))
+        let properties = try entries(of: table[try require(named["rocksdb.properties"])])
+        var size = FieldReader(try require(properties["rocksdb.data.size"]))
         let dataBytes = try size.count("data size", upTo: table.count)
 
         var offsets = [

@@ -1,4 +1,5 @@
 import KVStore
+import TestAssertions
 import Testing
 
 /// Transfers a whole snapshot without faults.
@@ -7,7 +8,7 @@ func transfer(from source: StateMachine, to target: StateMachine, chunkBytes: In
     let writer = try source.makeSnapshot(chunkBytes: chunkBytes)
     let receiver = target.receiveSnapshot()
     while let chunk = try writer.nextChunk() { try receiver.receive(chunk) }
-    try #require(receiver.isComplete)
+    try require(receiver.isComplete)
     return receiver
 }
 

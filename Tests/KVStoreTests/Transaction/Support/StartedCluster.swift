@@ -1,4 +1,5 @@
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStore
@@ -27,7 +28,7 @@ struct StartedCluster {
                     && loop.store.partitions.allSatisfy { loop.store.leader(of: $0) != nil }
             }
         }
-        #expect(isReady)
+        expect(isReady)
     }
 
     func commit(_ draft: TransactionDraft, at node: UInt64 = 1) -> Result<Timestamp, TransactionError>? {
@@ -39,27 +40,27 @@ struct StartedCluster {
     }
 
     func committed(_ changes: [TransactionDraft.Change], at node: UInt64 = 1) throws -> Timestamp {
-        try #require(commit(TransactionDraft(changes: changes), at: node)).get()
+        try require(commit(TransactionDraft(changes: changes), at: node)).get()
     }
 
     func latest(_ key: [UInt8], at node: UInt64 = 1) throws -> StoredEntry? {
         var answer: Result<StoredEntry?, TransactionError>?
         cluster.loop(node).latest(of: key, patience: .seconds(5)) { answer = $0 }
         cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()
+        return try require(answer).get()
     }
 
     func timestamp(at node: UInt64 = 1) throws -> Timestamp {
         var answer: Result<Timestamp, TransactionError>?
         cluster.loop(node).timestamp(patience: .seconds(5)) { answer = $0 }
         cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()
+        return try require(answer).get()
     }
 
     func read(_ keys: [[UInt8]], at timestamp: Timestamp, node: UInt64 = 1) throws -> [StoredEntry?] {
         var answer: Result<[StoredEntry?], TransactionError>?
         cluster.loop(node).entries(of: keys, at: timestamp, patience: .seconds(5)) { answer = $0 }
         cluster.run(milliseconds: 20_000) { answer != nil }
-        return try #require(answer).get()
+        return try require(answer).get()
     }
 }

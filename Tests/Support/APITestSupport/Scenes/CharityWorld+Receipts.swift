@@ -63,7 +63,7 @@ extension CharityWorld {
             "sendReceipt": \(mailed)}
             """
         let made = try await post(uri + "/offline-gifts", body).json
-        return (try #require(made["id"].string), try #require(made["contactId"].string))
+        return (try require(made["id"].string), try require(made["contactId"].string))
     }
 
     func cardGift(_ amount: Int, _ more: String = "") -> String {
@@ -88,7 +88,7 @@ extension CharityWorld {
     /// Runs the jobs, and returns `number status total` for each document of a kind, lowest number first.
     func register(_ kind: String? = nil) async throws -> [String] {
         try await runJobs()
-        let items = try #require(try await get(uri + "/receipts").json["items"].array)
+        let items = try require(try await get(uri + "/receipts").json["items"].array)
         return items.reversed().filter { kind == nil || $0["kind"].string == kind }.map {
             "\($0["number"].string ?? "") \($0["status"].string ?? "") \($0["totals"].array?.first?["amount"].int ?? -1)"
         }
@@ -105,7 +105,7 @@ extension CharityWorld {
     func attachedTexts(_ notice: String, to name: String) async throws -> [String] {
         try await mails(notice, to: name).flatMap(\.attachedFiles).map {
             try StatementScene.text(
-                ofPDF: #require(Data(base64Encoded: Data($0.body), options: .ignoreUnknownCharacters))
+                ofPDF: require(Data(base64Encoded: Data($0.body), options: .ignoreUnknownCharacters))
             )
         }
     }

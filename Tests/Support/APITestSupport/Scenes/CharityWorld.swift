@@ -68,7 +68,7 @@ struct CharityWorld {
 
     @discardableResult func create(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> String {
         let answer = try await post(uri, body, as: user)
-        return try #require(answer.json["id"].string, "\(uri): \(answer.text)")
+        return try require(answer.json["id"].string, "\(uri): \(answer.text)")
     }
 
     @discardableResult func give(_ amount: Int, as donor: TestUser, anonymous: Bool = false) async throws -> String {
@@ -84,7 +84,7 @@ struct CharityWorld {
     /// Gives a user one platform role, as the operator.
     func setRole(_ role: String, of user: TestUser) async throws {
         let uri = "/v1/users/\(user.id)"
-        let version = try #require(try await client.send(.get, uri).headers[.eTag])
+        let version = try require(try await client.send(.get, uri).headers[.eTag])
         let answer = try await client.send(.put, uri + "/roles", [.ifMatch: version], body: #"{"roles": ["\#(role)"]}"#)
         try #require(answer.status == 200)
     }
@@ -107,7 +107,7 @@ struct CharityWorld {
     }
 
     func advance(to time: String) async throws {
-        let instant = try #require(Instant(rfc3339: time))
+        let instant = try require(Instant(rfc3339: time))
         try await runJobs(after: instant.duration(since: server.backend.estimatedNow.instant))
     }
 
@@ -123,7 +123,7 @@ struct CharityWorld {
                 "Content-Type: message/delivery-status", "", "Action: failed", "Status: 5.1.1", "", "--report",
                 "Content-Type: message/rfc822", "", mail, "--report--",
             ]
-            try #require(
+            try require(
                 try await server.platform.notifications.bounces.take(Array(report.joined(separator: "\r\n").utf8))
             )
         }

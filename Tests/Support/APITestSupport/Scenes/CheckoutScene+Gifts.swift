@@ -2,6 +2,7 @@ import Domain
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -45,7 +46,7 @@ extension CheckoutScene {
     func recordCheque(_ amount: Int, on day: CalendarDate? = nil, _ more: String = "") async throws -> String {
         let body =
             #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(day ?? currentDay)", "method": "cheque"\#(more)}"#
-        return try #require(try await asOrganizer(organizationPath + "/offline-gifts", body).json["id"].string)
+        return try require(try await asOrganizer(organizationPath + "/offline-gifts", body).json["id"].string)
     }
 
     /// Returns the amounts on all pages of the list of gifts.
@@ -53,7 +54,7 @@ extension CheckoutScene {
         var (found, cursor): ([Int], String?) = ([], "")
         while let after = cursor {
             let page = try await asOrganizer(organizationPath + "/gifts?" + query + after).json
-            found += try #require(page["items"].array).compactMap { $0["amount"].int }
+            found += try require(page["items"].array).compactMap { $0["amount"].int }
             cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
         }
         return found

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -37,12 +38,12 @@ struct CheckoutScene: Sendable {
                 client: client,
                 organizer: organizer,
                 payer: try await client.user("payer"),
-                event: try #require(event.json["id"].string),
+                event: try require(event.json["id"].string),
                 currency: currency
             )
             try await script(scene)
             let report = try await Verification(server.platform.services.database).run()
-            #expect(report.breaches.isEmpty, "\(report.breaches)")
+            expectEmpty(report.breaches)
         }
     }
 
@@ -63,7 +64,7 @@ struct CheckoutScene: Sendable {
     /// Submits a card on the page that a response leads to.
     @discardableResult
     func pay(_ answer: APIResponse, with card: SandboxCard = .ok) throws -> Bool {
-        world.pay(session: try #require(answer.json["nextAction"]["url"].string, "\(answer.text)"), with: card, at: now)
+        world.pay(session: try require(answer.json["nextAction"]["url"].string, "\(answer.text)"), with: card, at: now)
     }
 
     // MARK: The payer's requests
@@ -76,11 +77,11 @@ struct CheckoutScene: Sendable {
     func get(_ path: String) async throws -> ReadJSON { try await client.send(.get, path, as: payer).json }
 
     func follow(_ answer: APIResponse) async throws -> ReadJSON {
-        try await get(try #require(answer.headers[.location]))
+        try await get(try require(answer.headers[.location]))
     }
 
     func patch(_ made: APIResponse, _ body: String) async throws -> APIResponse {
-        let path = try #require(made.headers[.location])
+        let path = try require(made.headers[.location])
         let tag = try await client.send(.get, path, as: payer).headers[.eTag]
         return try await client.send(.patch, path, as: payer, ifMatch: tag, body: body)
     }
@@ -105,10 +106,10 @@ struct CheckoutScene: Sendable {
 
     /// Holds one place of a new ticket type, and returns the reservation's path.
     func hold(price: Int = 1_200, more: String = "") async throws -> String {
-        let type = try #require(try await addTicketType(price: price).json["id"].string)
+        let type = try require(try await addTicketType(price: price).json["id"].string)
         let body = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]\#(more)}"#
         let held = try await post("/v1/reservations", body, key: type)
-        return try #require(held.headers[.location], "\(held.text)")
+        return try require(held.headers[.location], "\(held.text)")
     }
 
     func raised() async throws -> Int? { try await get("/v1/events/\(event)/totals")["raised"]["amount"].int }
@@ -117,7 +118,7 @@ struct CheckoutScene: Sendable {
 
     func notifications() async throws -> [String] {
         let inbox = server.platform.notifications.inbox
-        return try await inbox.list(of: try #require(UserID(payer.id)), PageRequest()).items.map(\.kind)
+        return try await inbox.list(of: try require(UserID(payer.id)), PageRequest()).items.map(\.kind)
     }
 
     /// Sends a signed callback about a session.
@@ -131,7 +132,7 @@ struct CheckoutScene: Sendable {
             at: WallClock.now() / 1_000 + 290
         )
         let headers: HTTPFields = [
-            try #require(HTTPField.Name("Stripe-Signature")): signature, .contentType: "application/json",
+            try require(HTTPField.Name("Stripe-Signature")): signature, .contentType: "application/json",
         ]
         return try await client.send(.post, "/v1/gateway/callbacks", headers, body: body).status
     }

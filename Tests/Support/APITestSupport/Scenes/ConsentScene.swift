@@ -62,11 +62,11 @@ struct ConsentScene: Sendable {
             "username": Self.username, "password": "password of \(Self.username)", "name": Self.name,
             "email": Self.email, "location": "El Toboso",
         ]
-        let id = try #require(try await api.client.post("/v1/users", strings: profile).json["id"].string)
+        let id = try require(try await api.client.post("/v1/users", strings: profile).json["id"].string)
         zelda = try await api.client.again(Self.username, id: id)
         ids = ["user": [id], "organization": [String(api.organization.split(separator: "/")[2])]]
         for (user, address) in [(zelda, Self.email), (api.mia, "mia@example.org"), (api.rita, "rita@example.org")] {
-            try await api.server.users.accounts.confirm(FoldedAddress(address), of: #require(UserID(user.id)))
+            try await api.server.users.accounts.confirm(FoldedAddress(address), of: require(UserID(user.id)))
         }
         let home = #"{"postalAddress": {"street": "1 Windmill Lane", "city": "El Toboso"}}"#
         try await send(.put, "/v1/users/me/private-profile", home, as: zelda)
@@ -102,7 +102,7 @@ struct ConsentScene: Sendable {
     }
 
     mutating func create(_ parameter: String, _ path: String, _ body: String, as user: TestUser? = nil) async throws {
-        let id = try #require(try await send(.post, path, body, as: user)["id"].string)
+        let id = try require(try await send(.post, path, body, as: user)["id"].string)
         ids[parameter, default: []].append(id)
     }
 
@@ -142,10 +142,10 @@ struct ConsentScene: Sendable {
         let form = try await browser.open("/dispatch/\(self["organization"])/helpers/new").form()
         let page = try await browser.send(form, ["person": Self.email])
         expectEqual(page.status, 200)
-        #expect(!page.html.contains(Self.name))
-        #expect(!page.html.contains(Self.username))
+        expectNotContains(page.html, Self.name)
+        expectNotContains(page.html, Self.username)
         let (positions, point) = (api.server.platform.positions, GeoPoint(latitude: 47.00095, longitude: 8.00075))
-        try positions.report(#require(point), accuracyMeters: 5, at: positions.now, of: #require(UserID(zelda.id)))
+        try positions.report(require(point), accuracyMeters: 5, at: positions.now, of: require(UserID(zelda.id)))
         try await requireComparison(api.shift(zelda, online: true).status, ==, 200)
         let request = #"{"serviceId": "\#(self["service"])", "place": \#(DispatchAPI.place)}"#
         try await create("request", "/v1/dispatch/requests", request)
@@ -187,7 +187,7 @@ struct ConsentScene: Sendable {
 
     /// Accepts or declines all of Zelda's invitations, each twice.
     func answerAll(_ step: String) async throws {
-        for item in try #require(try await api.get(Self.invitations, as: zelda).json["items"].array) {
+        for item in try require(try await api.get(Self.invitations, as: zelda).json["items"].array) {
             let choice = ["kind": item["kind"].string ?? "", "id": item["id"].string ?? ""]
             for _ in 0..<2 {
                 let response = try await api.client.post("\(Self.invitations)/\(step)", strings: choice, as: zelda)

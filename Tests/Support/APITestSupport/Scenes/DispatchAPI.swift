@@ -54,7 +54,7 @@ struct DispatchAPI: Sendable {
         rita = try await client.user("rita")
         alan = try await client.user("alan")
         let made = try await client.send(.post, "/v1/organizations", as: mia, body: #"{"name": "Helping Hands"}"#)
-        organization = "/v1/organizations/" + (try #require(made.json["id"].string))
+        organization = "/v1/organizations/" + (try require(made.json["id"].string))
         try await engage(alan)
     }
 
@@ -78,7 +78,7 @@ struct DispatchAPI: Sendable {
 
     /// Returns one member of each item of a list.
     func list(_ member: String, _ path: String, as user: TestUser) async throws -> [String] {
-        try #require(try await get(path, as: user).json["items"].array).compactMap { $0[member].string }
+        try require(try await get(path, as: user).json["items"].array).compactMap { $0[member].string }
     }
 
     /// Advances cluster time, and runs the jobs that are due. Positions expire after 120 seconds; tokens do not expire.
@@ -107,8 +107,8 @@ struct DispatchAPI: Sendable {
     /// Puts a user so far north of the place of requests.
     func move(_ user: TestUser, to meters: Int) throws {
         let positions = server.platform.positions
-        let point = try #require(GeoPoint(latitude: 47 + Double(meters) / 111_195, longitude: 8))
-        try positions.report(point, accuracyMeters: 5, at: positions.now, of: try #require(UserID(user.id)))
+        let point = try require(GeoPoint(latitude: 47 + Double(meters) / 111_195, longitude: 8))
+        try positions.report(point, accuracyMeters: 5, at: positions.now, of: try require(UserID(user.id)))
     }
 
     /// Engages a user, and makes them online and reachable.
@@ -134,7 +134,7 @@ struct DispatchAPI: Sendable {
     func service(_ members: String = Self.prices) async throws -> String {
         let body = #"{"name": "Cheer", "currency": "USD", "zones": \#(Self.zones)\#(members)}"#
         let answer = try await post(organization + "/services", as: mia, body)
-        return try #require(answer.json["id"].string, "\(answer.text)")
+        return try require(answer.json["id"].string, "\(answer.text)")
     }
 
     func ask(_ service: String, by user: TestUser? = nil, _ members: String = "") async throws -> APIResponse {
@@ -146,13 +146,13 @@ struct DispatchAPI: Sendable {
     @discardableResult
     func request(_ service: String, by user: TestUser? = nil, _ members: String = "") async throws -> String {
         let answer = try await ask(service, by: user, members)
-        return try #require(answer.headers[.location], "\(answer.text)")
+        return try require(answer.headers[.location], "\(answer.text)")
     }
 
     /// Returns the path of an associate's open offer.
     func offer(to user: TestUser) async throws -> String {
         let status = try await me(user)
-        return "/v1/offers/" + (try #require(status["offer"]["id"].string))
+        return "/v1/offers/" + (try require(status["offer"]["id"].string))
     }
 
     /// Has Alan accept a new request, and returns the paths of the request and the order.
@@ -160,7 +160,7 @@ struct DispatchAPI: Sendable {
         try move(alan, to: 100)
         let request = try await request(service, members)
         let answer = try await post(offer(to: alan) + "/accept", as: alan)
-        return (request, "/v1/orders/" + (try #require(answer.json["id"].string, "\(answer.text)")))
+        return (request, "/v1/orders/" + (try require(answer.json["id"].string, "\(answer.text)")))
     }
 
     func start(_ order: String) async throws {

@@ -30,7 +30,7 @@ enum Dollars {
     /// Checks that a text states no other amounts, apart from zero.
     static func check(_ text: String, among booked: [Int64], sourceLocation: SourceLocation = #_sourceLocation) {
         let others = amounts(in: text).subtracting(booked).subtracting([0])
-        #expect(others.isEmpty, "\(text)", sourceLocation: sourceLocation)
+        expectEmpty(others, "\(text)", sourceLocation: sourceLocation)
     }
 
     /// Checks that a text states all of these amounts and no others, apart from zero.

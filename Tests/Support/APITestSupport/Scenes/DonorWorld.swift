@@ -33,7 +33,7 @@ struct DonorWorld {
         try await server.test { client async throws in
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
-            let organization = try #require(made.json["id"].string)
+            let organization = try require(made.json["id"].string)
             var world = DonorWorld(
                 server: server,
                 client: client,
@@ -50,7 +50,7 @@ struct DonorWorld {
     func get(_ path: String) async throws -> APIResponse { try await client.send(.get, path, as: tess) }
 
     func items(_ path: String) async throws -> [ReadJSON] {
-        try #require(try await get(root + path).json["items"].array)
+        try require(try await get(root + path).json["items"].array)
     }
 
     @discardableResult
@@ -67,7 +67,7 @@ struct DonorWorld {
 
     func cause() async throws -> String {
         let body = #"{"name": "A well", "currency": "EUR", "organizationId": "\#(organization)"}"#
-        return try #require(try await post("/v1/events", body).json["id"].string)
+        return try require(try await post("/v1/events", body).json["id"].string)
     }
 
     /// Gives from a wallet, and returns the id of the transaction. The amount must be new for the donor.
@@ -82,7 +82,7 @@ struct DonorWorld {
         let allocations = #""allocations": [{"eventId": "\#(cause ?? event)", "amount": \#(amount)}]"#
         let body = #"{\#(allocations), "currency": "EUR", "source": {"type": "wallet"}\#(more)}"#
         let answer = try await post("/v1/donations", body, key: "\(amount)", as: donor)
-        return try #require(answer.json["transactions"].array?.first?["id"].string, "\(answer.text)")
+        return try require(answer.json["transactions"].array?.first?["id"].string, "\(answer.text)")
     }
 
     @discardableResult
@@ -109,7 +109,7 @@ struct DonorWorld {
     /// Confirms or undoes an import, and returns it once its jobs have run.
     @discardableResult
     func finish(_ preview: APIResponse, _ step: String = "confirm") async throws -> ReadJSON {
-        let path = "/v1/imports/\(try #require(preview.json["id"].string, "\(preview.text)"))"
+        let path = "/v1/imports/\(try require(preview.json["id"].string, "\(preview.text)"))"
         let begun = try await post("\(path)/\(step)")
         expectEqual(begun.status, 202, "\(begun.text)")
         try await runJobs()

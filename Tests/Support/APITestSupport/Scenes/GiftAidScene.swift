@@ -65,7 +65,7 @@ struct GiftAidScene {
         let user = try await world.client.user(name)
         try await world.server.users.accounts.confirm(
             FoldedAddress("\(name)@example.org"),
-            of: #require(UserID(user.id))
+            of: require(UserID(user.id))
         )
         return user
     }
@@ -80,7 +80,7 @@ struct GiftAidScene {
     /// Gives with the address `shared@example.org`.
     func give(_ amount: Int, asGuest name: String, _ more: String = "") async throws {
         let visit = #"{"name": "\#(name)", "email": "shared@example.org"}"#
-        let token = try #require(
+        let token = try require(
             try await world.client.send(.post, "/v1/guests", body: visit).json["accessToken"].string
         )
         let headers: HTTPFields = [.authorization: "Bearer " + token, .idempotencyKey: "gift"]
@@ -105,7 +105,7 @@ struct GiftAidScene {
         let body =
             #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(day)", "method": "cheque", "donor": \#(donor)}"#
         let made = try await world.post(world.uri + "/offline-gifts", body)
-        return (try #require(made.json["id"].string, "\(made.text)"), try #require(made.json["contactId"].string))
+        return (try require(made.json["id"].string, "\(made.text)"), try require(made.json["contactId"].string))
     }
 
     @discardableResult
@@ -152,7 +152,7 @@ struct GiftAidScene {
     private func lines(at path: String) async throws -> [String] {
         let found = try await world.get(uri + path)
         let (json, text) = (found.json, found.text)
-        return try (#require(json["gifts"].array, "\(text)") + #require(json["adjustments"].array)).map { line in
+        return try (require(json["gifts"].array, "\(text)") + require(json["adjustments"].array)).map { line in
             [line["firstName"].string, line["amount"].int?.description, line["reason"].string].compactMap(\.self)
                 .joined(separator: " ")
         }

@@ -56,7 +56,7 @@ struct GuestScene: Sendable {
             try await script(scene)
             try await scene.runJobs()
             let report = try await Verification(server.platform.services.database).run()
-            #expect(report.holds, "\(report.breaches)")
+            expect(report.holds, "\(report.breaches)")
         }
     }
 
@@ -89,13 +89,13 @@ struct GuestScene: Sendable {
     /// Creates a resource and returns its id.
     func make(_ path: String, _ body: String, _ token: String) async throws -> String {
         let answer = try await send(.post, path, token, body)
-        return try #require(answer.status == 201 ? answer.json["id"].string : nil, "\(answer.text)")
+        return try require(answer.status == 201 ? answer.json["id"].string : nil, "\(answer.text)")
     }
 
     /// Returns the token of a new visit.
     func visit(_ name: String = "Vera Verity", _ address: String = address, more: String = "") async throws -> String {
         let answer = try await send(.post, "/v1/guests", "", #"{"name": "\#(name)", "email": "\#(address)"\#(more)}"#)
-        return try #require(answer.status == 201 ? answer.json["accessToken"].string : nil, "\(answer.text)")
+        return try require(answer.status == 201 ? answer.json["accessToken"].string : nil, "\(answer.text)")
     }
 
     func gift(_ amount: Int = 4_000, _ source: String = card, more: String = "") -> String {
@@ -147,10 +147,10 @@ struct GuestScene: Sendable {
             #"{"source": \#(Self.card)}"#
         )
         ids["reservation"] = reservation
-        ids["ticket"] = try #require(paid.json["tickets"].array?.first?["id"].string, "\(paid.text)")
+        ids["ticket"] = try require(paid.json["tickets"].array?.first?["id"].string, "\(paid.text)")
         ids["promiser"] = ids["ticket"]
         let donation = try await self.donation(ids["donation"] ?? "")
-        ids["payment"] = try #require(donation.payment).description
+        ids["payment"] = try require(donation.payment).description
         ids["transaction"] = donation.legs[0].transfer.description
         let refunds = "/v1/transactions/\(donation.legs[0].transfer)/refunds"
         ids["refund"] = try await make(refunds, #"{"amount": 100}"#, organizer.accessToken)
@@ -159,8 +159,8 @@ struct GuestScene: Sendable {
     }
 
     func donation(_ id: String) async throws -> Donation {
-        let id = try #require(DonationID(id))
-        return try #require(try await server.platform.services.database.snapshot().donation(id)).record
+        let id = try require(DonationID(id))
+        return try require(try await server.platform.services.database.snapshot().donation(id)).record
     }
 
     // MARK: Mail
@@ -193,18 +193,18 @@ struct GuestScene: Sendable {
         try await send(.post, "/v1/guests/sessions", "", #"{"token": "\#(link)"}"#, key: key)
     }
 
-    func token(of link: String) async throws -> String { try #require(try await open(link).json["accessToken"].string) }
+    func token(of link: String) async throws -> String { try require(try await open(link).json["accessToken"].string) }
 
     /// Requests a sign-in link, and returns the newest.
     func signInLink() async throws -> String {
         let asked = try await send(.post, "/v1/guests/sign-in-links", "", #"{"email": "\#(Self.address)"}"#)
         expectEqual(asked.status, 202)
-        return try #require(try await links("/guest/sign-in").last)
+        return try require(try await links("/guest/sign-in").last)
     }
 
     /// Pays on the gateway's newest page, and returns to the site.
     func payByCard(_ browser: Browser) async throws -> Browser.Window {
-        let session = try #require(world.sessions(at: now).last)
+        let session = try require(world.sessions(at: now).last)
         world.pay(session: session.id, at: now)
         let back = session.parameters.successURL
         return try await browser.open(String(back.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }))

@@ -4,6 +4,7 @@ import HTTPTypes
 import KVStore
 import ModelStore
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -86,7 +87,7 @@ struct MailedSite: Sendable {
 
     /// Returns the token in the newest mail of a kind.
     func token(_ kind: String, to address: String) async throws -> String {
-        try #require(try await mails(to: address, kind).last, "no \(kind) to \(address)").token
+        try require(try await mails(to: address, kind).last, "no \(kind) to \(address)").token
     }
 
     func textMessages() async throws -> [String] {
@@ -117,7 +118,7 @@ struct MailedSite: Sendable {
     func test(_ script: @Sendable (TestServer.Client) async throws -> Void) async throws {
         try await server.test { try await script($0) }
         let report = try await Verification(server.platform.services.database).run()
-        #expect(report.breaches.isEmpty, "\(report.breaches)")
+        expectEmpty(report.breaches)
     }
 }
 
@@ -144,7 +145,7 @@ extension TestServer.Client {
         let members = ["username": username, "password": "password of \(username)", "name": "Buy now", "email": email]
         return try await again(
             username,
-            id: try #require(try await post("/v1/users", strings: members).json["id"].string)
+            id: try require(try await post("/v1/users", strings: members).json["id"].string)
         )
     }
 }

@@ -35,7 +35,7 @@ final class MoneyServer: Sendable {
                 Account(
                     id: rawValue,
                     username: rawValue,
-                    password: try #require(.of("secret", cost: TestServer.cost)),
+                    password: try require(.of("secret", cost: TestServer.cost)),
                     role: self == .admin ? .admin : .user
                 )
             }
@@ -143,7 +143,7 @@ final class MoneyServer: Sendable {
             let body = #"{"name": "A well", "currency": "USD", "description": "\#(text)"}"#
             let answer = try await send(.post, "/v1/events", as: .organizer, body: body)
             expectEqual(answer.status, 201)
-            return try #require(answer.json["id"].string)
+            return try require(answer.json["id"].string)
         }
 
         /// Creates an event that accepts donations.
@@ -151,7 +151,7 @@ final class MoneyServer: Sendable {
             let body = #"{"name": "A well for the village", "currency": "\#(currency)"}"#
             let answer = try await send(.post, "/v1/events", as: .organizer, body: body)
             expectEqual(answer.status, 201)
-            return try #require(answer.json["id"].string)
+            return try require(answer.json["id"].string)
         }
 
         func topUp(

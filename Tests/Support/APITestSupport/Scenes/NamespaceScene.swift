@@ -34,7 +34,7 @@ struct NamespaceScene: Sendable {
     }
 
     static func key(_ created: APIResponse) throws -> Key {
-        let secret = try #require(created.json["secret"].string, "\(created.text)")
+        let secret = try require(created.json["secret"].string, "\(created.text)")
         return Key(id: created.json["id"].string ?? "", secret: secret)
     }
 
@@ -49,7 +49,7 @@ struct NamespaceScene: Sendable {
         let parts = line.split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
         var headers = headers
         headers[.authorization] = key.map { "Bearer \($0.secret)" }
-        let (method, body) = (try #require(HTTPRequest.Method(parts[0])), parts.dropFirst(2).first)
+        let (method, body) = (try require(HTTPRequest.Method(parts[0])), parts.dropFirst(2).first)
         return try await client.send(
             method,
             "/v1/namespaces/shop" + parts[1],
@@ -61,7 +61,7 @@ struct NamespaceScene: Sendable {
     /// Returns a text member of the response.
     func text(_ member: String, _ line: String, as key: Key? = nil) async throws -> String {
         let response = try await send(line, as: key)
-        return try #require(response.json[member].string, "\(line): \(response.text)")
+        return try require(response.json[member].string, "\(line): \(response.text)")
     }
 
     func lease(as key: Key? = nil) async throws -> String {

@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -67,7 +68,7 @@ struct PersonalDataWorld {
             [.authorization: "", .idempotencyKey: "first"],
             body: body
         )
-        zelda = try await client.again(Self.username, id: try #require(made.json["id"].string, "\(made.text)"))
+        zelda = try await client.again(Self.username, id: try require(made.json["id"].string, "\(made.text)"))
         organizer = try await client.user("amelie")
         organization = try await Self.create(client, "/v1/organizations", #"{"name": "River Homes"}"#, as: organizer)
         let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(organization)"}"#
@@ -110,7 +111,7 @@ struct PersonalDataWorld {
         as user: TestUser
     ) async throws -> String {
         let answer = try await post(client, uri, body, as: user)
-        try #require((200...201).contains(answer.status), "\(uri): \(answer.text)")
+        try require((200...201).contains(answer.status), "\(uri): \(answer.text)")
         return answer.json["id"].string ?? ""
     }
 
@@ -182,6 +183,6 @@ struct PersonalDataWorld {
 
     func expectValid(sourceLocation: SourceLocation = #_sourceLocation) async throws {
         let report = try await Verification(server.platform.services.database).run()
-        #expect(report.holds, "\(report.breaches)", sourceLocation: sourceLocation)
+        expect(report.holds, "\(report.breaches)", sourceLocation: sourceLocation)
     }
 }

@@ -10,7 +10,7 @@ import Testing
 extension TestServer.Client {
     /// Runs the due jobs of reports, and no others.
     func runReportJobs() async throws {
-        let registry = try #require(platform).registry
+        let registry = try require(platform).registry
         let handlers = JobHandlers(registry.jobHandlers.filter { $0.kind.name.hasPrefix("report") })
         try await JobWorkers(registry.services, handlers, .init(sleep: { _ in })).drain()
     }
@@ -20,7 +20,7 @@ extension TestServer.Client {
     func giveToOwnEvent(_ user: TestUser) async throws -> String {
         let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: "gift"]
         let made = try await send(.post, "/v1/events", headers, body: #"{"name": "Well", "currency": "USD"}"#)
-        let event = try #require(made.json["id"].string)
+        let event = try require(made.json["id"].string)
         let topUp = #"{"amount": 1250, "currency": "USD", "source": "tok_ok"}"#
         _ = try await send(.post, "/v1/wallet/top-ups", headers, body: topUp)
         let gift =

@@ -82,7 +82,7 @@ struct Site: Sendable {
             )
             try await script(site)
             let report = try await Verification(server.platform.services.database).run()
-            #expect(report.holds, "\(report.breaches)")
+            expect(report.holds, "\(report.breaches)")
         }
     }
 
@@ -104,7 +104,7 @@ struct Site: Sendable {
     /// Creates a resource and returns its id.
     func make(_ path: String, _ body: String, as user: TestUser) async throws -> String {
         let answer = try await post(path, body, as: user)
-        return try #require(answer.status == 201 ? answer.json["id"].string : nil, "\(answer.text)")
+        return try require(answer.status == 201 ? answer.json["id"].string : nil, "\(answer.text)")
     }
 
     func give(

@@ -6,6 +6,7 @@ import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
+import TestAssertions
 import Testing
 
 @testable import API
@@ -56,8 +57,8 @@ struct StatementScene {
     func reach(_ state: PaymentState) async throws {
         try await site.runJobs()
         if [.disputed, .disputeWon, .disputeLost].contains(state) {
-            let charge = try #require(sandbox.charges().first { $0.amount == 4_000 })
-            let dispute = try #require(sandbox.dispute(charge.id))
+            let charge = try require(sandbox.charges().first { $0.amount == 4_000 })
+            let dispute = try require(sandbox.dispute(charge.id))
             try await site.server.platform.disputes.heard(ofDispute: dispute)
             if state == .disputeWon { sandbox.win(dispute: dispute) }
             if state == .disputeLost { sandbox.lose(dispute: dispute) }
@@ -86,8 +87,8 @@ struct StatementScene {
 
     func books(_ account: (EventID) -> LedgerAccount) async throws -> BookedMoney {
         let snapshot = try await site.server.platform.services.database.snapshot()
-        let id = try #require(EventID(event))
-        let dora = try #require(UserID(site.dora.id))
+        let id = try require(EventID(event))
+        let dora = try require(UserID(site.dora.id))
         let homes = try await snapshot.homes(of: id).all
         return try await BookedMoney(of: account(id), in: homes, payer: dora, snapshot)
     }
@@ -109,7 +110,7 @@ struct StatementScene {
         let lines: [[String]] = file.components(separatedBy: "\r\n").filter { !$0.isEmpty }.map {
             $0.components(separatedBy: ",")
         }
-        let header = try #require(lines.first)
+        let header = try require(lines.first)
         return lines.dropFirst().map { Dictionary(uniqueKeysWithValues: zip(header, $0)) }
     }
 
@@ -132,7 +133,7 @@ struct StatementScene {
         for mail in sent(to: site.dora).map({ MailPart($0.message[...]) }) where mail.value("Gala-Notice") == kind {
             for file in mail.attachedFiles where file.isPDF {
                 let decoded = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
-                let pdf = try #require(decoded)
+                let pdf = try require(decoded)
                 texts.append(try Self.text(ofPDF: pdf))
             }
         }

@@ -44,12 +44,12 @@ extension SupportScene {
         _ header: String = "Message-ID: <first@example.com>"
     ) async throws -> String {
         let response = try await receive("From: \(from)\n\(header)\nSubject: Help\n\n\(text)")
-        return Self.cases + "/" + (try #require(response.json["caseId"].string, "\(response.text)"))
+        return Self.cases + "/" + (try require(response.json["caseId"].string, "\(response.text)"))
     }
 
     func lastMail(to address: String) async throws -> ParsedMail {
         try await pass()
-        return ParsedMail(try #require(outside.mails.last { $0.recipient == address }).message)
+        return ParsedMail(try require(outside.mails.last { $0.recipient == address }).message)
     }
 
     /// Returns the last mail to an address, as its mail server would.
@@ -77,12 +77,12 @@ extension SupportScene {
     }
 
     func lastMessage(_ path: String, as user: TestUser? = nil) async throws -> ReadJSON {
-        try #require(try await get(path + "/messages", as: user ?? gil).json["items"].array?.last)
+        try require(try await get(path + "/messages", as: user ?? gil).json["items"].array?.last)
     }
 
     func confirmAddress(of user: TestUser) async throws {
         let text = try await lastMail(to: user.username + "@example.org").text
-        let token = try #require(text.firstMatch(of: /(?:token|code)=(\S+)/)).1
+        let token = try require(text.firstMatch(of: /(?:token|code)=(\S+)/)).1
         try await expectComparison(
             post("/v1/users/me/email/confirm", as: user, #"{"token": "\#(token)"}"#).status,
             <,

@@ -47,7 +47,7 @@ struct SupportScene: Sendable {
     }
 
     static func agent(_ name: String, _ client: TestServer.Client) async throws -> TestUser {
-        let id = try #require(try await client.signUp(name).json["id"].string)
+        let id = try require(try await client.signUp(name).json["id"].string)
         let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""
         let body = #"{"roles": ["donor", "agent"]}"#
         try await expectEqual(client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: body).status, 200)
@@ -58,7 +58,7 @@ struct SupportScene: Sendable {
     func raise(_ subject: String = "Help", by user: TestUser? = nil, _ members: String = "") async throws -> String {
         let body = #"{"subject": "\#(subject)", "text": "About \#(subject)"\#(members)}"#
         let answer = try await client.send(.post, Self.cases, as: user ?? jo, body: body)
-        return try #require(answer.headers[.location], "\(answer.text)")
+        return try require(answer.headers[.location], "\(answer.text)")
     }
 
     func get(_ path: String, as user: TestUser) async throws -> APIResponse {
@@ -93,7 +93,7 @@ struct SupportScene: Sendable {
 
     /// Returns one member of each item of a list.
     func list(_ member: String, _ path: String, as user: TestUser) async throws -> [String] {
-        try #require(try await get(path, as: user).json["items"].array).compactMap { $0[member].string }
+        try require(try await get(path, as: user).json["items"].array).compactMap { $0[member].string }
     }
 
     func status(_ path: String) async throws -> String? { try await get(path, as: gil).json["status"].string }
@@ -117,7 +117,7 @@ struct SupportScene: Sendable {
     /// Uploads a file and returns its id.
     func upload(as user: TestUser) async throws -> String {
         let headers: HTTPFields = [.authorization: user.authorization, .contentType: "text/plain"]
-        return try #require(
+        return try require(
             try await client.send(.post, "/v1/attachments?name=a.txt", headers, body: "x").json["id"].string
         )
     }

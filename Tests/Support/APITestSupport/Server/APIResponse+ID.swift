@@ -1,5 +1,6 @@
+import TestAssertions
 import Testing
 
 extension APIResponse {
-    func requiredID() throws -> String { try #require(json["id"].string, "\(text)") }
+    func requiredID() throws -> String { try require(json["id"].string, "\(text)") }
 }

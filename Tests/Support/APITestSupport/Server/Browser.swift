@@ -51,7 +51,7 @@ final class Browser: Sendable {
                 return form.isPost && [target, target + "?send"].contains(form.action)
             }
             let found = match.map { WebForm(head: String($0.1), body: String($0.2), on: address) }
-            return try #require(found, "no form for \(target) in \(text)")
+            return try require(found, "no form for \(target) in \(text)")
         }
     }
 
@@ -109,7 +109,7 @@ final class Browser: Sendable {
     /// Expects that each page links to the next.
     func expectLinks(along path: [String]) async throws {
         for (page, next) in zip(path, path.dropFirst()) {
-            #expect(try await open(page).html.contains("href=\"\(next)\""), "\(page) does not link to \(next)")
+            expectContains(try await open(page).html, "href=\"\(next)\"", "\(page) does not link to \(next)")
         }
     }
 

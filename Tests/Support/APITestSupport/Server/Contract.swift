@@ -64,7 +64,7 @@ struct Contract: Sendable {
 
     func check(_ method: HTTPRequest.Method, _ uri: String, _ answer: APIResponse) {
         guard let operation = operation(method, uri) else {
-            #expect([404, 405, 501].contains(answer.status), "\(method) \(uri) is not described: \(answer.status)")
+            expectContains([404, 405, 501], answer.status, "\(method) \(uri) is not described: \(answer.status)")
             return
         }
         let response = resolved(operation["responses"][String(answer.status)])

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 struct TestAPIKey: Sendable {
@@ -32,6 +33,6 @@ extension TestServer.Client {
         let body = #"{"name": "Sync", \#(owner), "scopes": \#(scopes.map(\.rawValue))}"#
         let answer = try await send(.post, "/v1/api-keys", headers, body: body)
         try #require(answer.status == 201, "\(answer.text)")
-        return try TestAPIKey(id: #require(answer.json["id"].string), secret: #require(answer.json["secret"].string))
+        return try TestAPIKey(id: require(answer.json["id"].string), secret: require(answer.json["secret"].string))
     }
 }

@@ -7,7 +7,7 @@ extension TestServer.Client {
     @discardableResult
     func configure(_ name: String, _ value: String, expecting status: Int = 200) async throws -> APIResponse {
         let path = "/v1/config/\(name)"
-        let tag = try #require(try await send(.get, path).headers[.eTag])
+        let tag = try require(try await send(.get, path).headers[.eTag])
         let answer = try await send(.put, path, [.ifMatch: tag], body: #"{"value": \#(value)}"#)
         expectEqual(answer.status, status, "\(name): \(answer.text)")
         return answer
@@ -16,6 +16,6 @@ extension TestServer.Client {
     /// Creates an event and returns its id.
     func event(as user: TestUser) async throws -> String {
         let answer = try await send(.post, "/v1/events", as: user, body: #"{"name": "A well", "currency": "USD"}"#)
-        return try #require(answer.json["id"].string)
+        return try require(answer.json["id"].string)
     }
 }

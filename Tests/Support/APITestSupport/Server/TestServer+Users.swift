@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -33,7 +34,7 @@ extension TestServer.Client {
     /// Signs a user up and logs them in.
     func user(_ username: String) async throws -> TestUser {
         let answer = try await signUp(username)
-        return try await again(username, id: try #require(answer.json["id"].string))
+        return try await again(username, id: try require(answer.json["id"].string))
     }
 
     /// Opens another session for an existing user.
@@ -43,8 +44,8 @@ extension TestServer.Client {
             id: id,
             username: username,
             password: "password of \(username)",
-            accessToken: try #require(session["accessToken"].string),
-            refreshToken: try #require(session["refreshToken"].string)
+            accessToken: try require(session["accessToken"].string),
+            refreshToken: try require(session["refreshToken"].string)
         )
     }
 

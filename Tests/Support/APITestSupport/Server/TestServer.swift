@@ -8,6 +8,7 @@ import Logging
 import ModelStore
 import NIOConcurrencyHelpers
 import NIOCore
+import TestAssertions
 import Testing
 
 @testable import API
@@ -70,10 +71,10 @@ final class TestServer: Sendable {
         admin = Account(
             id: "1",
             username: "admin",
-            password: try #require(.of("secret", cost: Self.cost)),
+            password: try require(.of("secret", cost: Self.cost)),
             role: .admin
         )
-        user = Account(id: "2", username: "eve", password: try #require(.of("public", cost: Self.cost)), role: .user)
+        user = Account(id: "2", username: "eve", password: try require(.of("public", cost: Self.cost)), role: .user)
         keys = try TokenKeys.generate()
         tokens = await AccessTokens(keys: keys, cluster: "test", now: { clock.now })
         let services = Services(database: Database(backend), ids: CountingIDs())

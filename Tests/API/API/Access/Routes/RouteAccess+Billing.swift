@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APIKit
@@ -25,12 +26,12 @@ extension RouteAccess.Part {
             "POST /v1/orders/:order/cash": #"{"received": true}"#,
         ]
     ) { user, client, ids in
-        let platform = try #require(client.platform)
+        let platform = try require(client.platform)
         try await Backfills(platform.services.database, capabilities: [DispatchCapability.self]).complete()
         // The service is free, so the order closes with its invoice.
-        let order: String = try #require(ids["orders"])
+        let order: String = try require(ids["orders"])
         let stopped = try await client.send(.post, "/v1/orders/\(order)/stop", as: user)
-        let invoice: String = try #require(stopped.json["invoiceId"].string, "\(stopped.text)")
+        let invoice: String = try require(stopped.json["invoiceId"].string, "\(stopped.text)")
         ids["invoices"] = invoice
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -31,9 +32,9 @@ extension RouteAccess.Part {
         let body = #"{"date": "2020-01-01", "giftIds": ["\#(ids["offline-gifts"] ?? "")"]}"#
         ids["deposits"] = try await client.send(.post, path, as: user, body: body).json["id"].string
 
-        var payout = GatewayPayout("po_1", Money(1, try #require(Currency("USD"))), created: Instant(milliseconds: 1))
+        var payout = GatewayPayout("po_1", Money(1, try require(Currency("USD"))), created: Instant(milliseconds: 1))
         payout.state = .manual
         ids["gateway-payouts"] = payout.id
-        _ = try await #require(client.platform).services.database.transact { try await $0.save(payout, replacing: nil) }
+        _ = try await require(client.platform).services.database.transact { try await $0.save(payout, replacing: nil) }
     }
 }

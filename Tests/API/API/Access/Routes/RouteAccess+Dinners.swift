@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -63,12 +64,12 @@ extension RouteAccess.Part {
             as: user,
             body: #"{"paddle": 1, "amount": 100}"#
         )
-        let commitment: String = try #require(entered.json["id"].string, "\(entered.text)")
+        let commitment: String = try require(entered.json["id"].string, "\(entered.text)")
         ids["commitments"] = commitment
         let order =
             #"{"ticketTypeId": "\#(ids["ticket-types"] ?? "")", "name": "Bea", "payment": "cash", "amount": 100, "date": "2020-01-01"}"#
         let sold = try await PersonalDataWorld.post(client, event + "/staff-orders", order, as: user)
-        let sale: String = try #require(sold.json["id"].string, "\(sold.text)")
+        let sale: String = try require(sold.json["id"].string, "\(sold.text)")
         ids["offline-sales"] = sale
     }
 }

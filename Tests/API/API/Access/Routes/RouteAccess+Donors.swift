@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import TestAssertions
 import Testing
 
 @testable import APIPlatform
@@ -47,12 +48,12 @@ extension RouteAccess.Part {
         ],
         loggedReads: ["GET /v1/organizations/:id/gifts.csv", "GET /v1/organizations/:id/donors.csv"]
     ) { user, client, ids in
-        let organization = try #require(ids["organizations"])
-        let platform = try #require(client.platform)
+        let organization = try require(ids["organizations"])
+        let platform = try require(client.platform)
         try await Backfills(platform.services.database, capabilities: [DonorsCapability.self]).complete()
         let root = "/v1/organizations/\(organization)"
         let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(organization)"}"#
-        let event = try #require(try await client.send(.post, "/v1/events", as: user, body: cause).json["id"].string)
+        let event = try require(try await client.send(.post, "/v1/events", as: user, body: cause).json["id"].string)
         let body =
             #"{"eventId": "\#(event)", "amount": 1, "date": "2020-01-01", "method": "cash", "donor": {"name": "A"}}"#
         let gift = try await client.send(.post, root + "/offline-gifts", as: user, body: body).json
@@ -70,8 +71,8 @@ extension RouteAccess.Part {
         let message = OrganizerMessage(
             OrganizerMessageID(5),
             .init(audience: .donors, event: nil, subject: "A", text: "B"),
-            of: try #require(OrganizationID(organization)),
-            by: try #require(UserID(user.id)),
+            of: try require(OrganizationID(organization)),
+            by: try require(UserID(user.id)),
             at: Instant(milliseconds: 1)
         )
         ids["messages"] = message.id.description

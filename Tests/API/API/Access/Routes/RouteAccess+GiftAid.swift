@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -30,7 +31,7 @@ extension RouteAccess.Part {
         func make(_ uri: String, _ body: String) async throws -> String {
             try await PersonalDataWorld.post(client, uri, body, as: user).requiredID()
         }
-        let organization = try #require(ids["organizations"])
+        let organization = try require(ids["organizations"])
         let root = giftAidPath.replacing(":id", with: organization)
         let event = try await make(
             "/v1/events",

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import API
@@ -36,21 +37,21 @@ extension RouteAccess.Part {
             "PUT /v1/dispatch/requests/:request/assignment": #"{"associateId": "1"}"#,
         ]
     ) { user, client, ids in
-        let organization = "/v1/organizations/" + (try #require(ids["organizations"]))
+        let organization = "/v1/organizations/" + (try require(ids["organizations"]))
         let made = try await client.send(.post, organization + "/services", as: user, body: serviceBody)
-        let service = try #require(made.json["id"].string)
+        let service = try require(made.json["id"].string)
         _ = try await client.send(.put, "\(organization)/associates/\(user.id)", as: user, body: "{}")
         _ = try await client.send(.put, "/v1/associates/me/shift", as: user, body: #"{"online": true}"#)
-        let positions = try #require(client.platform).positions
-        let point = try #require(GeoPoint(latitude: 47, longitude: 8))
-        try positions.report(point, accuracyMeters: 5, at: positions.now, of: try #require(UserID(user.id)))
+        let positions = try require(client.platform).positions
+        let point = try require(GeoPoint(latitude: 47, longitude: 8))
+        try positions.report(point, accuracyMeters: 5, at: positions.now, of: try require(UserID(user.id)))
         // The user manages the organization, and so may read this request, which is offered to them.
         let requester = try await client.user("requester")
         let headers: HTTPFields = [.authorization: requester.authorization, .idempotencyKey: "request"]
         let body = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place)}"#
         let request = try await client.send(.post, "/v1/dispatch/requests", headers, body: body)
         let status = try await client.send(.get, "/v1/associates/me", as: user)
-        let offer: String = try #require(status.json["offer"]["id"].string)
+        let offer: String = try require(status.json["offer"]["id"].string)
         (ids["services"], ids["associates"]) = (service, user.id)
         (ids["requests"], ids["offers"]) = (request.json["id"].string, offer)
         ids["assignments"] = ids["requests"]

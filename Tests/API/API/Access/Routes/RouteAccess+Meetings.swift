@@ -43,7 +43,7 @@ extension RouteAccess.Part {
     ) { user, client, ids in
         let start = "2090-01-02T10:00"
         let body = #"{"name": "Board", "start": "\#(start)", "timeZone": "UTC", "recurrence": "FREQ=WEEKLY"}"#
-        let id = try #require(try await client.send(.post, "/v1/meetings", as: user, body: body).json["id"].string)
+        let id = try require(try await client.send(.post, "/v1/meetings", as: user, body: body).json["id"].string)
         let guest = #"{"attendees": [{"email": "gus@example.org", "name": "Gus"}]}"#
         let invited = try await client.send(.post, "/v1/meetings/\(id)/attendees", as: user, body: guest)
         // Only an attendee has an answer.
@@ -51,6 +51,6 @@ extension RouteAccess.Part {
         try await expectEqual(client.send(.post, "/v1/meetings/\(id)/attendees", as: user, body: own).status, 200)
         ids["meetings"] = id
         ids["occurrences"] = start
-        ids["attendees"] = try #require(invited.json["items"].array?.first?["id"].string)
+        ids["attendees"] = try require(invited.json["items"].array?.first?["id"].string)
     }
 }

@@ -31,9 +31,9 @@ extension RouteAccess.Part {
         ]
     ) { user, client, ids in
         // The user accepts the offer that matching has made, and starts the work.
-        let offer: String = try #require(ids["offers"])
+        let offer: String = try require(ids["offers"])
         let accepted = try await client.send(.post, "/v1/offers/\(offer)/accept", as: user)
-        let order: String = try #require(accepted.json["id"].string, "\(accepted.text)")
+        let order: String = try require(accepted.json["id"].string, "\(accepted.text)")
         let requester = try await client.again("requester", id: accepted.json["requester"]["userId"].string ?? "")
         let code = try await client.send(.get, "/v1/orders/\(order)", as: requester).json["code"].string ?? ""
         for step in ["arrive", "start"] {

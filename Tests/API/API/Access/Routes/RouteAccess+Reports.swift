@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -29,7 +30,7 @@ extension RouteAccess.Part {
         ]
         for (name, body) in bodies {
             let made = try await client.send(.post, "/v1/\(name)", as: user, body: body)
-            #expect(made.status < 300, "\(made.text)")
+            expectComparison(made.status, <, 300, "\(made.text)")
             ids[name] = made.json["id"].string
         }
         // The report needs a file.

@@ -1,4 +1,5 @@
 import HTTPTypes
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
@@ -38,7 +39,7 @@ extension RouteAccess.Part {
         hiddenFromOwners: ["GET /v1/support/cases/:case/history"]
     ) { user, client, ids in
         let body = #"{"subject": "Help", "text": "Hello"}"#
-        let id = try #require(try await client.send(.post, "/v1/support/cases", as: user, body: body).json["id"].string)
+        let id = try require(try await client.send(.post, "/v1/support/cases", as: user, body: body).json["id"].string)
         ids["cases"] = id
     }
 }

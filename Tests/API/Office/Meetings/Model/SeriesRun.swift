@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import Raft
+import TestAssertions
 import Testing
 
 @testable import APITestSupport
