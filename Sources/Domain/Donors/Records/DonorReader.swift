@@ -136,10 +136,10 @@ final class DonorReader {
         let users = shares.map(\.donation.donor)
         try await loadOwners(of: users)
         try await load(users.map { DonorID(user: $0) })
-        let ofGuests = shares.filter(\.donation.donor.isGuest)
-        try await load(ofGuests.compactMap(payer))
+        let names = shares.filter(\.donation.donor.isGuest).map { (user: $0.donation.donor, hash: $0.nameHash) }
+        try await load(names.compactMap { payer($0.user, $0.hash) })
         // A guest's record depends on which of their gifts came first.
-        try await derive(ofGuests.filter { payer(of: $0).flatMap { records[$0] } == nil }.map(\.donation.donor))
+        try await derive(names.filter { payer($0.user, $0.hash).flatMap { records[$0] } == nil }.map(\.user))
         return shares.map(learn)
     }
 
@@ -174,7 +174,8 @@ final class DonorReader {
     }
 
     private func record(of user: UserID, named name: String, visit: UInt64?, at time: Instant) -> DonorID {
-        let nameHash = name.foldedWords.donorHash
+        // Only guests are told apart by name, and folding a name is slow.
+        let nameHash = user.isGuest ? name.foldedWords.donorHash : 0
         let (first, known) = (DonorID(user: user), payer(user, nameHash))
         let id = known ?? DonorID(user: user, name: records[first]?.guestNames.count ?? 0)
         if records[id] == nil {
