@@ -134,8 +134,9 @@ struct OpenAPIDocument {
         var names: Set<String> = []
         let schemas = (extensible + requests.flatMap(\.definitions)).filter { names.insert($0.0).inserted }
         var groups: [(name: String, value: JSON)] = []
+        var groupNames: Set<String> = []
         for group in operations.flatMap({ ProblemGroup.groups($0.allProblems) })
-        where !groups.contains(where: { $0.name == group.name }) {
+        where groupNames.insert(group.name).inserted {
             groups.append((group.name, group.response))
         }
         let schemes = [
