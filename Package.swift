@@ -299,7 +299,7 @@ let releaseClients: [Target] = [
 ]
 
 let tests: [Target] = [
-    .tests("Raft", ["RaftHarness", "RaftScripts"], exclude: ["Scripts"]),
+    .tests("Raft", ["RaftHarness", "RaftScripts", "TestTier"], exclude: ["Scripts"]),
     .tests("KVStore", ["KVStoreHarness", "TestTier"]),
     .tests("KVService", ["KVService", "ModelStore", "Raft"]),
     .tests("TransactionExplorer", ["TransactionExplorer"]),

@@ -1,6 +1,7 @@
 import DomainSimulation
 import Simulation
 import SimulationTestSupport
+import TestAssertions
 import TestTier
 import Testing
 
@@ -17,12 +18,12 @@ struct DonationSimulationTests {
         ]
         let minimum = TestTier.choose(short: 6, long: 30)
         let coverage = runner.run(seeds: 1...30, atLeast: minimum, seconds: 6, covering: required)
-        #expect(coverage.unknown > 0)
+        expectComparison(coverage.unknown, >, 0)
     }
 
     @Test("The timeout of a slow opening starts after the faults")
     func slowOpening() { runner.run(1456) }
 
-    @Test(arguments: [101, 102, 103, 104] as [UInt64])
+    @Test(arguments: 101...TestTier.choose(short: 101, long: 104) as ClosedRange<UInt64>)
     func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
 }

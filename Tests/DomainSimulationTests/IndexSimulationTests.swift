@@ -1,6 +1,7 @@
 import DomainSimulation
 import Simulation
 import SimulationTestSupport
+import TestTier
 import Testing
 
 /// The first seeds of `galasim run --workload indexes`.
@@ -8,7 +9,8 @@ import Testing
     private let runner = SeedRunner("indexes", services: { IndexWorkload(seed: $0) })
 
     /// In the last two, all nodes race for batches that span 14 partitions.
-    @Test(arguments: [1, 2, 3, 4, 214, 497] as [UInt64]) func aBackfillDuringAnUpgradeIsExact(seed: UInt64) {
+    @Test(arguments: TestTier.choose(short: [1, 2], long: [1, 2, 3, 4]) + [214, 497] as [UInt64])
+    func aBackfillDuringAnUpgradeIsExact(seed: UInt64) {
         let run = runner.run(seed)
         #expect(run.coverage.figures.contains { $0.name.hasPrefix("writes while") })
     }

@@ -1,6 +1,7 @@
 import DomainSimulation
 import Simulation
 import SimulationTestSupport
+import TestTier
 import Testing
 
 /// The first seeds of `galasim run --workload mixed`.
@@ -9,7 +10,8 @@ struct MixedSimulationTests {
     private let mixed = SeedRunner("mixed", services: { MixedSimulation.workload(seed: $0) })
     private let promises = SeedRunner("promises", services: { MixedSimulation.promises(seed: $0) })
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>) func everyAuditPasses(seed: UInt64) { mixed.run(seed) }
+    @Test(arguments: 1...TestTier.choose(short: 3, long: 4) as ClosedRange<UInt64>)
+    func everyAuditPasses(seed: UInt64) { mixed.run(seed) }
 
     @Test func promisesAddUpInEverySnapshot() { promises.run(seeds: 1...2) }
 

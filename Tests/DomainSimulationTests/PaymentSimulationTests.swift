@@ -20,7 +20,8 @@ struct PaymentSimulationTests {
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 6, long: 30), seconds: 6, covering: required)
     }
 
-    @Test(arguments: [101, 102] as [UInt64]) func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
+    @Test(arguments: 101...TestTier.choose(short: 101, long: 102) as ClosedRange<UInt64>)
+    func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
 
     @Test func aRushSharesCommitsAndYields() {
         // Pauses are rare, so a seed that has them comes first.

@@ -24,5 +24,6 @@ struct TicketSimulationTests {
     @Test("A read in flight during garbage collection is not reported as leaked")
     func longCollection() { runner.run(594) }
 
-    @Test(arguments: [101, 102] as [UInt64]) func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
+    @Test(arguments: 101...TestTier.choose(short: 101, long: 102) as ClosedRange<UInt64>)
+    func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
 }

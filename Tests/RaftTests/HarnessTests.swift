@@ -1,12 +1,14 @@
 import FoundationEssentials
 import RaftHarness
 import TestAssertions
+import TestTier
 import Testing
 
 /// The randomised cluster harness, as part of every test run. `GALA_RAFT_SEEDS=A..B` runs other seeds.
 @Suite("Randomised clusters")
 struct HarnessTests {
-    private static let defaultSeeds: ClosedRange<UInt64> = 1...5_000
+    /// Seed 1,006 is the last that a mutation needs to be caught.
+    private static let defaultSeeds: ClosedRange<UInt64> = 1...TestTier.choose(short: 1_100, long: 5_000)
 
     private static var seeds: ClosedRange<UInt64> {
         let text = ProcessInfo.processInfo.environment["GALA_RAFT_SEEDS"] ?? ""
@@ -38,6 +40,6 @@ struct HarnessTests {
         let second = RaftRun(seed: seed, steps: 2_000, isRecording: true)
         expectNil(first.violation)
         expectEqual(first.timeline, second.timeline)
-        #expect(!first.timeline.isEmpty)
+        expect(!first.timeline.isEmpty)
     }
 }

@@ -15,7 +15,7 @@ struct WorldTests {
     func convergenceAllowsForBackgroundWork(seed: UInt64) { runner.run(seed) }
 
     @Test func eachSeedHasItsOwnRepeatableTrace() {
-        let seeds: ClosedRange<UInt64> = 1001...TestTier.choose(short: 1010, long: 1050)
+        let seeds: ClosedRange<UInt64> = 1001...TestTier.choose(short: 1003, long: 1050)
         let hashes = seeds.map { runner.expectDeterminism($0, seconds: 3).traceHash }
         expectEqual(Set(hashes).count, seeds.count)
     }
@@ -24,11 +24,11 @@ struct WorldTests {
     func invariantsHold() {
         let coverage = runner.run(seeds: 1...TestTier.choose(short: 44, long: 60))
         for kind in coverage.kinds where kind.name != "phase" {
-            #expect(kind.count > 0, "\(kind.name) never happened")
+            expectComparison(kind.count, >, 0, "\(kind.name) never happened")
         }
-        for count in coverage.transactions { #expect(count.count > 0, "\(count.name): none") }
-        #expect(coverage.answered > 20_000)
-        #expect(coverage.unknown > 100)
-        #expect(coverage.refused > 10)
+        for count in coverage.transactions { expectComparison(count.count, >, 0, "\(count.name): none") }
+        expectComparison(coverage.answered, >, 20_000)
+        expectComparison(coverage.unknown, >, 100)
+        expectComparison(coverage.refused, >, 10)
     }
 }

@@ -1,5 +1,6 @@
 import Raft
 import TestAssertions
+import TestTier
 import Testing
 
 @testable import KVStore
@@ -19,7 +20,8 @@ import Testing
     }
 
     @Test func thirtyNodesHoldFiveTerabytesAndSurviveTheLossOfANodeAndOfAZone() throws {
-        var cluster = PlannedCluster(sizes: Self.sizes(1_000, mean: 5_000_000_000), zones: 3)
+        let partitions = TestTier.choose(short: 400, long: 1_000)
+        var cluster = PlannedCluster(sizes: Self.sizes(partitions, mean: 5_000_000_000_000 / partitions), zones: 3)
         func report(_ step: String) {
             print(
                 "\(step): \(cluster.seconds / 60) min, \(cluster.copiedBytes / Self.gibibyte) GiB copied, "
@@ -30,15 +32,15 @@ import Testing
         cluster.settle(stepSeconds: 120)
         report("from 3 to 30 nodes")
         expectEqual(cluster.loads.count, 30)
-        #expect(cluster.imbalance <= 5)
+        expectComparison(cluster.imbalance, <=, 5)
         #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
 
-        let lostBytes = try #require(cluster.loads[NodeID(4)])
+        let lostBytes = try require(cluster.loads[NodeID(4)])
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle(stepSeconds: 30)
         report("a node is lost")
         expectNil(cluster.loads[NodeID(4)])
-        #expect(cluster.copiedBytes < lostBytes * 11 / 10)
+        expectComparison(cluster.copiedBytes, <, lostBytes * 11 / 10)
         #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 3 })
 
         let zone = cluster.topology.nodes.filter { $0.location.zone == "0" }.map(\.id)
@@ -49,7 +51,7 @@ import Testing
         cluster.settle(stepSeconds: 60)
         report("a zone is lost")
         expectEqual(cluster.loads.count, 20)
-        #expect(cluster.imbalance <= 5)
+        expectComparison(cluster.imbalance, <=, 5)
         #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 2 })
         #expect(zone.allSatisfy { cluster.topology.node($0)?.state == .gone })
     }
@@ -66,7 +68,7 @@ import Testing
             )
         }
         expectEqual(maximum, 2)
-        #expect(cluster.imbalance < 5)
+        expectComparison(cluster.imbalance, <, 5)
     }
 
     @Test func aSmallDiskGetsOnlyReplicasThatFit() throws {
@@ -85,7 +87,7 @@ import Testing
         expectEqual(cluster.copiedBytes, 0)
         cluster.capacity[NodeID(4)] = 20 * Self.gibibyte
         cluster.step()
-        #expect(cluster.copiedBytes > 0)
+        expectComparison(cluster.copiedBytes, >, 0)
     }
 
     @Test func theReplicasOfADeadNodeDoNotGoToAFullNode() throws {
@@ -93,7 +95,7 @@ import Testing
         try cluster.join(2)
         cluster.capacity[NodeID(4)] = Self.gibibyte
         cluster.settle()
-        let lostBytes = try #require(cluster.loads[NodeID(1)])
+        let lostBytes = try require(cluster.loads[NodeID(1)])
         cluster.health[NodeID(1)] = NodeHealth(isDead: true)
         cluster.settle()
         expectEqual(cluster.copiedBytes, lostBytes)
@@ -113,7 +115,7 @@ import Testing
         var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 12), zones: 3)
         try cluster.join(3, zones: 3)
         cluster.settle()
-        let lostBytes = try #require(cluster.loads[NodeID(4)])
+        let lostBytes = try require(cluster.loads[NodeID(4)])
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle()
         #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
@@ -151,8 +153,8 @@ import Testing
         var cluster = PlannedCluster(sizes: [4, 1, 1, 1, 1].map { $0 * Self.gibibyte })
         try cluster.join(3)
         cluster.settle()
-        let large = try #require(cluster.dataGroups.first)
-        let moved = try #require(
+        let large = try require(cluster.dataGroups.first)
+        let moved = try require(
             cluster.dataGroups.dropFirst().first { $0.member(on: large.members[0].id.node) == nil }
         )
         let (source, target) = (moved.members[0].id.node, large.members[0].id.node)
@@ -160,7 +162,7 @@ import Testing
             try cluster.order(.move(moved.partition, from: source, to: target))
             cluster.settle()
         }
-        let group = try #require(cluster.topology.group(moved.partition))
+        let group = try require(cluster.topology.group(moved.partition))
         expectEqual(group.members.count, 3)
         expectEqual(group.member(on: target)?.role, .voter)
         try expectEqual(GroupRecord(group.partition, encoded: group.encoded[...]), group)
@@ -179,8 +181,8 @@ import Testing
         cluster.step(seconds: 1)
         if !targetSurvives { cluster.health[NodeID(5)] = NodeHealth(isDead: true) }
         cluster.settle()
-        let group = try #require(cluster.dataGroups.first)
-        #expect(group.isSteady)
+        let group = try require(cluster.dataGroups.first)
+        expect(group.isSteady)
         expectEqual(group.members.count, 3)
         #expect((group.member(on: NodeID(5)) != nil) == targetSurvives)
         if targetSurvives { expectNil(group.member(on: NodeID(2))) }
@@ -198,15 +200,15 @@ import Testing
             (2, 2, 4, "Partition 2 has a replica in zone 0 already."),
         ]
         for (partition, source, target, reason) in refusals {
-            #expect(throws: OrderFailure.refused(reason)) {
+            expectThrows(OrderFailure.refused(reason)) {
                 try cluster.order(.move(PartitionID(partition), from: NodeID(source), to: NodeID(target)))
             }
         }
-        #expect(cluster.topology.isSteady)
+        expect(cluster.topology.isSteady)
 
         var removing = cluster.topology
         removing.groups[1].setGoal(.absent, of: NodeID(2))
-        #expect(throws: OrderFailure.refused("Node 2 is removing a replica of partition 2. Try again shortly.")) {
+        expectThrows(OrderFailure.refused("Node 2 is removing a replica of partition 2. Try again shortly.")) {
             try removing.apply(.move(PartitionID(2), from: NodeID(1), to: NodeID(2)), heard: [])
         }
     }

@@ -15,7 +15,7 @@ struct LeaderBalanceTests {
         var balance = LeaderBalance(calmTicks: 10)
         for tick in 1..<10 {
             let early = balance.decide(view, at: tick)
-            #expect(early.isEmpty)
+            expectEmpty(early)
         }
         return balance.decide(view, at: 11)
     }
@@ -28,8 +28,8 @@ struct LeaderBalanceTests {
         let transfers = settled(View(node: 1, leads(6, 4, 1), up: [1, 2, 3]))
         expectEqual(transfers.map(\.target), [NodeID(3), NodeID(3)])
         expectEqual(transfers.map(\.partition), [PartitionID(6), PartitionID(5)], "the meta partition moves last")
-        #expect(settled(View(node: 2, leads(6, 4, 1), up: [1, 2, 3])).isEmpty)
-        #expect(settled(View(node: 2, leads(5, 5, 1), up: [1, 2, 3])).isEmpty, "one gives at a time")
+        expectEmpty(settled(View(node: 2, leads(6, 4, 1), up: [1, 2, 3])))
+        expectEmpty(settled(View(node: 2, leads(5, 5, 1), up: [1, 2, 3])), "one gives at a time")
         expectEqual(settled(View(node: 1, leads(100, 0, 0), up: [1, 2, 3])).count, 6)
         expectEqual(settled(View(node: 1, leads(17, 0, 0), up: [1, 2, 3])).count, 4)
     }
@@ -42,20 +42,20 @@ struct LeaderBalanceTests {
     }
 
     @Test func aDifferenceOfOneIsBalanced() {
-        #expect(settled(View(node: 1, leads(6, 6, 5), up: [1, 2, 3])).isEmpty)
-        #expect(settled(View(node: 1, leads(2, 1, 1), up: [1, 2, 3])).isEmpty)
+        expectEmpty(settled(View(node: 1, leads(6, 6, 5), up: [1, 2, 3])))
+        expectEmpty(settled(View(node: 1, leads(2, 1, 1), up: [1, 2, 3])))
     }
 
     @Test func ineligibleOrLaggingNodesGetNoLeadership() {
-        #expect(settled(View(node: 1, leads(6, 6, 0), up: [1, 2])).isEmpty)
+        expectEmpty(settled(View(node: 1, leads(6, 6, 0), up: [1, 2])))
         expectEqual(settled(View(node: 1, leads(8, 4, 0), up: [1, 2])).map(\.target), [NodeID(2), NodeID(2)])
         let transfers = settled(View(node: 1, leads(8, 4, 0), up: [1, 2, 3], lagging: [3]))
         expectEqual(transfers.map(\.target), [NodeID(2), NodeID(2)])
     }
 
     @Test func noTransferStartsWhileAChangeIsInProgress() {
-        #expect(settled(View(node: 1, leads(8, 0, 0) + [nil], up: [1, 2, 3])).isEmpty)
-        #expect(settled(View(node: 1, leads(8, 0, 1), up: [1, 2])).isEmpty, "node 3 is about to hand over")
+        expectEmpty(settled(View(node: 1, leads(8, 0, 0) + [nil], up: [1, 2, 3])))
+        expectEmpty(settled(View(node: 1, leads(8, 0, 1), up: [1, 2])), "node 3 is about to hand over")
     }
 
     @Test func failedTransfersBackOffAndTryOtherCandidates() {
@@ -71,7 +71,7 @@ struct LeaderBalanceTests {
 
     @Test(
         "Any cluster converges to a stable difference of at most one between nodes",
-        arguments: 0..<TestTier.choose(short: 12, long: 40)
+        arguments: 0..<TestTier.choose(short: 4, long: 40)
     )
     func convergence(seed: UInt64) {
         var cluster = BalancingCluster(seed: seed)
@@ -79,11 +79,11 @@ struct LeaderBalanceTests {
         let domainFrom = Int.random(in: 0...cluster.leaders.count, using: &cluster.random)
         func live(_ ticks: Int) { cluster.run(ticks: ticks, domainFrom: domainFrom) }
         func expectRest(_ when: String) {
-            #expect(cluster.spread() <= 1, "seed \(seed) \(when)")
-            #expect(cluster.spread(from: domainFrom) <= 1, "seed \(seed) \(when)")
+            expectComparison(cluster.spread(), <=, 1, "seed \(seed) \(when)")
+            expectComparison(cluster.spread(from: domainFrom), <=, 1, "seed \(seed) \(when)")
             let transfers = cluster.transfers
             live(2_000)
-            #expect(cluster.spread() <= 1)
+            expectComparison(cluster.spread(), <=, 1)
             expectEqual(cluster.transfers, transfers, "seed \(seed) \(when): it does not stay")
         }
         live(4_000)
