@@ -437,13 +437,16 @@ enum Build: String {
         "Simulation", "TransactionExplorer",
     ]
 
-    /// `-Onone`, which compiles in a third of the time: commands, set-up, what only staff wait for, and what mostly
-    /// waits for the store or for another server.
+    /// `-Onone`, which compiles in a third of the time: the modules whose optimization saves no common operation more
+    /// than 5 %, and saves the tests less time than it takes. Decision 47 has the method.
     static let coldModules: Set = [
-        "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
-        "APITestSupport", "APITickets", "DomainCharities", "DomainCommitments", "DomainMeetings", "DomainPayments",
-        "DomainSimulation", "DomainSupport", "GalaCertificates", "GalaServer", "GalactlKit", "Outbound", "RaftScripts",
-        "SimulationTestSupport", "TestAssertions",
+        "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIGiving", "APIOffice",
+        "APIOrganizers", "APITestSupport", "APITickets", "DomainAnalytics", "DomainAttachments", "DomainCharities",
+        "DomainCommitments", "DomainDispatch", "DomainDocuments", "DomainDonors", "DomainEvents", "DomainGuests",
+        "DomainHarness", "DomainMeetings", "DomainPayments", "DomainPersonalData", "DomainRecurringGifts",
+        "DomainReports", "DomainSimulation", "DomainSupport", "DomainTickets", "EmbeddedNode", "GalaCertificates",
+        "GalaClient", "GalaServer", "GalactlKit", "NamespaceSimulation", "PaymentSandbox", "RaftScripts",
+        "SimulationTestSupport", "TestAssertions", "galasim",
     ]
 
     /// All other modules are optimized for size.

@@ -15,6 +15,10 @@ is_cold() {
     ArgumentParser | ArgumentParserToolInfo | SwiftASN1 | X509) ;;
     # The HTTP client of galactl and of the tests.
     AsyncHTTPClient | Algorithms | Configuration | NIOHTTPCompression | NIOSOCKS | OrderedCollections) ;;
+    # Wrappers of BoringSSL, which does the work. A node verifies each token once.
+    Crypto | CryptoBoringWrapper | JWTKit) ;;
+    # Starting and stopping, and the tests' client.
+    HummingbirdTesting | NIOExtras | ServiceLifecycle) ;;
     # Required by other packages, for timers or for features that Gala does not use.
     AsyncAlgorithms | CryptoExtras | NIOEmbedded | SystemPackage | _NIOFileSystem) ;;
     *) return 1 ;;
