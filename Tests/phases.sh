@@ -11,8 +11,6 @@ log=.build/test.log times=.build/phase-times
 : >"$log"
 rm -rf "$times" && mkdir "$times"
 
-is_cold=$([ -e .build/release.yaml ] || echo yes)
-
 TIMEFORMAT='%0R %0U %0S'
 # run PHASE [COMMAND...]: runs a target through the command, and records its time and result.
 run() {
@@ -41,20 +39,15 @@ for step; do
     [[ $first != *programs ]] || grep -qx passed "$times/$first" || break
 done
 
-rows=() failed=() total_cpu=0 programs_cpu=0
+rows=() failed=() total_cpu=0
 for phase in "${phases[@]}"; do
     { read -r seconds user system && read -r result; } <"$times/$phase"
     rows+=("$phase" "$seconds" $((user + system)) "$result")
     total_cpu=$((total_cpu + user + system))
-    [ "$phase" != programs ] || programs_cpu=$((user + system))
     [ "$result" = passed ] || failed+=("$phase")
 done
 echo
 printf '%-18s %8s %12s  %s\n' phase seconds 'CPU seconds' '' "${rows[@]}" total $SECONDS $total_cpu ''
-if [ -n "$is_cold" ] && [ $programs_cpu -gt 0 ]; then
-    percent=$(((100 * (total_cpu - programs_cpu) + programs_cpu / 2) / programs_cpu))
-    printf 'CPU of all other phases / cold programs: %d.%02d (target: at most 1)\n' $((percent / 100)) $((percent % 100))
-fi
 [ ${#failed[@]} = 0 ] && exit
 for phase in "${failed[@]}"; do
     echo "Failures in $phase:"
