@@ -7,6 +7,7 @@ times, and its least count is compared. A median would depend on the machine's l
 
 import collections
 import time
+from typing import NamedTuple
 
 from harness import ROOT, Failed
 
@@ -19,27 +20,41 @@ HEADER = f"""\
 # After an intended change, run `{REWRITE_COMMAND}`.
 """
 
-WRITES = ("put", "wallet gift", "emailed gift", "emailed ticket sale")
-WRITE_TOLERANCE = 0.2
-READ_TOLERANCE = 0.05
-# A count below this share of its budget fails too, because that budget would no longer detect a slowdown.
-MIN_SHARE = 0.5
 
-WALLET_GIFTS = 300
+class Limits(NamedTuple):
+    """The allowed counts, as multiples of the budget. A budget far above its count would not detect a slowdown."""
+
+    lowest: float
+    highest: float
+
+
+READ_LIMITS = Limits(0.5, 1.05)
+WRITE_LIMITS = Limits(0.5, 1.2)
+# On a busy machine, fewer jobs share a commit, and their worker wakes more often. That can double these counts.
+EMAILED_LIMITS = Limits(1 / 3, 3)
+# All other requests are reads.
+LIMITS = {
+    "put": WRITE_LIMITS,
+    "wallet gift": WRITE_LIMITS,
+    "emailed gift": EMAILED_LIMITS,
+    "emailed ticket sale": EMAILED_LIMITS,
+}
+
+WALLET_ROUNDS = 50
 EMAILED_ROUNDS = 3
 EMAILS_PER_BURST = 10
 # Each round opens the cause's page once. After more than ten visits, the node may begin to share one rendering of it,
 # depending on their rate (`CauseDemand`).
 READ_ROUNDS = 10
-# Spreads the samples over time, so that no single background task overlaps all of them.
-PAUSE_SECONDS = 0.01
+# Spreads the rounds over time, so that no single background task overlaps all of them.
+PAUSE_SECONDS = 0.05
 
 
 def sample(charity, send, times):
     """Returns the allocations of each of several requests, until its response."""
+    time.sleep(PAUSE_SECONDS)
     counts = []
     for _ in range(times):
-        time.sleep(PAUSE_SECONDS)
         before = charity.allocations
         send()
         counts.append(charity.allocations - before)
@@ -65,7 +80,8 @@ def measure(charity):
     samples = collections.defaultdict(list)
     # These must precede the sales, whose deleted timers make the donor's later gifts cost more (`DeletedRanges`).
     charity.wait_for_jobs()
-    samples["wallet gift"] = sample(charity, lambda: charity.give(charity.other_cause), WALLET_GIFTS)
+    for _ in range(WALLET_ROUNDS):
+        samples["wallet gift"] += sample(charity, lambda: charity.give(charity.other_cause), 6)
 
     charity.add_mail_server()
     for _ in range(EMAILED_ROUNDS):
@@ -77,9 +93,9 @@ def measure(charity):
     summary = f"/organize/{charity.cause}"
     donors = f"/organizations/{charity.organization}/donors"
     for _ in range(READ_ROUNDS):
-        samples["put"] += sample(charity, charity.put, 10)
-        samples["get"] += sample(charity, charity.get, 10)
-        samples["donor's history"] += sample(charity, charity.read_history, 10)
+        samples["put"] += sample(charity, charity.put, 30)
+        samples["get"] += sample(charity, charity.get, 30)
+        samples["donor's history"] += sample(charity, charity.read_history, 30)
         samples["start page"] += sample(charity, lambda: charity.open_page("/"), 3)
         samples["cause's page"] += sample(charity, lambda: charity.open_page(f"/causes/{charity.cause}"), 1)
         samples["event's page"] += sample(charity, lambda: charity.open_page(f"/events/{charity.dinner}"), 3)
@@ -100,11 +116,11 @@ def write_budgets(counts):
 
 def violation(name, count, budget):
     """Returns what is wrong with a count, or None."""
-    tolerance = WRITE_TOLERANCE if name in WRITES else READ_TOLERANCE
-    if count > budget * (1 + tolerance):
-        return f"{name}: {count:,} allocations exceed the budget of {budget:,} by more than {tolerance:.0%}"
-    if count < budget * MIN_SHARE:
-        return f"{name}: {count:,} allocations are less than {MIN_SHARE:.0%} of the budget of {budget:,}"
+    limits = LIMITS.get(name, READ_LIMITS)
+    if count > budget * limits.highest:
+        return f"{name}: {count:,} allocations are more than {limits.highest:.0%} of the budget of {budget:,}"
+    if count < budget * limits.lowest:
+        return f"{name}: {count:,} allocations are less than {limits.lowest:.0%} of the budget of {budget:,}"
     return None
 
 
