@@ -163,7 +163,7 @@ releases: RELEASE_OPTIONS =
 releases: released-data released-library # check the programs built by `make test` against all earlier releases
 
 released-data: python # open the data of earlier releases, and repeat their requests
-	@$(MAKE) --no-print-directory packages MORE_PACKAGES="curl faketime"
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES="curl faketime $(TEST_PACKAGES)"
 	Tests/Releases/test_comparisons.py
 	Tests/Releases/check.py --skip libraries $(RELEASE_OPTIONS)
 
