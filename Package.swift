@@ -438,15 +438,14 @@ enum Build: String {
     ]
 
     /// `-Onone`, which compiles in a third of the time: the modules whose optimization saves no common operation more
-    /// than 5 %, and saves the tests less time than it takes. Decision 47 has the method.
+    /// than 5 %, and that do not loop over the bytes of large inputs. Decision 47 has the rule.
     static let coldModules: Set = [
-        "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIGiving", "APIOffice",
-        "APIOrganizers", "APITestSupport", "APITickets", "DomainAnalytics", "DomainAttachments", "DomainCharities",
-        "DomainCommitments", "DomainDispatch", "DomainDocuments", "DomainDonors", "DomainEvents", "DomainGuests",
-        "DomainHarness", "DomainMeetings", "DomainPayments", "DomainPersonalData", "DomainRecurringGifts",
-        "DomainReports", "DomainSimulation", "DomainSupport", "DomainTickets", "EmbeddedNode", "GalaCertificates",
-        "GalaClient", "GalaServer", "GalactlKit", "NamespaceSimulation", "PaymentSandbox", "RaftScripts",
-        "SimulationTestSupport", "TestAssertions", "galasim",
+        "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
+        "APITestSupport", "APITickets", "DomainAnalytics", "DomainAttachments", "DomainCharities", "DomainCommitments",
+        "DomainDispatch", "DomainDocuments", "DomainEvents", "DomainGuests", "DomainHarness", "DomainMeetings",
+        "DomainPayments", "DomainPersonalData", "DomainRecurringGifts", "DomainReports", "DomainSimulation",
+        "DomainSupport", "DomainTickets", "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer", "GalactlKit",
+        "NamespaceSimulation", "PaymentSandbox", "RaftScripts", "SimulationTestSupport", "TestAssertions", "galasim",
     ]
 
     /// All other modules are optimized for size.

@@ -27,7 +27,7 @@ struct DonorListPages: PlatformPageGroup {
         [
             PageRoute(Self.path + "/gifts", for: .users, show: showGifts),
             PageRoute(Self.path + "/gifts.csv", for: .users, show: exportGifts),
-            PageRoute(Self.path + "/donors", for: .users, show: showDonors).readingOnce,
+            PageRoute(Self.path + "/donors", for: .users, show: showDonors),
             PageRoute(Self.path + "/donors.csv", for: .users, show: exportDonors),
             PageRoute(Self.path + "/donors/{donor}", for: .users, show: showDonor),
             PageRoute("/organize/{event}/donors/{page}", for: .users, show: leadFromEvent),
