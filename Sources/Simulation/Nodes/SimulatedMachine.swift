@@ -40,6 +40,8 @@ final class SimulatedMachine {
     /// The latency multiplier during a slow-disk fault.
     var diskSlowness = 1
     var coldRows: ColdRowsMix?
+    /// Whether an earlier process has ended, so that the current one is a restart.
+    private(set) var hasRestarted = false
     private var earlierCacheMisses = 0
     private let onFailure: (StoreError?) -> Void
 
@@ -85,6 +87,7 @@ final class SimulatedMachine {
     /// Ends the process, if any. With `power`, unsynced data may be lost.
     func endProcess(power: SimulatedDisk.Survival?) {
         if let loop = process?.loop { logLevel = max(logLevel, loop.levels.log) }
+        hasRestarted = true
         process?.die()
         process = nil
         earlierCacheMisses = cacheMisses

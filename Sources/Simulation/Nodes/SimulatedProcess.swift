@@ -22,6 +22,7 @@ final class SimulatedProcess {
     private var chance: Chance
     /// The speed of the machine's clock, in millionths of true time.
     private let clockRate: Int64
+    private let startTime: MonotonicTime
     private var lastEnqueued = MonotonicTime.zero
     private var workerBusyUntil: [MonotonicTime]
     private var readersBusyUntil = MonotonicTime.zero
@@ -41,6 +42,7 @@ final class SimulatedProcess {
         node = machine.id
         chance = machine.chance.fork()
         clockRate = machine.clockRate
+        startTime = scheduler.now
         workerBusyUntil = LoopWorker.allCases.map { _ in scheduler.now }
     }
 
@@ -151,9 +153,11 @@ extension SimulatedProcess: ConcurrentReadExecutor {
     var maxConcurrentReads: Int { machine.coldRows?.readers ?? 64 }
 
     func performRead(_ work: @escaping () -> Void, completion: @escaping () -> Void) {
-        let time = machine.readTime()
-        readersBusyUntil = max(readersBusyUntil, scheduler.now + time)
-        perform(on: .reader, at: scheduler.now, taking: time, work, completion: completion)
+        let isSlow = machine.hasRestarted && scheduler.now - startTime < machine.coldRows?.slowRestart ?? .zero
+        let start = isSlow ? max(scheduler.now, readersBusyUntil) : scheduler.now
+        let time = isSlow ? .milliseconds(20) : machine.readTime()
+        readersBusyUntil = max(readersBusyUntil, start + time)
+        perform(on: .reader, at: start, taking: time, work, completion: completion)
     }
 
     private func perform(

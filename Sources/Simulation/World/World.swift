@@ -223,6 +223,7 @@ final class World {
             machine.diskSlowness = 1
             machine.engine?.writeBacklog = WriteBacklog()
             machine.coldRows?.outliersPerMillion = 0
+            machine.coldRows?.slowRestart = .zero
             machine.disk.capacityBytes = nil
             machine.disk.mendsItself()
             machine.process?.resume()
