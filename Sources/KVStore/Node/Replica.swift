@@ -17,8 +17,9 @@ final class Replica {
     /// The tick until which a follower may defer applying; see ``StoreOptions/followerApplyTicks``.
     var nextApplication = 0
     var commands = PendingCommands()
-    /// The first unapplied entry when the replica was last seen to have any, and the tick since which that is so.
-    var applyWait: (index: LogIndex, since: Int)?
+    var applyLag = ApplyLag()
+    /// The tick at which this leader last began a transfer to each node. Never iterated.
+    var transferTicks: [NodeID: Int] = [:]
     /// The snapshot being received.
     var incoming: IncomingSnapshot?
     /// A complete snapshot that the core's next write installs.
@@ -53,6 +54,9 @@ final class Replica {
     }
 
     var needsLog: Bool { nextEntries == nil }
+
+    /// The last entry that is both committed and on this node's disk.
+    var applicableIndex: LogIndex { min(core.committedIndex, core.durableIndex) }
 
     /// Applies the next batch of committed entries and returns them with their outcomes. It ends before an entry
     /// that misses the cache.

@@ -75,11 +75,7 @@ extension Store {
         if replica.scan != nil { scanning.insert(replica.partition) }
         var bytes = replica.machine.garbage.versionBytes - replacedBefore
         for entry in applied.entries { bytes += max(1, entry.payload.sizeBytes) }
-        if replica.machine.hasPaused {
-            bytes = max(bytes, EntryApplier.maxBatchBytes)
-            // Copying is progress, and another leader would have to copy the same values.
-            replica.applyWait = nil
-        }
+        if replica.machine.hasPaused { bytes = max(bytes, EntryApplier.maxBatchBytes) }
         pass.bytes += bytes
         // Followers usually have no pending commands.
         if !replica.commands.isEmpty { completeCommands(zip(applied.entries, applied.outcomes), of: replica) }
@@ -91,7 +87,7 @@ extension Store {
     private func mayPostpone(_ replica: Replica) -> Bool {
         if lacksWriteBuffers(for: replica.partition) { return true }
         return now < replica.nextApplication && replica.core.role == .follower && replica.reads.isEmpty
-            && replica.commands.isEmpty
+            && replica.commands.isEmpty && !replica.core.isCampaignWaiting
     }
 
     /// Requeues a postponed replica once its entries can no longer be deferred.

@@ -63,8 +63,10 @@ extension Store {
         for id in awake.ids {
             guard let replica = replicas[id] else { continue }
             if replica.core.tick(inStepWith: now) { ready.insert(id) }
-            if replica.core.isQuiet { awake.remove(id) }
+            // A group quiesces when its logs are equal, but a replica's lag must be observed until it has caught up.
+            if replica.core.isQuiet, replica.core.appliedIndex >= replica.applicableIndex { awake.remove(id) }
         }
+        readPool?.tick()
         for id in postponed.ids { resumeApplying(id) }
         expireReads()
         tickOutgoing()
@@ -86,6 +88,7 @@ extension Store {
     /// Reports that a node is reachable again or has restarted.
     public func nodeReturned(_ other: NodeID) {
         silentNodes.removeAll { $0 == other }
+        returnTicks[other] = now
         forEachReplica { $0.nodeReturned(other) }
     }
 
@@ -107,6 +110,7 @@ extension Store {
         guard let replica = replicas[partition] else { throw .notLeader(nil) }
         defer { touched(replica) }
         try replica.core.transferLeadership(to: replica.core.configuration.voter(on: target))
+        replica.transferTicks[target] = now
     }
 
     private func forEachReplica(_ body: (Replica) -> Void) {

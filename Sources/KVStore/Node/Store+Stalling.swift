@@ -1,14 +1,18 @@
 internal import Raft
 
-/// A busy disk costs no leadership, but one that makes no progress for ``StoreOptions/stallTicks`` does.
+/// A busy disk costs no leadership, but one that keeps work waiting for ``StoreOptions/stallTicks`` does.
 ///
 ///     the log is busy          heartbeats go on ──▶ stall: the replicas fall silent, and the followers elect a leader
 ///     entries are not applied  they wait in the log ──▶ stall: see `StoreLoop+Stalling`
+///     a read does not return   its request waits ──▶ stall: likewise
 extension Store {
     // MARK: The log
 
     /// Whether the current turn or maintenance has lasted so long that the replicas must stay silent until it ends.
     var isLogStalled: Bool { awaitsSpace || now - turnStart >= options.stallTicks }
+
+    /// For how long the current turn or maintenance has been waiting for the disk, unless that is full.
+    var logWaitTicks: Int { phase == .idle || awaitsSpace ? 0 : now - turnStart }
 
     /// Returns the heartbeats that cannot wait for the end of the current turn or maintenance. Call it after every tick.
     func takeHeartbeatsIfBusy() -> [StoreMessage] {
@@ -61,11 +65,20 @@ extension Store {
 
     var awaitsWriteBuffers: Bool { postponed.ids.contains(where: lacksWriteBuffers) }
 
-    /// Returns for how many ticks a replica has had entries to apply and applied none, as far as earlier calls show.
-    func observeApplyWait(of replica: Replica) -> Int {
-        guard let index = replica.applying?.first else { return 0 }
-        if let wait = replica.applyWait, wait.index == index { return now - wait.since }
-        replica.applyWait = (index, now)
-        return 0
+    /// One partition's backlog slows the reads of all others, so they too leave elections to other nodes if they can.
+    func setDiskBusy(_ isBusy: Bool) {
+        guard isBusy != isDiskBusy else { return }
+        isDiskBusy = isBusy
+        for partition in ids.ids { replicas[partition]?.core.isRuntimeBusy = isBusy }
+    }
+
+    /// Returns for how many ticks a replica's oldest committed entry has been waiting; see ``ApplyLag``.
+    func observeApplyLag(of replica: Replica) -> Int {
+        replica.applyLag.observe(
+            applied: replica.core.appliedIndex,
+            applicable: replica.applicableIndex,
+            at: now,
+            maxTicks: options.stallTicks
+        )
     }
 }

@@ -106,6 +106,7 @@ extension Store {
         if case .configurationAdopted = notice { noteSilentMembers(of: replica) }
         guard case .steppedDown = notice else { return }
         outgoing.removeAll(of: replica.partition)
+        replica.transferTicks = [:]
         // Committed entries are still applied and completed here. The next leader decides the rest.
         completeAsUnknown(replica.commands.removeAll(after: replica.core.committedIndex))
     }

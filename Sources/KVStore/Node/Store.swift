@@ -42,6 +42,8 @@ public final class Store {
     public internal(set) var drops = DropCounts()
     /// The total time for which committed entries have waited for the engine's write buffers.
     package internal(set) var writeStallTicks = 0
+    /// The total time for which a sync or a read was overdue.
+    package internal(set) var slowDiskTicks = 0
 
     let log: WriteAheadLog
     let engine: any Engine
@@ -102,6 +104,10 @@ public final class Store {
     var now = 0
     /// The nodes considered silent, in ascending order.
     public internal(set) var silentNodes: [NodeID] = []
+    /// The tick at which each other node last restarted or became reachable again. Never iterated.
+    var returnTicks: [NodeID: Int] = [:]
+    /// Whether a read, or any replica's committed entry, has been waiting for the disk since the previous check.
+    var isDiskBusy = false
     var pendingCommands = 0
     var pendingCommandBytes = 0
     var pendingReads = 0

@@ -22,7 +22,7 @@ public struct StoreOptions: Sendable, Hashable {
     /// How long an up-to-date follower defers applying entries in order to batch them, in ticks. Entries are not
     /// deferred while a request waits for them. Stale reads lag by up to this much more.
     public var followerApplyTicks = 0
-    /// How long a leader may be unable to sync or to apply before it gives up its leadership, in ticks.
+    /// How long a sync, a read or a committed entry may wait before a leader gives up its leadership, in ticks.
     package var stallTicks = 300
     /// The number of applied entries that a replica's log retains for lagging followers.
     public var keptEntries = 10_000

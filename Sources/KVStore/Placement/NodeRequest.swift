@@ -135,7 +135,7 @@ public struct NodeState: Hashable, Sendable {
     var usage: NodeUsage?
     /// Whether the node is near the point at which it sheds writes.
     var isDiskTight = false
-    /// Whether committed entries are waiting for the disk, so that the node should be given no leadership.
+    /// Whether committed entries or reads are waiting for the disk, so that the node should be given no leadership.
     var isStalled = false
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }

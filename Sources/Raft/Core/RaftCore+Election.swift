@@ -12,6 +12,7 @@ extension RaftCore {
         if earlyCampaignTicks > 0 { earlyCampaignTicks -= 1 }
         if takeOverTicks > 0 { takeOverTicks -= 1 }
         if leaseGuardTicks > 0 { leaseGuardTicks -= 1 }
+        if let ticks = deferralTicks, ticks > 0 { deferralTicks = ticks - 1 }
         ticksUntilCampaign -= 1
         guard ticksUntilCampaign <= 0 else { return }
         resetCampaignTimer()
@@ -46,8 +47,26 @@ extension RaftCore {
         configuration.isVoter(id) && !log.hasUnappliedConfiguration && installing == nil && unwrittenSnapshot == nil
     }
 
+    /// Whether this replica should not lead yet; see ``RaftOptions/appliesBeforeCampaigning``.
+    var isBehind: Bool { options.appliesBeforeCampaigning && log.applied < log.committed }
+
+    /// Whether a campaign is waiting for committed entries, which the runtime should then apply without delay.
+    package var isCampaignWaiting: Bool { isBehind && (deferralTicks != nil || takeOverTicks > 0) }
+
+    /// Begins a deferred campaign as soon as the replica has caught up.
+    mutating func resumeDeferredCampaign() {
+        guard deferralTicks != nil, role == .follower, !isBehind, !isRuntimeBusy else { return }
+        resetCampaignTimer()
+        preCampaign()
+    }
+
     private mutating func preCampaign() {
         guard mayCampaign, leaseGuardTicks == 0, !awaitsTakeover else { return }
+        if isBehind || isRuntimeBusy, deferralTicks != 0 {
+            ticksUntilCampaign = deferralTicks ?? options.electionTicks
+            deferralTicks = ticksUntilCampaign
+            return
+        }
         role = .preCandidate
         changeLeader(to: nil)
         votes = VoteTally()
@@ -249,6 +268,7 @@ extension RaftCore {
         hasUnwrittenHardState = true
         ownVote = nil
         takeOverTicks = 0
+        deferralTicks = nil
     }
 
     /// Becomes a follower of `leader`, or of no known leader if nil.
@@ -324,6 +344,7 @@ extension RaftCore {
         changeLeader(to: sender)
         ticksSinceLeader = 0
         earlyCampaignTicks = 0
+        deferralTicks = nil
         resetCampaignTimer()
         if options.usesLeases { leaseGuardTicks = options.electionTicks }
         // The runtime reports a node's return before delivering its new messages, so this message is old.

@@ -100,6 +100,7 @@ extension RaftCore {
             continueTransfer()
         }
         takeOverLeadership()
+        resumeDeferredCampaign()
     }
 
     /// Trims the entry cache. Entries that all members have are subject to a smaller limit.

@@ -35,10 +35,16 @@ extension RaftCore {
     }
 
     /// Ends the leadership of a replica that cannot apply. A transfer would wait until a configuration change, or the
-    /// term's first entry, is applied. In that case the group holds an ordinary election, as if it had lost its leader.
+    /// term's first entry, is applied. In that case the leader steps down instead, so that its log cannot grow, but only
+    /// once the target has the whole log and can therefore win.
     package mutating func resign(to target: NodeID) {
-        guard role == .leader else { return }
-        if log.applied >= configurationBarrier { try? transferLeadership(to: target) } else { stepDown(.quorumLost) }
+        guard role == .leader, let peer = peerIndex(of: target) else { return }
+        if log.applied >= configurationBarrier {
+            try? transferLeadership(to: target)
+        } else if peers[peer].match == log.lastIndex {
+            send(CampaignNow(), to: target)
+            stepDown(.quorumLost)
+        }
     }
 
     /// Sends ``CampaignNow`` once the target has the whole log, which it needs to win, and no pending configuration
@@ -82,13 +88,13 @@ extension RaftCore {
             takeOverTerm = term
             takeOverTicks = options.electionTicks
         }
-        if mayCampaign { campaignForVotes(isTransfer: true) }
+        if mayCampaign, !isBehind { campaignForVotes(isTransfer: true) }
     }
 
-    /// Campaigns without a pre-vote at the leader's request. If a configuration must first be applied or a snapshot
+    /// Campaigns without a pre-vote at the leader's request. If entries must first be applied or a snapshot
     /// installed, the request remains valid for an election timeout.
     mutating func takeOverLeadership() {
-        guard takeOverTicks > 0, role == .follower || role == .preCandidate, mayCampaign else { return }
+        guard takeOverTicks > 0, role == .follower || role == .preCandidate, mayCampaign, !isBehind else { return }
         campaignForVotes(isTransfer: true)
     }
 }

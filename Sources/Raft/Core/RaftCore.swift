@@ -83,6 +83,12 @@ public struct RaftCore: Sendable {
     var ticksUntilCampaign = 0
     /// Remaining ticks during which refused campaigns are retried quickly, because the leader appears to have died.
     var earlyCampaignTicks = 0
+    /// Set by a runtime whose disk is slow for all of its groups. The replica then defers its campaign in an election,
+    /// as if it were behind.
+    package var isRuntimeBusy = false
+    /// Remaining ticks for which a campaign may be deferred. Nil unless this replica has deferred one since it entered
+    /// the term or last heard from a leader.
+    var deferralTicks: Int?
     /// Whether this replica accepts campaigns against its leader, which appears to have died.
     var isStickinessLifted = false
     /// Remaining ticks during which this replica grants no vote in any term, because a leader may hold a lease from it.

@@ -10,6 +10,10 @@ public struct RaftOptions: Hashable, Sendable {
     public var electionTicks = 50
     /// The maximum delay before a refused early campaign is retried. The delay is random, from 1 to this many ticks.
     public var campaignRetryTicks = 3
+    /// Whether a replica applies the entries that it knows to be committed before it campaigns, because it could not
+    /// serve until then. A leadership transfer fails if that takes an election timeout. An election waits for as long,
+    /// and then goes ahead, since no other replica may be able to win it.
+    package var appliesBeforeCampaigning = false
     /// Idle ticks after which a leader quiesces its group; nil disables quiescence.
     public var quiesceTicks: Int?
     /// Whether a leader sends a new commit index immediately, in an empty append if necessary. Otherwise followers

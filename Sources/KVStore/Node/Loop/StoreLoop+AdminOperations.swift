@@ -100,10 +100,13 @@ extension StoreLoop {
     ) {
         guard let status = store.status(of: partition), status.role == .leader else { return reply(.noLeader) }
         if wanted == node { return reply(.done) }
-        guard let target = wanted ?? successor(status, leaderships) else {
+        guard let target = wanted ?? successor(in: partition, status, leaderships) else {
             return reply(.refused("no other replica of partition \(partition) could lead"))
         }
         if store.silentNodes.contains(target) { return reply(.refused("node \(target) is unreachable")) }
+        if state(of: target)?.isStalled == true {
+            return reply(.refused("node \(target) is catching up, or waiting for its disk"))
+        }
         do throws(RaftCore.TransferRefusal) {
             try transferLeadership(of: partition, to: target)
         } catch {

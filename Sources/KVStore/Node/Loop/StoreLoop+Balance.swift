@@ -74,7 +74,7 @@ extension StoreLoop {
                 return LeaderBalance.View.Partition(
                     id: id,
                     leader: status?.transferTarget == nil ? leader : nil,
-                    successors: status?.upToDateFollowers.filter { state(of: $0)?.isStalled != true } ?? [],
+                    successors: status?.upToDateFollowers.filter { !seemsStalled($0, in: id) } ?? [],
                     hasDomainKeys: domainPartitions.contains(id),
                     voters: voters[id],
                     load: load(of: id, sustainedFor: options.busyLeaderTicks)
@@ -107,7 +107,7 @@ extension StoreLoop {
     /// Whether a node may take over leadership. If this node is short of disk space, the other must have more.
     private func mayTakeOver(_ id: NodeID) -> Bool {
         guard !store.silentNodes.contains(id), let state = state(of: id) else { return false }
-        return !state.isDraining && !state.isEnding && !state.isStalled && state.room > min(store.spaceToLead, .little)
+        return !state.isDraining && !state.isEnding && state.room > min(store.spaceToLead, .little)
     }
 
     /// The number of partitions that each node is known to lead.
@@ -120,14 +120,14 @@ extension StoreLoop {
     /// Chooses the target of a leadership transfer.
     ///
     /// - Parameter leaderships: The number of partitions that each node leads, including pending transfers.
-    func successor(_ status: RaftStatus, _ leaderships: [NodeID: Int]) -> NodeID? {
+    func successor(in partition: PartitionID, _ status: RaftStatus, _ leaderships: [NodeID: Int]) -> NodeID? {
         let able = status.followers.filter {
             $0.isActive && $0.mode == .replicating && status.configuration.voters.contains($0.id)
         }
         guard options.placement != nil else { return able.max { $0.match < $1.match }?.id.node }
         // Avoid nodes that would transfer the leadership again, unless this node is shutting down and has no other
         // choice.
-        let willing = able.filter { mayTakeOver($0.id.node) }
+        let willing = able.filter { mayTakeOver($0.id.node) && !seemsStalled($0.id.node, in: partition) }
         return (willing.isEmpty && isEnding ? able : willing).min { a, b in
             (room(of: b.id.node), leaderships[a.id.node] ?? 0, b.match, a.id)
                 < (room(of: a.id.node), leaderships[b.id.node] ?? 0, a.match, b.id)

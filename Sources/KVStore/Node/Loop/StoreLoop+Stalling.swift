@@ -1,30 +1,54 @@
 internal import Raft
 
-/// A leader that cannot apply serves nothing, so it makes way for a node that can. If all disks are equally busy, it
-/// stays.
+/// Keeps leaderships on nodes that can serve. A replica cannot serve while it has a backlog of committed entries, or
+/// while its node's reads hang.
+///
+/// - A replica with a backlog does not take over; see ``RaftOptions/appliesBeforeCampaigning``. This holds for every
+///   transfer and election, whoever began it.
+/// - A transfer stops writes even if it fails. So a node reports a stall early, and no leader then chooses it,
+///   for any partition, because all of them share its disk.
+/// - A leader that stalls makes way for a node that does not. If all disks are equally busy, it stays.
 extension StoreLoop {
     static var stallCheckTicks: Int { 10 }
 
     func handOverStalledPartitions() {
-        var longestWait = 0
-        // A full disk has its own rules; see `StoreLoop+DiskSpace`.
-        for partition in store.awake.ids where !store.isEngineFull {
+        let readWait = readPool.longestReadTicks
+        if max(readWait, store.logWaitTicks) >= Self.stallCheckTicks { store.slowDiskTicks += Self.stallCheckTicks }
+        var longestWait = readWait
+        // Reads do not keep a group awake.
+        for partition in readWait >= options.store.stallTicks ? store.partitions : store.awake.ids {
             guard let replica = store.replicas[partition] else { continue }
-            let wait = store.observeApplyWait(of: replica)
+            // A full disk has its own rules; see `StoreLoop+DiskSpace`.
+            let wait = max(readWait, store.isEngineFull ? 0 : store.observeApplyLag(of: replica))
             longestWait = max(longestWait, wait)
             if wait >= options.store.stallTicks, replica.core.role == .leader { handOver(stalled: replica) }
         }
-        // Reported early, so that a leader has heard of it when its own time is up.
-        isStalled = store.awaitsWriteBuffers || 3 * longestWait >= options.store.stallTicks
+        store.setDiskBusy(longestWait >= Self.stallCheckTicks)
+        // A transfer waits only for an election timeout. A stalled leader also has the report before its time is up.
+        isStalled = store.awaitsWriteBuffers || longestWait >= options.store.raft.electionTicks
     }
 
     private func handOver(stalled replica: Replica) {
         // Without reports, the successor may be just as stalled, and would hand over again.
         guard level >= .stallReports else { return }
         let status = replica.core.status
-        guard status.transferTarget == nil, let successor = successor(status, leaderships) else { return }
+        guard status.transferTarget == nil, let successor = successor(in: replica.partition, status, leaderships)
+        else { return }
         replica.core.resign(to: status.configuration.voter(on: successor))
+        if replica.core.status.transferTarget != nil { replica.transferTicks[successor] = store.now }
         store.touched(replica)
+    }
+
+    /// Whether a node has reported a stall, or may be about to: it has just returned, or failed to take over.
+    func seemsStalled(_ other: NodeID, in partition: PartitionID) -> Bool {
+        func isRecent(_ tick: Int?) -> Bool { tick.map { store.now - $0 < reportDelayTicks } ?? false }
+        return state(of: other)?.isStalled == true || isRecent(store.returnTicks[other])
+            || isRecent(store.replicas[partition]?.transferTicks[other])
+    }
+
+    /// The time until a node has noticed a stall, and this one has polled its state.
+    private var reportDelayTicks: Int {
+        options.store.raft.electionTicks + Self.stallCheckTicks + (options.placement?.stateTicks ?? 0)
     }
 }
 

@@ -61,7 +61,7 @@ extension StoreLoop {
                 waits = true
                 continue
             }
-            guard isWanted(status), let successor = successor(status, leaderships) else { continue }
+            guard isWanted(status), let successor = successor(in: partition, status, leaderships) else { continue }
             if (try? store.transferLeadership(of: partition, to: successor)) == nil { continue }
             leaderships[successor, default: 0] += 1
             waits = true

@@ -50,6 +50,7 @@ public struct StoreLoopOptions: Sendable, Hashable {
     /// Creates the default options: ticks of 10 ms and an election timeout of 400 ms to 800 ms.
     public init() {
         store.raft.electionTicks = 40
+        store.raft.appliesBeforeCampaigning = true
         store.followerApplyTicks = 2
     }
 

@@ -26,9 +26,12 @@ package final class ReadPool {
     private final class Queue {
         let lane: ReadLane
         var waiting: Deque<() -> Job?> = []
-        var running = 0
+        /// The ticks at which the running jobs began, in ascending order.
+        var startTicks: [Int] = []
 
         init(_ lane: ReadLane) { self.lane = lane }
+
+        var running: Int { startTicks.count }
     }
 
     private let executor: any LoopExecutor
@@ -39,6 +42,7 @@ package final class ReadPool {
     private var queues: [Queue] = []
     private var isDispatching = false
     private var isClosed = false
+    private var now = 0
 
     /// The number of concurrent long reads, besides the site's.
     private static let maxLongReads = 2
@@ -54,6 +58,14 @@ package final class ReadPool {
     package var waitingCount: Int { queues.reduce(0) { $0 + $1.waiting.count } }
 
     var runningCount: Int { running { _ in true } }
+
+    func tick() { now += 1 }
+
+    /// For how long the slowest of the running jobs has run, in ticks, divided by its lane's ``ReadLane/jobScale``.
+    var longestReadTicks: Int {
+        queues.reduce(0) { longest, queue in max(longest, (now - (queue.startTicks.first ?? now)) / queue.lane.jobScale)
+        }
+    }
 
     /// The number of short reads that one lane runs at once.
     var share: Int { max(1, threads / 2) }
@@ -156,10 +168,11 @@ package final class ReadPool {
     }
 
     private func run(_ job: Job, of queue: Queue) {
-        queue.running += 1
+        let start = now
+        queue.startTicks.append(start)
         let completion = { [weak self, finish = job.completion] in
             guard let self, !isClosed else { return }
-            queue.running -= 1
+            if let index = queue.startTicks.firstIndex(of: start) { queue.startTicks.remove(at: index) }
             finish()
             dispatch()
             onCompletion()
