@@ -31,7 +31,7 @@ extension StallReport {
             MetricFamily(
                 "gala_node_stalling",
                 .gauge,
-                help: "1 while pauses, write stalls or lost quorums keep occurring on this node.",
+                help: "1 while pauses, write stalls, slow disk operations or lost quorums keep occurring on this node.",
                 value: lastingCauses.isEmpty ? 0 : 1
             ),
         ]
@@ -40,7 +40,8 @@ extension StallReport {
     var check: SetupCheck {
         let totals = """
             Since the node's start: longest pause \(Int(longestPause / .milliseconds(1))) ms, \
-            write stalls \(Int(writeStallTime / .seconds(1))) s, lost quorums \(lostQuorums)
+            write stalls \(Int(writeStallTime / .seconds(1))) s, slow disk \(Int(slowDiskTime / .seconds(1))) s, \
+            lost quorums \(lostQuorums)
             """
         return SetupCheck(
             "stalls",
@@ -56,6 +57,8 @@ extension StallReport.Cause {
         switch self {
         case .loopPauses: "the main loop keeps pausing: give the node more processor time or memory"
         case .writeStalls: "writes keep waiting for the disk: use a faster one, add nodes, or write less"
+        case .slowDisk:
+            "the disk is slow, and syncs or reads keep taking over 100 ms: drain the node, and check its disk"
         case .lostQuorums: "leaders keep losing their quorum: check the network and the disks of all nodes"
         }
     }

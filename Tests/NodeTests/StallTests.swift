@@ -18,6 +18,7 @@ import Testing
             switch cause {
             case .loopPauses: history.notePause(from: now, to: now + second)
             case .writeStalls: history.noteWriteStalls(total: .seconds(count), at: now)
+            case .slowDisk: history.noteSlowDisk(total: .seconds(count), at: now)
             case .lostQuorums: for _ in 0..<20 { history.noteLostQuorum(at: now) }
             }
         }

@@ -7,6 +7,8 @@ package struct StallReport: Hashable, Sendable {
     package internal(set) var longestPause = Duration.zero
     /// How long committed entries have waited for the engine to accept writes.
     package internal(set) var writeStallTime = Duration.zero
+    /// How long syncs and reads have been waiting for the disk, beyond the first 100 ms of each.
+    package internal(set) var slowDiskTime = Duration.zero
     package internal(set) var lostQuorums = 0
     package internal(set) var longestRecentPause = Duration.zero
     /// The causes of the recent stalls if those have lasted, and otherwise empty.
@@ -15,26 +17,29 @@ package struct StallReport: Hashable, Sendable {
     package enum Cause: CaseIterable, Sendable {
         case loopPauses
         case writeStalls
+        case slowDisk
         case lostQuorums
     }
 }
 
 /// Tells lasting stalls from single ones. Times are nanoseconds of the monotonic clock.
 ///
-/// An interval of ten seconds is *stalled* if the loop or the writes stood still for a tenth of it, or if a leader lost
-/// its quorum in it. Stalls are *lasting* while half of the last twelve intervals are stalled.
+/// An interval of ten seconds is *stalled* if the loop, the writes or the disk stood still for a tenth of it, or if a
+/// leader lost its quorum in it. Stalls are *lasting* while half of the last twelve intervals are stalled.
 struct StallHistory {
     private struct Interval {
         var number: UInt64 = 0
         var longestPause: UInt64 = 0
         var paused: UInt64 = 0
         var writesStalled: UInt64 = 0
+        var diskStalled: UInt64 = 0
         var hasLostQuorum = false
 
         func isStalled(by cause: StallReport.Cause) -> Bool {
             switch cause {
             case .loopPauses: paused >= StallHistory.intervalNanoseconds / 10
             case .writeStalls: writesStalled >= StallHistory.intervalNanoseconds / 10
+            case .slowDisk: diskStalled >= StallHistory.intervalNanoseconds / 10
             case .lostQuorums: hasLostQuorum
             }
         }
@@ -78,6 +83,14 @@ struct StallHistory {
         guard added > .zero else { return }
         totals.writeStallTime = total
         update(at: now) { $0.writesStalled += UInt64(added.nanoseconds) }
+    }
+
+    /// - Parameter total: The time for which the disk has been slow so far.
+    mutating func noteSlowDisk(total: Duration, at now: UInt64) {
+        let added = total - totals.slowDiskTime
+        guard added > .zero else { return }
+        totals.slowDiskTime = total
+        update(at: now) { $0.diskStalled += UInt64(added.nanoseconds) }
     }
 
     mutating func noteLostQuorum(at now: UInt64) {

@@ -288,15 +288,19 @@ public final class Node: Sendable {
             if quarantine.exists { endQuarantineOnceRebuilt() }
             // Recovery runs on the loop, but is no stall.
             counters.stalls.withLock { $0 = StallHistory(start: monotonicNanoseconds()) }
-            sampleWriteStalls()
+            sampleStalls()
             return (loop.incarnation, loop.refusal)
         }
 
-        private func sampleWriteStalls() {
+        private func sampleStalls() {
             guard let loop = holder.loop else { return }
-            let total = configuration.loop.tick * loop.store.writeStallTicks
-            counters.stalls.withLock { $0.noteWriteStalls(total: total, at: monotonicNanoseconds()) }
-            thread.enqueue(after: .seconds(2)) { sampleWriteStalls() }
+            let writeStallTime = configuration.loop.tick * loop.store.writeStallTicks
+            let slowDiskTime = configuration.loop.tick * loop.store.slowDiskTicks
+            counters.stalls.withLock { history in
+                history.noteWriteStalls(total: writeStallTime, at: monotonicNanoseconds())
+                history.noteSlowDisk(total: slowDiskTime, at: monotonicNanoseconds())
+            }
+            thread.enqueue(after: .seconds(2)) { sampleStalls() }
         }
 
         private func endQuarantineOnceRebuilt() {
