@@ -1,6 +1,7 @@
 """What an operator does to nodes and partitions, with the commands of the manual."""
 
 import json
+import pathlib
 import re
 import shlex
 import shutil
@@ -24,6 +25,14 @@ def mount_tmpfs(node, mebibytes):
     if mount.code == 0:
         node.host.cleanup.callback(node.host.run, ["umount", node.data])
     return mount.code == 0
+
+
+def preload_faulty_disk(cluster):
+    """Lets files in a node's directory inject faults, from its next start on; see faulty-disk.c."""
+    library = cluster.directory / "faulty-disk.so"
+    cluster.host.run(["gcc", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("faulty-disk.c")])
+    for node in cluster:
+        node.environment["LD_PRELOAD"] = str(library)
 
 
 def follow(cluster, commands):

@@ -6,7 +6,6 @@ after a failed sync. The full disk is a tmpfs, and is skipped without root.
 
 import itertools
 import os
-import pathlib
 import shutil
 import time
 
@@ -18,6 +17,7 @@ from Nodes.procedures import (
     await_health,
     configure_three,
     mount_tmpfs,
+    preload_faulty_disk,
 )
 
 SECTOR = 4096
@@ -154,12 +154,9 @@ FAILURES = {
 
 @pytest.fixture(scope="module")
 def cluster(host):
-    library = host.directory / "faulty-disk.so"
-    host.run(["gcc", "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("faulty-disk.c")])
     cluster = configure_three(host)
     cluster.supervisor = Supervisor(cluster)
-    for node in cluster:
-        node.environment["LD_PRELOAD"] = str(library)
+    preload_faulty_disk(cluster)
     mount_tmpfs(cluster[3], 900)
     return cluster.bootstrap()
 
