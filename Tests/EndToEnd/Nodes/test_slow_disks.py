@@ -120,7 +120,8 @@ def test_a_leader_whose_reads_hang_makes_way(app):
     with fault(cluster[2], "stall-read"):
         start = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor() as executor:
-            response = executor.submit(app.ask, "GET", f"/kv/{KEYS[1000]}", nodes=[1])
+            # The first block of each table is cached at the start, and this key is in none of them.
+            response = executor.submit(app.ask, "GET", f"/kv/{KEYS[1234]}", nodes=[1])
             time.sleep(STALL_SECONDS / 2)
             cluster.run("galactl node undrain 1")
         seconds = time.monotonic() - start
