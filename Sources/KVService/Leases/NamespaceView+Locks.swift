@@ -178,7 +178,7 @@ extension NamespaceView {
                 addChecks(transaction)
                 transaction.check(request.row, .hasVersion(request.token))
                 transaction.delete(request.row)
-                transaction.allowDiskReserve()
+                transaction.allowExpiryReserve()
             }
             runtime.locks.noteRelease(of: request)
             return true

@@ -5,11 +5,11 @@
 ///     low          2 GiB
 ///     tight        640 MiB + C       applications' new data
 ///     reserve      256 MiB + C       all new data; the node hands over its leaderships
-///     collecting                     deletes, until the values of earlier ones have been collected
+///     collecting   192 MiB + C       deletes, until earlier ones have been collected or space is added
 ///     spent        160 MiB           promises; the node gets entries only where its partitions need it
 ///     full         64 MiB            upkeep; the node takes no entries with data
 ///
-/// *C* is kept free for compactions. A write is refused only if no quorum of its partition admits it.
+/// ``DiskBudget`` explains the thresholds. A write is refused only if no quorum of its partition admits it.
 package enum DiskLevel: Int, CaseIterable, Comparable, Sendable {
     /// The raw values are those of the metric `gala_disk_level`.
     case ample, low, tight, reserve, collecting, spent, full
@@ -41,22 +41,6 @@ package enum DiskLevel: Int, CaseIterable, Comparable, Sendable {
 }
 
 extension DiskLevel {
-    /// - Parameter compactionBytes: *C*.
-    init(freeBytes: Int, compactionBytes: Int, _ options: StoreLoopOptions) {
-        let usableBytes = max(0, freeBytes - compactionBytes)
-        if freeBytes < options.criticalDiskBytes {
-            self = .full
-        } else if freeBytes < options.spentDiskBytes {
-            self = .spent
-        } else if usableBytes < options.reservedDiskBytes {
-            self = .reserve
-        } else if usableBytes < options.tightDiskBytes {
-            self = .tight
-        } else {
-            self = freeBytes < options.lowDiskBytes ? .low : .ample
-        }
-    }
-
     /// The level that another node has reported. Its flags suffice for the levels that depend on its data.
     init(_ state: NodeState, _ options: StoreLoopOptions) {
         let freeBytes = state.usage?.freeBytes

@@ -5,7 +5,8 @@ enum SpaceNeed {
     case data
     /// Frees space in the end, but first copies the deleted values to the history.
     case deletion
-    /// A small write that keeps or ends a lease, takes access away, or lets an operator act.
+    /// Keeps or ends a lease, releases a lock, takes access away, or lets an operator act. If it copies much more than it
+    /// writes, it needs an allowance as well.
     case promise
     /// Timestamps, the ends of transactions and garbage collection. Readers wait for them.
     case upkeep
@@ -17,7 +18,9 @@ extension DraftParts {
 
     var spaceNeed: SpaceNeed {
         guard fitsReserve else { return .data }
-        return !isExpiry && changes.contains(where: \.isDeletion) ? .deletion : .promise
+        // The site asks for the reserve when it takes access away, but not for its routine deletions.
+        if isExpiry || mayUseReserve && changes.first?.key.first == KeySpace.domain { return .promise }
+        return changes.contains(where: \.isDeletion) ? .deletion : .promise
     }
 }
 

@@ -53,11 +53,6 @@ extension Store {
     /// The size of the values that the replicas have moved to their histories; see ``GarbageCounts``.
     var versionBytes: Int { ids.ids.reduce(0) { $0 + (replicas[$1]?.machine.garbage.versionBytes ?? 0) } }
 
-    /// The same, less what has been collected. Only differences between two readings have a meaning.
-    var retainedBytes: Int {
-        versionBytes - ids.ids.reduce(0) { $0 + (replicas[$1]?.machine.garbage.collectedBytes ?? 0) }
-    }
-
     /// Drops queued messages. None can be sent until the blocked write succeeds, and by then they are stale.
     func dropMessages() {
         for id in ids.ids { replicas[id]?.core.dropMessages() }

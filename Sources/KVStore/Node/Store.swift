@@ -120,7 +120,7 @@ public final class Store {
     public var nodesWithoutRoom: [NodeID] = []
     /// The levels of the other nodes whose disks are at least tight. Never iterated.
     var peerDiskLevels: [NodeID: DiskLevel] = [:]
-    /// The value of ``versionBytes`` from which deletes must wait for garbage collection.
+    /// The value of ``versionBytes`` at which the allowance for copies ends; see ``DiskBudget/copyBytes``.
     var reserveEnd = 0
     /// The partitions whose logs are next compacted as far as possible.
     var trimmedLogs: [PartitionID] = []

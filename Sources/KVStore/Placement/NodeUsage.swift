@@ -15,10 +15,13 @@ package struct Leadership: Hashable, Sendable {
 ///     free bytes + 1, or 0 │ count │ (partition │ term │ applied │ bytes + 1, or 0 │ requests) … │ later fields
 ///
 ///     later field 1: see ``CopySpace``
+///     later field 2: missing bytes + 1
 struct NodeUsage: Hashable, Sendable {
     var freeBytes: Int?
     var leaderships: [Leadership] = []
     var copySpace: CopySpace?
+    /// See ``DiskBudget/missingBytes``. Only a node that refuses new data reports it.
+    var missingBytes: Int?
 
     /// Sizes are capped at this, so that their sums cannot overflow.
     static let maxBytes = 1 << 48
@@ -37,6 +40,12 @@ struct NodeUsage: Hashable, Sendable {
         if let copySpace {
             bytes.appendNumber(1)
             bytes.appendString(copySpace.encoded[...])
+        }
+        if let missingBytes {
+            var field: [UInt8] = []
+            field.appendSize(missingBytes)
+            bytes.appendNumber(2)
+            bytes.appendString(field[...])
         }
         return bytes
     }
@@ -57,7 +66,12 @@ extension NodeUsage {
                 )
             )
         }
+        var later = reader
         copySpace = try reader.laterField(1).map { bytes throws(FieldError) in try CopySpace(encoded: bytes) }
+        if let bytes = try later.laterField(2) {
+            var field = FieldReader(bytes)
+            missingBytes = try field.size("missing bytes")
+        }
     }
 }
 

@@ -92,6 +92,7 @@ extension StoreLoop {
     }
 
     func orderSplit(of own: PartitionDescriptor, at cut: [UInt8]) {
+        guard hasSpaceToSplit(own.id) else { return }
         orderAutomatically(changing: [own]) { [unowned self] topology throws(OrderFailure) in
             _ = try topology.order(splitting: own, at: cut, maxPartitions: options.placement?.maxPartitions ?? 0)
             topology.partitionChanges.isAutomatic = level >= .placementByLoad

@@ -136,7 +136,8 @@ def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_spac
     neighbour.must("PUT", "/kv/color", b"blue")
     for number in range(200):
         app.must("PUT", f"/kv/big/{number}", os.urandom(MEBIBYTE))
-    reach("reserve", 210, *cluster)
+    # Enough for a compaction of the 200 MiB, but not for their copies as well.
+    reach("reserve", 440, *cluster)
 
     command = "galactl kv delete --prefix big/ --namespace large"
     cluster.run(command, code=1, words="--batches")
@@ -147,7 +148,7 @@ def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_spac
             neighbour.ask("GET", "/kv/color", final=[503]).expect(200)
             time.sleep(0.5)
         deletion.result()
-    wait_for(lambda: all(shutil.disk_usage(node.data).free > 350 * MEBIBYTE for node in cluster), "free space", 300)
+    wait_for(lambda: all(shutil.disk_usage(node.data).free > 580 * MEBIBYTE for node in cluster), "free space", 300)
 
 
 def test_a_node_that_cannot_start_names_its_disk(cluster):

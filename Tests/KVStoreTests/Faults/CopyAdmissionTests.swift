@@ -5,9 +5,9 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-/// Admission by the bytes that a step copies. A `FaultCluster` is `spent` below 640 KiB, and its reserve is 384 KiB.
+/// Admission by the bytes that a step copies. A `FaultCluster` may copy half of its free space beyond 768 KiB.
 @Suite struct CopyAdmissionTests {
-    private static let valueBytes = 20 << 10
+    private static let valueBytes = 6 << 10
     private let nodes: FaultCluster
 
     init() throws {
@@ -39,7 +39,7 @@ import Testing
     }
 
     /// Commits the drafts concurrently, and returns their errors in order.
-    private func commit(_ drafts: [TransactionDraft], afterEachEvent: () -> Void = {}) throws -> [TransactionError?] {
+    private func commit(_ drafts: [TransactionDraft]) throws -> [TransactionError?] {
         var errors = [TransactionError?](repeating: nil, count: drafts.count)
         var pending = drafts.count
         for (index, draft) in drafts.enumerated() {
@@ -49,15 +49,12 @@ import Testing
                 pending -= 1
             }
         }
-        nodes.cluster.run(milliseconds: 10_000) {
-            afterEachEvent()
-            return pending == 0
-        }
+        nodes.cluster.run(milliseconds: 10_000) { pending == 0 }
         try #require(pending == 0)
         return errors
     }
 
-    @Test(arguments: [(1_000, 15), (1_500, 40)])
+    @Test(arguments: [(1_000, 15), (1_280, 40)])
     func aDeletionIsAdmittedOnlyIfItsCopiesFit(kibibytes: Int, fitting: Int) throws {
         let deletes = try fill(50)
         leave(kibibytes: kibibytes)
@@ -69,7 +66,7 @@ import Testing
 
     @Test func overwritesCopyToo() throws {
         let puts = try fill(50).map { TransactionDraft.Change(key: $0.key, .put([1])) }
-        leave(kibibytes: 1_500)
+        leave(kibibytes: 1_280)
         try expectEqual(nodes.commit(puts), .diskFull)
         try expectNil(nodes.commit(Array(puts.prefix(30))))
     }
@@ -126,17 +123,27 @@ import Testing
         try expectEqual(nodes.commit(deletes), .diskFull)
     }
 
-    @Test func aLeaseEndsWhileDeletesWaitForGarbageCollection() throws {
+    /// The allowance is used up by deletes, or other files have taken far more than it.
+    @Test(arguments: [(spareKibibytes: 1_000, deleted: 20), (spareKibibytes: 200, deleted: 0)])
+    func aLeaseEndsWhileDeletesAreRefused(spareKibibytes: Int, deleted: Int) throws {
         let deletes = try fill(30)
-        leave(kibibytes: 1_000)
-        try expectNil(nodes.commit(Array(deletes[..<18])))
+        nodes.modelEngines(bytes: 600 << 10, spareBytes: spareKibibytes << 10)
+        nodes.run(seconds: 2)
+        if deleted > 0 { try expectNil(nodes.commit(Array(deletes[..<deleted]))) }
         nodes.run(seconds: 1)
-        try expectEqual(nodes.commit([deletes[18]]), .diskFull)
-        var expiry = TransactionDraft(changes: Array(deletes[18...]))
+        try expectEqual(nodes.commit([deletes[20]]), .diskFull)
+        var expiry = TransactionDraft(changes: Array(deletes[20...]))
         expiry.isExpiry = true
         try expectEqual(commit([expiry]), [.diskFull])
-        expiry.changes = [deletes[18]]
+        expiry.changes = [deletes[20]]
         try expectEqual(commit([expiry]), [nil])
+    }
+
+    @Test(arguments: [(kibibytes: 3_500, fits: false), (kibibytes: 4_000, fits: true)])
+    func aPartitionIsSplitOnlyIfEachDiskCanCopyIt(kibibytes: Int, fits: Bool) throws {
+        nodes.setEngineBytes(1_000 << 10)
+        leave(kibibytes: kibibytes, on: [3])
+        try expectEqual(nodes.loops[0].hasSpaceToSplit(nodes.partition(of: FaultCluster.keys[0])), fits)
     }
 
     @Test func ampleDisksMeasureNothing() throws {
@@ -144,42 +151,32 @@ import Testing
         expectEqual(nodes.loops.map(\.transactions.copies.reservedBytes), [0, 0, 0])
     }
 
-    /// The engine's files are not on the simulated disks, so the test takes the uncollected copies from their space.
     @Test(
         arguments: [(DiskLevel.ample, 9_000), (.low, 4_200), (.tight, 1_200), (.reserve, 1_000), (.reserve, 800)],
         1...3
     )
-    func everythingCanBeDeletedFromEachLevel(start: (level: DiskLevel, kibibytes: Int), seed: Int) throws {
+    func everythingCanBeDeletedAndACompactionAlwaysFits(start: (level: DiskLevel, kibibytes: Int), seed: Int) throws {
         var random = SeededGenerator(seed: UInt64(start.kibibytes + seed))
-        let (count, maxBytes) = seed == 3 ? (UInt8(120), 4 << 10) : (40, Self.valueBytes)
+        let (count, maxBytes) = seed == 3 ? (UInt8(120), 4 << 10) : (40, 20 << 10)
         var batches = try [0, 1].map { partition in
             try fill(count, in: partition) { Int.random(in: 1...maxBytes, using: &random) }
         }
-        let excessBytes = 2 * maxBytes
         if seed == 3 { batches = batches.joined().map { [$0] } }
         if seed == 2 { batches = [batches.joined().shuffled(using: &random)] }
-        leave(kibibytes: start.kibibytes)
+        nodes.modelEngines(bytes: Int(count) * maxBytes, spareBytes: start.kibibytes << 10)
+        nodes.run(seconds: 2)
         expectEqual(nodes.loops[0].store.diskLevel, start.level)
-        var freeBytes = start.kibibytes << 10
-        // At once, because a node that has flushed its copies expects to find them in its free space.
-        func chargeCopies() {
-            let left = start.kibibytes << 10 - (nodes.loops.map(\.store.retainedBytes).max() ?? 0)
-            if left == freeBytes { return }
-            if left < freeBytes { expectComparison(left, >, nodes.loops[0].options.spentDiskBytes - excessBytes) }
-            freeBytes = left
-            nodes.leave(freeBytes)
-        }
         for _ in 0..<100 where !batches.isEmpty {
-            let errors = try commit(batches.map { TransactionDraft(changes: $0) }, afterEachEvent: chargeCopies)
+            let errors = try commit(batches.map { TransactionDraft(changes: $0) })
             #expect(Set(errors).isSubset(of: [nil, .diskFull]))
             batches = zip(batches, errors).filter { $1 != nil }.flatMap { batch, _ in
                 let cut = Int.random(in: 1...batch.count, using: &random)
                 return [Array(batch[..<cut]), Array(batch[cut...])].filter { !$0.isEmpty }
             }
-            nodes.leave(freeBytes)
             nodes.run(seconds: 1)
         }
         expectEmpty(batches)
+        expectComparison(nodes.leastSpareBytes, >=, nodes.loops[0].options.compactionFloorBytes)
         nodes.run(seconds: 12)
         for key in FaultCluster.keys {
             try expectEqual(nodes.rows(PartitionKeys.Space.current, near: key), 0)

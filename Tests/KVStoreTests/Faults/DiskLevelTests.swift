@@ -32,16 +32,16 @@ import Testing
         let path = (root + ["docs/operating/troubleshooting.md"]).joined(separator: "/")
         let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
         let row = try require(lines.first { $0.hasPrefix("| `\(level)` | \(level.rawValue) |") })
-        if level == .ample || level == .collecting { return }
+        if level == .ample { return }
         let words = row.split(separator: "|")[2].split(separator: " ")
         let compactionBytes = 100 << 20
         let threshold = try require(Int(words[1])) << 20 + (words.last == "*C*" ? compactionBytes : 0)
-        expectEqual(DiskLevel(freeBytes: threshold - 1, compactionBytes: compactionBytes, StoreLoopOptions()), level)
-        expectComparison(
-            DiskLevel(freeBytes: threshold, compactionBytes: compactionBytes, StoreLoopOptions()),
-            <,
-            level
-        )
+        let budgets = [threshold - 1, threshold + 2].map {
+            DiskBudget(freeBytes: $0, engineBytes: compactionBytes, options: StoreLoopOptions())
+        }
+        if level == .collecting { return expectEqual(budgets.map(\.copyBytes), [0, 1]) }
+        expectEqual(budgets[0].level, level)
+        expectComparison(budgets[1].level, <, level)
     }
 
     @Test func oneFillingDiskIsKnownToAllAndRefusesNothing() throws {

@@ -13,8 +13,8 @@ import Testing
 
     private func large(_ number: UInt8) -> [UInt8] { keys[0] + [number] }
 
-    private func writeLarge(_ count: UInt8, _ nodes: FaultCluster) throws {
-        let value = [UInt8](repeating: 7, count: 100 << 10)
+    private func writeLarge(_ count: UInt8, kibibytes: Int = 100, _ nodes: FaultCluster) throws {
+        let value = [UInt8](repeating: 7, count: kibibytes << 10)
         for number in 0..<count { try expectNil(nodes.commit([.init(key: large(number), .put(value))])) }
     }
 
@@ -48,15 +48,11 @@ import Testing
             options.transactions.collection.fullDiskRetention = .seconds(5)
             options.transactions.collection.fullDiskWaitTicks = 100
         }
-        try writeLarge(6, nodes)
-        nodes.leave(1_000 << 10)
+        try writeLarge(5, kibibytes: 30, nodes)
+        nodes.modelEngines(bytes: 150 << 10, spareBytes: 1_000 << 10)
         nodes.run(seconds: 3)
-        var refusals: [TransactionError?] = []
-        for number in UInt8(0)..<5 {
-            refusals.append(try nodes.commit([.init(key: large(number), .delete)]))
-            nodes.cluster.run(milliseconds: 100)
-        }
-        expectEqual(refusals, [nil, nil, nil, nil, .diskFull])
+        try expectNil(nodes.commit((0..<4).map { .init(key: large($0), .delete) }))
+        try expectEqual(nodes.commit([.init(key: large(4), .delete)]), .diskFull)
         nodes.run(seconds: 1)
         #expect(nodes.loops.allSatisfy { $0.diskLevel(of: NodeID(1)) == .collecting })
         // A lease's renewal does not wait with them.
@@ -71,10 +67,31 @@ import Testing
         nodes.leave(4 << 20)
         nodes.run(seconds: 2)
         try expectNil(nodes.commit(puts))
-        for id in nodes.cluster.ids { nodes.cluster.node(id.rawValue).failing?.fileBytes = 3_500 << 10 }
+        nodes.setEngineBytes(3_200 << 10)
         nodes.run(seconds: 3)
         try expectEqual(nodes.commit(puts), .diskFull)
         try expectNil(nodes.commit(deletes))
+    }
+
+    @Test func deletesThatCannotFreeSpaceAreRefusedUntilTheReportedSpaceIsAdded() throws {
+        let nodes = try FaultCluster()
+        try expectNil(nodes.commit(puts))
+        let freeBytes = 1_000 << 10
+        nodes.setEngineBytes(900 << 10)
+        nodes.leave(freeBytes)
+        nodes.run(seconds: 3)
+        for delete in deletes { try expectEqual(nodes.commit([delete]), .diskFull) }
+        // A renewal, and the revocation of access to the site.
+        try expectNil(nodes.commit([puts[0]], mayUseReserve: true))
+        try expectNil(nodes.commit([deletes[1]], mayUseReserve: true))
+
+        let missingBytes = try #require(nodes.loops[0].missingBytes(of: NodeID(2)))
+        expectComparison(missingBytes, <, 2_100 << 10)
+        nodes.leave(freeBytes + missingBytes)
+        nodes.run(seconds: 3)
+        try expectNil(nodes.commit([deletes[0]]))
+        try expectNil(nodes.commit(puts))
+        expectNil(nodes.loops[0].missingBytes(of: NodeID(2)))
     }
 
     @Test func deletedDataIsCompactedOutOfEngineAndLogOnEveryNode() throws {

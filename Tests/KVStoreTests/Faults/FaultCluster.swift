@@ -12,6 +12,8 @@ final class FaultCluster {
 
     let cluster = LoopCluster(3)
     private let options: StoreLoopOptions
+    /// The least that a compaction would have left free since ``modelEngines(bytes:spareBytes:)``.
+    private(set) var leastSpareBytes = Int.max
 
     init(_ adjust: (inout StoreLoopOptions) -> Void = { _ in }) throws {
         var options = StoreLoopOptions()
@@ -64,6 +66,37 @@ final class FaultCluster {
         for node in nodes {
             let disk = cluster.node(node).disk
             disk.capacityBytes = bytes.map { disk.usedBytes + $0 }
+        }
+    }
+
+    /// Sets the size that each engine reports for its files.
+    func setEngineBytes(_ bytes: Int) {
+        for id in cluster.ids { cluster.node(id.rawValue).failing?.fileBytes = bytes }
+    }
+
+    /// Models the engines' files, which are not on the simulated disks. From now on, a copy takes its space at once.
+    /// Garbage collection frees it and its original, if the disk has the space for a compaction of all files.
+    ///
+    /// - Parameter spareBytes: The free space in addition to `engineBytes`. The log's growth is not counted.
+    func modelEngines(bytes engineBytes: Int = 0, spareBytes: Int) {
+        var freedBytes: [NodeID: Int] = [:]
+        var last = cluster.nanoseconds
+        cluster.afterEachAction = { [unowned self] in
+            // Often enough, because a flush takes a millisecond.
+            guard cluster.nanoseconds > last else { return }
+            last = cluster.nanoseconds
+            for loop in loops {
+                let counts = loop.store.partitions.compactMap { loop.store.machine(of: $0)?.garbage }
+                let grownBytes = counts.reduce(0) { $0 + $1.versionBytes } - freedBytes[loop.node, default: 0]
+                let fileBytes = max(0, engineBytes + grownBytes)
+                let freeBytes = 2 * engineBytes + spareBytes - fileBytes
+                cluster.node(loop.node.rawValue).failing?.fileBytes = fileBytes
+                leave(freeBytes, on: [loop.node.rawValue])
+                leastSpareBytes = min(leastSpareBytes, freeBytes - fileBytes)
+                if freeBytes - fileBytes >= options.compactionFloorBytes {
+                    freedBytes[loop.node] = 2 * counts.reduce(0) { $0 + $1.collectedBytes }
+                }
+            }
         }
     }
 

@@ -22,18 +22,6 @@ extension CopySpace {
     }
 }
 
-extension StoreLoopOptions {
-    /// The copies that may await garbage collection on a disk at its reserve: 96 MiB.
-    var copyReserveBytes: Int { reservedDiskBytes - spentDiskBytes }
-    /// The largest copy that needs space only on a quorum: 12 MiB. The batches of Gala's own tools are smaller.
-    var copyBatchBytes: Int { copyReserveBytes / 8 }
-    /// How far the ends of leases may exceed an allowance: 4 MiB.
-    var expiryCopyBytes: Int { copyReserveBytes / 24 }
-
-    /// The part of an allowance that is set aside for unmeasured steps. The largest transaction fits into the rest.
-    func unmeasuredCopyBytes(of allowedBytes: Int) -> Int { max(0, allowedBytes - lowDiskBytes) / 2 }
-}
-
 extension FeatureLevel {
     /// Drafts may be marked as expiries, and leaders may respond with ``PartitionResponse/copiesTooMuch``.
     static let copyAdmission: FeatureLevel = 7

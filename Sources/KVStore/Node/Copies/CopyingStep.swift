@@ -31,7 +31,7 @@ final class CopyingStep {
     }
 
     /// Whether it copies little more than it writes, as a gift or a renewal does. The disk levels suffice for those.
-    /// A deletion gets no margin, because it is admitted until the last of the reserve is used.
+    /// A deletion gets no margin, because many small ones would add up.
     var isProportionate: Bool {
         let marginBytes = draft.spaceNeed == .deletion ? 0 : 4 << 10
         return copiedBytes <= draft.changes.reduce(marginBytes) { $0 + $1.writtenBytes }

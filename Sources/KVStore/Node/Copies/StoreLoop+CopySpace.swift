@@ -47,11 +47,19 @@ extension StoreLoop {
         }
     }
 
+    /// A split copies rows too, and frees the originals only in a compaction.
+    func hasSpaceToSplit(_ partition: PartitionID) -> Bool {
+        guard let bytes = estimatedBytes(of: partition), bytes > 0 else { return true }
+        let voters = store.replicas[partition]?.core.configuration.voters ?? []
+        return voters.allSatisfy { copySpace(of: $0.node)?.allowedBytes ?? .max >= bytes }
+    }
+
     /// Whether the disks of a step's partition can hold its copies in addition to `reservedBytes`.
     func hasSpace(for step: CopyingStep, after reservedBytes: Int) -> Bool {
         guard let configuration = store.replicas[step.leadership.partition]?.core.configuration else { return true }
         // One value may exceed the allowance, so that every key can be deleted as long as any allowance is left.
-        let excess = step.largestBytes + (step.draft.isExpiry ? options.expiryCopyBytes : 0)
+        // The budget's margin covers both excesses.
+        let excess = step.largestBytes + (step.draft.spaceNeed == .promise ? options.promiseCopyBytes : 0)
         let short = configuration.members.map(\.node).filter { member in
             guard let allowed = copySpace(of: member)?.allowedBytes else { return false }
             return reservedBytes + step.copiedBytes - excess >= allowed - options.unmeasuredCopyBytes(of: allowed)

@@ -7,41 +7,44 @@ extension StoreLoop {
         other == node ? store.diskLevel : state(of: other).map { DiskLevel($0, options) }
     }
 
+    /// Returns the space that an operator must add to a node that refuses new data; nil if it has not reported any.
+    package func missingBytes(of other: NodeID) -> Int? {
+        guard other == node else { return state(of: other)?.usage?.missingBytes }
+        return store.shedsWrites ? sizes.budget?.missingBytes : nil
+    }
+
     // MARK: This node
+
+    /// A tight disk is measured more often, so that writers do not get far beyond a threshold.
+    var maintenanceTicks: Int {
+        store.diskLevel == .tight ? max(1, options.maintenanceTicks / 4) : options.maintenanceTicks
+    }
 
     /// Sheds writes before the disk fills up, since a full disk cannot even persist Raft state, and resumes them once
     /// space is available.
-    ///
-    /// - Parameter engineBytes: The size of the engine's files. Only a compaction frees them, and it writes first.
-    func noteSpace(_ freeBytes: Int, engineBytes: Int) {
-        let forCompactions = options.reservedDiskBytes > 0 ? min(engineBytes, options.compactionDiskBytes) : 0
-        let level = DiskLevel(freeBytes: freeBytes, compactionBytes: forCompactions, options)
-        noteReserve(min(freeBytes, NodeUsage.maxBytes), compactionBytes: forCompactions)
-        store.measuredDiskLevel = level
-        if level == .full {
+    func noteSpace(_ budget: DiskBudget) {
+        store.measuredDiskLevel = budget.level
+        if budget.level == .full {
             shedWrites(.nothing)
-        } else if level >= .reserve {
+        } else if budget.level >= .reserve {
             shedWrites(.little)
-        } else if freeBytes - forCompactions >= options.resumeDiskBytes {
+        } else if budget.mayResume {
             store.room = .enough
             mustFlush = false
         } else if store.room < .little {
             store.room = .little
         }
+        allowCopies(budget.copyBytes)
     }
 
-    /// Sets how much may be copied until the next check. The copies of replaced values must neither make the disk
-    /// `spent`, nor, until they are collected, take the space that is kept for compactions.
-    private func noteReserve(_ freeBytes: Int, compactionBytes: Int) {
-        let (written, retained) = (store.versionBytes, store.retainedBytes)
-        let isAboveReserve = store.room == .enough && freeBytes - compactionBytes >= options.reservedDiskBytes
-        if isAboveReserve || retained < reclaiming.retainedBytes { reclaiming.retainedBytes = retained }
+    /// Sets how much may be copied until the next measurement, which does not include the copies in the memtable.
+    private func allowCopies(_ bytes: Int) {
+        let written = store.versionBytes
         let unflushed = max(0, written - reclaiming.flushedVersionBytes)
-        let byFreeSpace = freeBytes - options.spentDiskBytes - unflushed - (isAboveReserve ? compactionBytes : 0)
-        let byCollection = options.copyReserveBytes - (retained - reclaiming.retainedBytes)
-        store.reserveEnd = written + (isAboveReserve ? byFreeSpace : min(byFreeSpace, byCollection))
-        // Copies that the engine has flushed by itself count twice until the next flush.
-        if store.room > .nothing, unflushed > max(0, byFreeSpace / 4) { mustFlush = true }
+        // Without an allowance, only the copies beyond its end count as a debt, and not what other files have taken.
+        store.reserveEnd = bytes > unflushed ? written + bytes - unflushed : min(store.reserveEnd, written)
+        // Copies that the engine has compressed or flushed by itself take less than this until the next flush.
+        if bytes > 0, unflushed > bytes / 4 { mustFlush = true }
     }
 
     /// Stops accepting writes and transfers leaderships away. The next maintenance checks the free space again.

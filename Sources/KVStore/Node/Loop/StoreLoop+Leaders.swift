@@ -47,7 +47,8 @@ extension StoreLoop {
         NodeUsage(
             freeBytes: sizes.freeBytes,
             leaderships: store.partitions.compactMap(ownLeadership),
-            copySpace: copySpace(of: node)
+            copySpace: copySpace(of: node),
+            missingBytes: missingBytes(of: node)
         )
     }
 

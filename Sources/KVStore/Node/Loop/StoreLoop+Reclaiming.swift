@@ -15,8 +15,6 @@ struct Reclaiming {
     var isUnderWay = false
     /// ``Store/versionBytes`` when the last completed flush began.
     var flushedVersionBytes = 0
-    /// The lowest value of ``Store/retainedBytes`` since the node last had enough space.
-    var retainedBytes = 0
 }
 
 /// Returns the disk space of deleted data. Each node does this by itself, because it changes no data.

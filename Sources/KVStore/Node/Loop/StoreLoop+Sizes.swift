@@ -4,10 +4,12 @@ package import Raft
 struct ReplicaSizes {
     /// Never iterated.
     var bytes: [PartitionID: Int] = [:]
-    var freeBytes: Int?
+    var budget: DiskBudget?
     var isMeasuring = false
     /// The tick at which the last flush for an ingestion ended.
     var flushedTick: Int?
+
+    var freeBytes: Int? { budget?.freeBytes }
 }
 
 /// Measures the size and the load of partitions, for placement and for operators.

@@ -14,7 +14,7 @@ extension StoreLoop {
         if let keepaliveTicks { sendKeepalives(to: liveness.peers(sentNothingFor: keepaliveTicks)) }
         let heartbeats = store.takeHeartbeatsIfBusy()
         if !heartbeats.isEmpty { environment.network.send(heartbeats) }
-        if ticks % options.maintenanceTicks == 0 { maintenanceIsDue = true }
+        if ticks % maintenanceTicks == 0 { maintenanceIsDue = true }
         if isDraining, ticks % Self.drainTicks == 0 { handOver() }
         if ticks % Self.stallCheckTicks == 0 { handOverStalledPartitions() }
         continueExecutions()

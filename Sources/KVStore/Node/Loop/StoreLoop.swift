@@ -370,8 +370,10 @@ public final class StoreLoop {
         } completion: { [self] in
             store.completeMaintenance()
             if let write { wroteMemberFile(write, failure: writeFailure) }
-            sizes.freeBytes = freeBytes.map { min($0, NodeUsage.maxBytes) }
-            if let freeBytes { noteSpace(freeBytes, engineBytes: engineBytes) }
+            sizes.budget = freeBytes.map {
+                DiskBudget(freeBytes: min($0, NodeUsage.maxBytes), engineBytes: engineBytes, options: options)
+            }
+            if let budget = sizes.budget { noteSpace(budget) }
             if store.isEngineFull { handOver(where: quorumHasMoreSpace) }
             switch outcome {
             case .success(let hasMore): maintenanceIsDue = hasMore
@@ -393,7 +395,7 @@ public final class StoreLoop {
         let bytes = store.logBytes
         logBytesAtFlush = min(logBytesAtFlush, bytes)
         let growth =
-            store.room == .enough ? options.flushLogBytes : max(1, options.flushLogBytes / Self.lowSpaceFlushFactor)
+            store.diskLevel < .tight ? options.flushLogBytes : max(1, options.flushLogBytes / Self.lowSpaceFlushFactor)
         guard !isFlushing, mustFlush || bytes - logBytesAtFlush >= growth else { return }
         isFlushing = true
         mustFlush = false

@@ -25,10 +25,6 @@ public struct StoreLoopOptions: Sendable, Hashable {
     public var criticalDiskBytes = 64 << 20
     /// The free space at which a node that is shedding writes accepts them again.
     public var resumeDiskBytes = 320 << 20
-    /// The other thresholds of ``DiskLevel``.
-    var lowDiskBytes: Int { 8 * reservedDiskBytes }
-    var tightDiskBytes: Int { 2 * resumeDiskBytes }
-    var spentDiskBytes: Int { (criticalDiskBytes + reservedDiskBytes) / 2 }
     /// The most space that is kept free for the engine's compactions, in addition to ``reservedDiskBytes``. They need
     /// no more than the size of its files.
     var compactionDiskBytes = 768 << 20

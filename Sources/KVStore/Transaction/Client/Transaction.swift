@@ -235,8 +235,8 @@ public final class Transaction {
     /// for small writes that keep a promise or help to free space. Has no effect below feature level 3.
     package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
 
-    /// Like ``allowDiskReserve()``, for the end of a lease. From feature level 7, it goes on while other deletes wait for
-    /// garbage collection.
+    /// Like ``allowDiskReserve()``, for the end of a lease or the release of a lock. From feature level 7, it goes on
+    /// while other deletes are refused.
     package func allowExpiryReserve() {
         allowDiskReserve()
         isExpiry = backend.level >= .copyAdmission

@@ -15,6 +15,7 @@ final class LoopCluster {
     var milliseconds: UInt64 { 1_800_000_000_000 + nanoseconds / 1_000_000 }
     /// Messages for which this is true are lost.
     var loses: (StoreMessage) -> Bool = { _ in false }
+    var afterEachAction: () -> Void = {}
 
     init(_ count: Int) {
         ids = (1...UInt64(count)).map { NodeID($0) }
@@ -56,6 +57,7 @@ final class LoopCluster {
             actions.removeFirst()
             nanoseconds = max(nanoseconds, next.time)
             next.body()
+            afterEachAction()
         }
         if !isDone() { nanoseconds = end }
         return isDone()

@@ -1,0 +1,66 @@
+/// The rule for a node's disk space: nothing may take the space that the node needs to recover.
+///
+/// Deleted data frees its space only in a compaction, which writes its output before it removes its input. So the node
+/// keeps *C*, the size of its largest compaction, above a floor on which it renews leases and collects garbage:
+///
+///     free space
+///     320 MiB + C ─ a node that has refused new data accepts it again
+///     256 MiB + C ─ new data stops
+///     192 MiB + C ─ the copies of deleted and overwritten values stop
+///     176 MiB     ─ compactions stop
+///     160 MiB     ─ promises stop; see ``SpaceNeed/promise``
+///
+/// The ``DiskLevel``, the allowance for copies and the advice to operators are all derived here, from one measurement.
+/// If other files have taken the space, deleting cannot help, and the allowance is zero.
+struct DiskBudget {
+    let freeBytes: Int
+    /// The size of the engine's files.
+    let engineBytes: Int
+    let options: StoreLoopOptions
+
+    /// *C*.
+    private var compactionBytes: Int { min(engineBytes, maxCompactionBytes) }
+    private var maxCompactionBytes: Int { options.reservedDiskBytes > 0 ? options.compactionDiskBytes : 0 }
+    private var usableBytes: Int { max(0, freeBytes - compactionBytes) }
+
+    /// Never `collecting`, which depends on what has been copied since the measurement.
+    var level: DiskLevel {
+        if freeBytes < options.criticalDiskBytes { return .full }
+        if freeBytes < options.spentDiskBytes { return .spent }
+        if usableBytes < options.reservedDiskBytes { return .reserve }
+        if usableBytes < options.tightDiskBytes { return .tight }
+        return freeBytes < options.lowDiskBytes ? .low : .ample
+    }
+
+    /// Whether a node that has refused new data may accept it again.
+    var mayResume: Bool { usableBytes >= options.resumeDiskBytes }
+
+    /// How much may be copied into the engine's files. Until *C* has reached its limit, each byte counts twice, because
+    /// the compaction rewrites the copies too.
+    var copyBytes: Int {
+        let spareBytes = freeBytes - options.compactionFloorBytes - options.diskMarginBytes
+        return max(0, (spareBytes - engineBytes) / 2, spareBytes - maxCompactionBytes)
+    }
+
+    /// The space that an operator must add for the node to accept new data again.
+    var missingBytes: Int { max(0, options.resumeDiskBytes + options.diskMarginBytes + compactionBytes - freeBytes) }
+}
+
+extension StoreLoopOptions {
+    /// The thresholds of ``DiskLevel`` that are not options themselves.
+    var lowDiskBytes: Int { 8 * reservedDiskBytes }
+    var tightDiskBytes: Int { 2 * resumeDiskBytes }
+    var spentDiskBytes: Int { (criticalDiskBytes + reservedDiskBytes) / 2 }
+
+    /// The free space that a compaction must leave.
+    package var compactionFloorBytes: Int { spentDiskBytes + diskMarginBytes }
+    /// The distance between two limits, for what is written between measurements or beyond an allowance: 16 MiB.
+    var diskMarginBytes: Int { (reservedDiskBytes - spentDiskBytes) / 6 }
+    /// How far promises may exceed an allowance in all: 4 MiB.
+    var promiseCopyBytes: Int { diskMarginBytes / 4 }
+    /// The largest copy that needs space only on a quorum: 12 MiB. The batches of Gala's own tools are smaller.
+    var copyBatchBytes: Int { 3 * promiseCopyBytes }
+
+    /// The part of an allowance that is set aside for unmeasured steps. The largest transaction fits into the rest.
+    func unmeasuredCopyBytes(of allowedBytes: Int) -> Int { max(0, allowedBytes - lowDiskBytes) / 2 }
+}
