@@ -65,8 +65,14 @@ public final class Node: Sendable {
         terminate: @escaping @Sendable (Int32) -> Void = { _exit($0) }
     ) async throws(NodeStartFailure) -> Node {
         try await start(configuration, logger: logger, terminate: terminate) { counters in
-            let engine = configuration.engineOptions
-            return DirectoryStorage(directory: configuration.directory, engine: engine, counters: counters)
+            var engine = configuration.engineOptions
+            engine.reservedDiskBytes = configuration.loop.compactionFloorBytes
+            return DirectoryStorage(
+                directory: configuration.directory,
+                engine: engine,
+                counters: counters,
+                logger: logger
+            )
         }
     }
 

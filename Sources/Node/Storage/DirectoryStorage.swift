@@ -1,5 +1,6 @@
 internal import Glibc
 public import KVStore
+internal import Logging
 
 /// A node's files, in a directory that only the node's user can access:
 ///
@@ -11,6 +12,7 @@ public final class DirectoryStorage: NodeStorage, Sendable {
     private let directory: String
     private let options: RocksOptions
     private let counters: NodeCounters
+    private let logger: Logger?
 
     /// - Parameters:
     ///   - directory: The data directory. Its parent must exist.
@@ -19,12 +21,13 @@ public final class DirectoryStorage: NodeStorage, Sendable {
         self.init(directory: directory, engine: options, counters: NodeCounters())
     }
 
-    init(directory: String, engine options: RocksOptions?, counters: NodeCounters) {
+    init(directory: String, engine options: RocksOptions?, counters: NodeCounters, logger: Logger? = nil) {
         var engine = options ?? RocksOptions(directory: "")
         engine.directory = "\(directory)/engine"
         self.directory = directory
         self.options = engine
         self.counters = counters
+        self.logger = logger
     }
 
     /// Opens `log/`, creating it if necessary.
@@ -43,7 +46,13 @@ public final class DirectoryStorage: NodeStorage, Sendable {
             if case .noSpace(let operation) = error { throw .noSpace(operation) }
             throw .inputOutput("\(error)")
         }
-        return MeteredEngine(try RocksEngine(options), counters)
+        let engine = try RocksEngine.open(options) { [logger] availableBytes in
+            logger?.warning(
+                "a compaction waits for disk space: see `galactl doctor`",
+                metadata: ["availableBytes": "\(availableBytes)"]
+            )
+        }
+        return MeteredEngine(engine, counters)
     }
 
     /// Durably creates a directory if it is missing. The parent is synced either way, because a process may have

@@ -1,5 +1,6 @@
 import Glibc
 import KVStore
+import Synchronization
 import TestAssertions
 import Testing
 
@@ -55,6 +56,38 @@ struct RocksFullDiskTests {
             try expectAll(of: engine)
             try engine.close()
             try expectAll(of: try RocksEngine(options))
+        }
+    }
+
+    @Test("Compactions wait for the space that is not reserved, and flushes go on", .enabled(if: SmallDisk.canBeMade))
+    func reserved() async throws {
+        let root = try TemporaryDirectory.make()
+        await #expect(processExitsWith: .success) { [root = root as String] in
+            try SmallDisk.mount(at: root, megabytes: 48)
+            try SmallDisk.fill("\(root)/filler", megabytes: 16)
+            var options = RocksOptions(directory: "\(root)/data")
+            options.reservedDiskBytes = 32 << 20
+            let reports = Atomic(0)
+            let engine = try RocksEngine.open(options) { _ in reports.add(1, ordering: .relaxed) }
+            var random = SplitMix(seed: 1)
+            // Each table replaces the value of the one before. There are more than would stall a flush.
+            for _ in 0..<21 {
+                try engine.put([Pair([1], (0..<12_500).flatMap { _ in withUnsafeBytes(of: random.next(), Array.init) })]
+                )
+                try engine.flush()
+            }
+            let range = KeyRange([1], [2])
+            try engine.reclaim(range)
+            sleep(3)
+            guard try engine.tables().count >= 21 else { fatalError("a compaction has used the reserved space") }
+            guard reports.load(ordering: .relaxed) == 1 else { fatalError("the refusals were not reported once") }
+            unlink("\(root)/filler")
+            let start = ContinuousClock.now
+            while try engine.fileBytes(in: range) > 200_000 {
+                guard ContinuousClock.now - start < .seconds(60) else { fatalError("the compactions did not resume") }
+                usleep(100_000)
+            }
+            try engine.close()
         }
     }
 

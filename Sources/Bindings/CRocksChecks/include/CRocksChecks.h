@@ -24,6 +24,15 @@ void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
 /// Makes compactions end a table of at least `min_table_bytes` where the first `prefix_bytes` of the keys change.
 void gala_options_set_table_boundaries(struct rocksdb_options_t *options, size_t prefix_bytes, size_t min_table_bytes);
 
+/// Lets compactions start only if their inputs have at most `bytes` in all, less what the tables grow from now on.
+///
+/// The first call must precede the opening of the database. Later ones change its limit.
+void gala_options_limit_compactions(struct rocksdb_options_t *options, uint64_t bytes);
+
+/// Merges a range's tables down to the last level. Returns false if that limit has refused a part of the work.
+bool gala_compact_range(struct rocksdb_t *database, const char *lower, size_t lower_bytes, const char *upper,
+                        size_t upper_bytes);
+
 /// Like `rocksdb_create_iterator`, but the iterator fails for good as soon as one of its table reads has failed.
 ///
 /// The database must use the checked file system, without direct or mapped reads. `options` must not ask for readahead

@@ -221,8 +221,10 @@ final class FlushThread: @unchecked Sendable {
         }
     }
 
+    /// Does not wait for compactions that lack disk space, because only a flush lets the log shrink.
     private func awaitCompactions(_ database: RocksDatabase) throws(EngineError) {
-        while try database.isStalled() {
+        let refusals = database.refusedCompactions
+        while try database.isStalled(), database.refusedCompactions == refusals {
             checkCompactions(database)
             let mustContinue = lock.withLock {
                 if stallOverrides > 0 || isStopping { return true }

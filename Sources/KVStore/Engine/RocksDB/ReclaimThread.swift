@@ -1,7 +1,10 @@
 import CRocksDB
 
-/// Compacts ranges one after another, on a thread that exists only while there are any.
+/// Compacts ranges one after another, on a thread that exists only while there are any. A range for which the disk lacks
+/// the space is tried again after the others.
 final class ReclaimThread: @unchecked Sendable {
+    private static let retrySeconds = 5
+
     private let lock = ConditionLock()
     // Guarded by `lock`.
     private var waiting: [KeyRange] = []
@@ -17,7 +20,9 @@ final class ReclaimThread: @unchecked Sendable {
             thread?.join()
             isRunning = true
             thread = NamedThread("engine-reclaim") { [self] in
-                while let range = next() { database.compact(range) }
+                while let range = next() {
+                    if !database.compact(range) { postpone(range) }
+                }
             }
         }
     }
@@ -26,12 +31,22 @@ final class ReclaimThread: @unchecked Sendable {
     func stop(_ database: RocksDatabase) {
         let running = lock.withLock {
             defer { (waiting, thread) = ([], nil) }
+            lock.wakeAll()
             return thread
         }
         guard let running else { return }
         rocksdb_disable_manual_compaction(database.pointer)
         running.join()
         rocksdb_enable_manual_compaction(database.pointer)
+    }
+
+    private func postpone(_ range: KeyRange) {
+        lock.withLock {
+            // `stop` has taken the thread.
+            if thread == nil { return }
+            if !waiting.contains(range) { waiting.append(range) }
+            _ = lock.wait(seconds: Self.retrySeconds)
+        }
     }
 
     private func next() -> KeyRange? {

@@ -16,26 +16,34 @@ final class RocksDatabase: @unchecked Sendable {
     private let compactions: Pacer
     /// Must outlive the open database.
     private let compactionFilter: RocksHandle
+    private let gate: CompactionGate
     let directory: String
 
     /// The directory for building sorted files. It is on the database's file system so that ingestion can hard-link
     /// them.
     var sortedFiles: String { "\(directory)/sorted-files" }
 
-    init(_ settings: RocksOptions, compactions: Pacer) throws(EngineError) {
+    init(
+        _ settings: RocksOptions,
+        compactions: Pacer,
+        onRefusal: @escaping CompactionGate.Observer = { _ in }
+    ) throws(EngineError) {
         try settings.validate()
         options = settings.makeHandle(.partitioned)
         wholeFileOptions = settings.makeHandle(.whole)
         self.compactions = compactions
         compactionFilter = compactions.makeCompactionFilter()
         rocksdb_options_set_compaction_filter(options.pointer, compactionFilter.pointer)
+        gate = CompactionGate(settings, onRefusal: onRefusal)
         directory = settings.directory
         reads = RocksHandle(rocksdb_readoptions_create(), destroy: rocksdb_readoptions_destroy)
         writes = RocksHandle(rocksdb_writeoptions_create(), destroy: rocksdb_writeoptions_destroy)
         rocksdb_writeoptions_disable_WAL(writes.pointer, 1)
 
         try Directory.create(settings.directory)
+        gate.update(options, refusals: nil)
         pointer = try Self.open(options, settings.directory)
+        limitCompactions()
         // The directory is locked only now. Any files here were left by a previous process.
         try Directory.create(sortedFiles)
         try Directory.removeFiles(in: sortedFiles)
@@ -115,9 +123,17 @@ final class RocksDatabase: @unchecked Sendable {
         }
     }
 
+    /// How often a compaction has been refused for lack of space. RocksDB counts those among its background errors, and
+    /// reports the others to the next flush.
+    var refusedCompactions: Int { number("rocksdb.background-errors") ?? 0 }
+
+    /// Must precede whatever may start a compaction.
+    private func limitCompactions() { gate.update(options, refusals: refusedCompactions) }
+
     /// Returns the backlog, and suspends the pacing of compactions while it is urgent. It takes RocksDB's main lock,
     /// which is held during some syncs.
     func checkCompactions() -> CompactionBacklog {
+        limitCompactions()
         let backlog = CompactionBacklog(
             levelZeroFiles: number("rocksdb.num-files-at-level0") ?? RocksOptions.urgentFiles,
             bytes: number("rocksdb.estimate-pending-compaction-bytes") ?? 0
@@ -135,6 +151,7 @@ final class RocksDatabase: @unchecked Sendable {
     /// Moves a finished SST file into the database. On return the file is synced and recorded in RocksDB's synced
     /// manifest.
     func ingest(path: String) throws(EngineError) {
+        limitCompactions()
         let ingestion = RocksHandle(
             rocksdb_ingestexternalfileoptions_create(),
             destroy: rocksdb_ingestexternalfileoptions_destroy
@@ -162,17 +179,13 @@ final class RocksDatabase: @unchecked Sendable {
 
     /// Merges a range's files down to the last level, which drops deleted and replaced rows. Blocks until that is done
     /// or has failed; a failure that matters is reported by the next flush.
-    func compact(_ range: KeyRange) {
-        let settings = RocksHandle(rocksdb_compactoptions_create(), destroy: rocksdb_compactoptions_destroy)
-        // Automatic compactions must go on, or writes would stall.
-        rocksdb_compactoptions_set_exclusive_manual_compaction(settings.pointer, 0)
-        // Because there is a compaction filter, the default would rewrite the whole last level once more.
-        let skip: UInt8 = 0
-        rocksdb_compactoptions_set_bottommost_level_compaction(settings.pointer, skip)
-        range.lower.withCharacters { lower, lowerCount in
-            range.upper.withCharacters { upper, upperCount in
-                rocksdb_compact_range_opt(pointer, settings.pointer, lower, lowerCount, upper, upperCount)
-            }
+    ///
+    /// - Returns: False if the disk lacks the space.
+    @discardableResult
+    func compact(_ range: KeyRange) -> Bool {
+        limitCompactions()
+        return range.lower.withCharacters { lower, lowerCount in
+            range.upper.withCharacters { gala_compact_range(pointer, lower, lowerCount, $0, $1) }
         }
     }
 

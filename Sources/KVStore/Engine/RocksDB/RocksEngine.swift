@@ -25,6 +25,15 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
         try self.init(options) { _ in }
     }
 
+    /// - Parameter onRefusal: Called at most every ten minutes while compactions wait for disk space, with the bytes
+    ///   that they may use.
+    package static func open(
+        _ options: RocksOptions,
+        onRefusal: @escaping @Sendable (Int) -> Void
+    ) throws(EngineError) -> RocksEngine {
+        try RocksEngine(options, onRefusal: onRefusal) { _ in }
+    }
+
     /// - Parameters:
     ///   - flushes: Paces the flush thread.
     ///   - compactions: Paces RocksDB's compactions.
@@ -33,9 +42,10 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
         _ options: RocksOptions,
         flushes: Pacer = Pacer(),
         compactions: Pacer = Pacer(),
+        onRefusal: @escaping CompactionGate.Observer = { _ in },
         watcher: @escaping FlushThread.Watcher
     ) throws(EngineError) {
-        let opened = try RocksDatabase(options, compactions: compactions)
+        let opened = try RocksDatabase(options, compactions: compactions, onRefusal: onRefusal)
         let tables = MemtableList(tableBytes: options.writeBufferBytes, firstPercent: options.firstBufferPercent)
         memtables = tables
         flushThread = FlushThread(tables, maxWaiting: options.writeBufferCount - 1, pacer: flushes, watcher: watcher)
