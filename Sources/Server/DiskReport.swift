@@ -8,13 +8,16 @@ struct DiskReport: Sendable {
     let level: DiskLevel
     /// Nil until it has been measured.
     let freeBytes: Int?
+    /// The space to add before the node accepts new data again. Nil if it accepts it, or does not say.
+    let missingBytes: Int?
 
     var check: SetupCheck {
         let space = freeBytes.map { " with \($0 >> 20) MiB free" } ?? ""
         let finding = "node \(node) is at the level \(level)\(space)"
         guard level > .ample else { return SetupCheck("disk-space", .ok, finding) }
         let effect = level.refusedWrites.map { ", at which a majority would refuse \($0)" } ?? ""
-        let remedy = "free space or enlarge its disk; see \"Full disks\" in the manual"
+        let amount = missingBytes.map { " by \(($0 >> 20) + 1) MiB" } ?? ""
+        let remedy = "free space or enlarge its disk\(amount); see \"Full disks\" in the manual"
         return SetupCheck("disk-space", level < .reserve ? .warning : .failed, "\(finding)\(effect): \(remedy)")
             .about(node: node)
     }
@@ -48,7 +51,12 @@ extension DiskReport {
     /// Returns nil if the node has not reported recently.
     init?(of node: NodeID, _ loop: StoreLoop) {
         guard let level = loop.diskLevel(of: node) else { return nil }
-        self.init(node: node.rawValue, level: level, freeBytes: loop.freeBytes(of: node))
+        self.init(
+            node: node.rawValue,
+            level: level,
+            freeBytes: loop.freeBytes(of: node),
+            missingBytes: loop.missingBytes(of: node)
+        )
     }
 
     /// Returns this node's report, and those of the peers that need attention, which `doctor` may not be asking.

@@ -29,7 +29,7 @@ struct Doctor: AsyncParsableCommand {
         var mark: String { isWarning ? "warn" : isGood ? "ok" : "!!" }
     }
 
-    private struct SetupChecks: Decodable {
+    struct SetupChecks: Decodable {
         struct Check: Decodable {
             let name: String
             let status: String

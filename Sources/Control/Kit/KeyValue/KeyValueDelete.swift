@@ -1,4 +1,5 @@
 import ArgumentParser
+import FoundationEssentials
 import GalaClient
 import NIOHTTP1
 
@@ -42,6 +43,23 @@ struct KeyValueDelete: AsyncParsableCommand {
     }
 
     func run() async throws {
+        do {
+            try await delete()
+        } catch Failure.failed(let text) where text.contains("disk-full") {
+            throw Failure.failed(text + "\n" + (await diskAdvice()))
+        }
+    }
+
+    /// Returns doctor's findings about full disks, which say how much space to add. Only operators may read them.
+    private func diskAdvice() async -> String {
+        let response = try? await connection.withCluster { try await $0.request(.GET, "/v1/cluster/diagnostics") }
+        let report = response.flatMap { try? JSONDecoder().decode(Doctor.SetupChecks.self, from: Data($0.body)) }
+        let findings = report?.checks.filter { $0.name == "disk-space" && $0.status != "ok" }.map(\.detail) ?? []
+        return findings.isEmpty
+            ? "`galactl doctor` says how much space the disks lack." : findings.joined(separator: "\n")
+    }
+
+    private func delete() async throws {
         guard let key else {
             let count = try await namespace.withClient(connection) { try await deleteRange($0) }
             guard connection.output == .table else { return try JSONOutput.write(["deleted": count]) }
@@ -87,6 +105,7 @@ struct KeyValueDelete: AsyncParsableCommand {
     private func deleteInBatches(_ range: KeyRange, _ client: KeyValueClient) async throws -> Int {
         var (rest, count, maxKeys) = (range, 0, Self.batchKeys)
         var lastDeletion = ContinuousClock.now
+        var hasWaited = false
         let progress = BackupProgress("Deleted")
         while true {
             let entries = try await client.list(rest, limit: maxKeys + 1, keysOnly: true).entries
@@ -104,8 +123,13 @@ struct KeyValueDelete: AsyncParsableCommand {
             } catch let error as ClientError where error.isDiskFull {
                 guard ContinuousClock.now - lastDeletion < Self.collectionTimeout else {
                     throw Failure.failed(
-                        "The disks are too full for deletes, after \(count) keys. Enlarge them, and repeat the command."
+                        "disk-full: deletes are refused, after \(count) keys. Enlarge the disks, and repeat the command."
                     )
+                }
+                if maxKeys == 1, !hasWaited {
+                    hasWaited = true
+                    printError("Waiting for earlier deletions to free their space, or for larger disks.")
+                    printError(await diskAdvice())
                 }
                 // Disks that admit any deletion admit that of one key.
                 maxKeys = 1
