@@ -31,16 +31,16 @@ extension WriteAheadLog {
         }
     }
 
-    /// Creates a segment's files at the configured size, or at the minimum size if the disk is nearly full.
+    /// Creates a segment's files at the configured size, or smaller if the disk is nearly full.
     private func makeFiles(_ number: UInt64, _ roster: [Attestation], _ sectors: Int) throws(LogError) -> Head {
         var attestations: [UInt8] = []
         Attestation.encode(roster, into: &attestations)
         let batch = BatchHeader.batch(.roster, sequence: nextSequence, attestations: attestations, records: [])
         let needed = 1 + SectorFormat.sectors(for: batch.count) + sectors
-        let usual = max(options.segmentBytes / SectorFormat.bytes, needed)
-        // Preallocating more than is free would briefly fill the disk for all its users before failing.
-        let freeSectors = try onDisk { () throws(DiskError) in try directory.freeBytes() } / SectorFormat.bytes
-        for capacity in freeSectors > usual ? [usual, needed] : [needed] {
+        // At the floor of the `DiskBudget`, a sixteenth of the free space fits into its margin.
+        let freeBytes = try onDisk { () throws(DiskError) in try directory.freeBytes() }
+        let usual = min(options.segmentBytes, freeBytes / 16) / SectorFormat.bytes
+        for capacity in usual > needed ? [usual, needed] : [needed] {
             do throws(DiskError) {
                 return try makeFilesOnDisk(number, batch, attestations, capacity)
             } catch {

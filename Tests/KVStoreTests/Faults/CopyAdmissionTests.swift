@@ -115,7 +115,8 @@ import Testing
     }
 
     @Test func aRestartedClusterMeasuresItsDisksFirst() throws {
-        let deletes = try fill(30)
+        // They exceed the allowance even after the restart has freed the rest of the log's segment.
+        let deletes = try fill(50)
         leave(kibibytes: 1_000)
         let options = nodes.loops[0].options
         nodes.cluster.end()

@@ -140,6 +140,22 @@ import Testing
         try harness.start()
     }
 
+    @Test func aNewSegmentTakesOnlyAPartOfTheFreeSpace() throws {
+        let harness = LogHarness(seed: 1)
+        var random = SeededGenerator(seed: 1)
+        try harness.start()
+        try harness.append(.create(PartitionID(1)))
+        let (usedBytes, freeBytes) = (harness.disk.usedBytes, 2 * harness.options.segmentBytes)
+        harness.disk.capacityBytes = usedBytes + freeBytes
+        var index = UInt64(0)
+        while harness.log?.segmentCount == 1 {
+            index += 1
+            try harness.append(.entries(PartitionID(1), [command(index, &random)]))
+            try harness.sync()
+        }
+        expectComparison(harness.disk.usedBytes - usedBytes, <, freeBytes / 4)
+    }
+
     @Test func aManifestThatRanOutOfSpaceIsNotSettled() throws {
         let harness = LogHarness(seed: 3)
         try harness.start()
