@@ -25,7 +25,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 .DEFAULT_GOAL := help
 .PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
 	demo demo-failover package test test-programs tools typecheck-tools kills \
-	server-tests router-tests computing-tests smoke etcd-answers allocations releases \
+	server-tests router-tests computing-tests smoke etcd-answers allocations disk-space releases \
 	released-data released-library deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example example-client papers
 
@@ -114,8 +114,8 @@ package: programs ## build the Debian package, .build/package/gala.deb
 test: MORE_PACKAGES = $(TEST_PACKAGES)
 test: packages ## lint, build, and run everything that CI runs
 	@MAKE='$(MAKE)' Tests/phases.sh programs:lint,mutations-apply,local-cluster \
-		test-programs:released-data,deployment,smoke,etcd-answers,allocations server-tests router-tests \
-		computing-tests:released-library,typecheck-tools,kills
+		test-programs:released-data,deployment,smoke,etcd-answers,allocations,disk-space \
+		server-tests router-tests computing-tests:released-library,typecheck-tools,kills
 
 test-programs: # build the tests and the tools, on top of the programs
 	$(SWIFT_RELEASE) build --build-tests
@@ -156,6 +156,9 @@ etcd-answers: python # compare the etcd gateway's answers with those of etcd, an
 
 allocations: python # compare the allocations of common requests with their budgets; OPTIONS=--rewrite updates those
 	$(TRIAL) allocations $(OPTIONS)
+
+disk-space: python # delete on full disks; skipped without root
+	$(TRIAL) disk-space --short $(OPTIONS)
 
 # `make test` omits the two oldest releases and the older backups. `make releases` checks them too.
 RELEASE_OPTIONS = --short
