@@ -50,7 +50,7 @@ extension Transactions {
     ) {
         var sizes: [Int] = []
         var failure: EngineError?
-        loop.readPool.submit(for: tenant) { [engine = machine.engine, layout = machine.keys] in
+        loop.readPool.submit(for: tenant, extent: .rows) { [engine = machine.engine, layout = machine.keys] in
             do throws(EngineError) {
                 for key in keys { sizes.append(try engine.withValue(of: layout.current(key)) { $0.count } ?? 0) }
             } catch {

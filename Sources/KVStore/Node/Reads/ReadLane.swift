@@ -37,8 +37,4 @@ struct ReadLane: Hashable {
 
     /// The number of waiting jobs at which requests are refused. A long read holds its first part in memory.
     var maxWaiting: Int { kind == .long ? 256 : 8_192 }
-
-    /// How many times longer than a lookup a job may take before the disk is suspected. Long reads and maintenance
-    /// read many blocks in one job.
-    var jobScale: Int { kind == .long || tenant == .maintenance ? 20 : 1 }
 }

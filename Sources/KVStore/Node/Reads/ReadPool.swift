@@ -17,7 +17,19 @@ package protocol ConcurrentReadExecutor: LoopExecutor {
 ///
 /// A lane gets at most half of the threads, and a quarter is reserved for the site.
 package final class ReadPool {
+    /// How much a job reads, and therefore how long it may take on a healthy disk.
+    enum Extent {
+        /// A few single rows.
+        case rows
+        /// Any number of blocks, one after the other.
+        case range
+
+        /// How many times longer than a lookup the job may take before the disk is suspected.
+        fileprivate var timeScale: Int { self == .rows ? 1 : 20 }
+    }
+
     struct Job {
+        var extent = Extent.range
         /// Runs on a reader thread.
         let work: () -> Void
         let completion: () -> Void
@@ -26,12 +38,14 @@ package final class ReadPool {
     private final class Queue {
         let lane: ReadLane
         var waiting: Deque<() -> Job?> = []
-        /// The ticks at which the running jobs began, in ascending order.
-        var startTicks: [Int] = []
+        var running = 0
 
         init(_ lane: ReadLane) { self.lane = lane }
+    }
 
-        var running: Int { startTicks.count }
+    private struct Start: Equatable {
+        let tick: Int
+        let extent: Extent
     }
 
     private let executor: any LoopExecutor
@@ -43,6 +57,8 @@ package final class ReadPool {
     private var isDispatching = false
     private var isClosed = false
     private var now = 0
+    /// One for each running job.
+    private var starts: [Start] = []
 
     /// The number of concurrent long reads, besides the site's.
     private static let maxLongReads = 2
@@ -57,15 +73,12 @@ package final class ReadPool {
 
     package var waitingCount: Int { queues.reduce(0) { $0 + $1.waiting.count } }
 
-    var runningCount: Int { running { _ in true } }
+    var runningCount: Int { starts.count }
 
     func tick() { now += 1 }
 
-    /// For how long the slowest of the running jobs has run, in ticks, divided by its lane's ``ReadLane/jobScale``.
-    var longestReadTicks: Int {
-        queues.reduce(0) { longest, queue in max(longest, (now - (queue.startTicks.first ?? now)) / queue.lane.jobScale)
-        }
-    }
+    /// For how many ticks the slowest of the running jobs has run, scaled by its extent.
+    var longestReadTicks: Int { starts.lazy.map { [now] in (now - $0.tick) / $0.extent.timeScale }.max() ?? 0 }
 
     /// The number of short reads that one lane runs at once.
     var share: Int { max(1, threads / 2) }
@@ -74,18 +87,24 @@ package final class ReadPool {
     func hasCapacity(in lane: ReadLane) -> Bool { (queue(of: lane)?.waiting.count ?? 0) < lane.maxWaiting }
 
     /// Runs a short read. Captured state is handed over, as for ``LoopExecutor/perform(on:_:completion:)``.
-    func submit(for tenant: ReadTenant, _ work: @escaping () -> Void, completion: @escaping () -> Void) {
-        submit(to: ReadLane(tenant, .short)) { Job(work: work, completion: completion) }
+    func submit(
+        for tenant: ReadTenant,
+        extent: Extent = .range,
+        _ work: @escaping () -> Void,
+        completion: @escaping () -> Void
+    ) {
+        submit(to: ReadLane(tenant, .short)) { Job(extent: extent, work: work, completion: completion) }
     }
 
     /// Runs a short read of a replica.
     func read<Value>(
         for tenant: ReadTenant,
+        extent: Extent = .range,
         _ work: @escaping () throws(StateMachineError) -> Value,
         completion: @escaping (Result<Value, StateMachineError>) -> Void
     ) {
         var result = Result<Value, StateMachineError>.failure(.engine(.closed))
-        submit(for: tenant, { result = Result(catching: work) }, completion: { completion(result) })
+        submit(for: tenant, extent: extent, { result = Result(catching: work) }, completion: { completion(result) })
     }
 
     /// Calls `begin` on the loop when it is its turn, possibly at once, and runs the job that it returns.
@@ -101,6 +120,7 @@ package final class ReadPool {
     func warm<Item>(
         _ items: [Item],
         in lane: ReadLane,
+        extent: Extent = .range,
         read: @escaping (Item) throws -> Void,
         completion: @escaping () -> Void
     ) {
@@ -108,7 +128,7 @@ package final class ReadPool {
         let starts = Array(stride(from: 0, to: max(1, items.count), by: size))
         var missing = starts.count
         for start in starts {
-            let job = Job {
+            let job = Job(extent: extent) {
                 // The read that needs the row reports any error.
                 for item in items[start...].prefix(size) { try? read(item) }
             } completion: {
@@ -168,11 +188,13 @@ package final class ReadPool {
     }
 
     private func run(_ job: Job, of queue: Queue) {
-        let start = now
-        queue.startTicks.append(start)
+        let start = Start(tick: now, extent: job.extent)
+        starts.append(start)
+        queue.running += 1
         let completion = { [weak self, finish = job.completion] in
             guard let self, !isClosed else { return }
-            if let index = queue.startTicks.firstIndex(of: start) { queue.startTicks.remove(at: index) }
+            if let index = starts.firstIndex(of: start) { starts.remove(at: index) }
+            queue.running -= 1
             finish()
             dispatch()
             onCompletion()

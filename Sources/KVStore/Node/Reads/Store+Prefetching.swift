@@ -135,6 +135,7 @@ extension Store {
         readPool?.warm(
             rows,
             in: lane,
+            extent: .rows,
             read: { [engine] in _ = try engine.value(of: $0, upTo: 0) },
             completion: completion
         )

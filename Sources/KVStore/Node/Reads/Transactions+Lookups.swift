@@ -59,7 +59,7 @@ extension Transactions {
         lookups.runningCount = missed.count
         let (reader, timestamp, valueBytes) = (lookups.read.machine.reader, lookups.timestamp, lookups.valueBytes)
         for index in missed {
-            loop.readPool.read(for: tenant) { [key = lookups.keys[index]] () throws(StateMachineError) in
+            loop.readPool.read(for: tenant, extent: .rows) { [key = lookups.keys[index]] () throws(StateMachineError) in
                 try reader.entry(of: key, at: timestamp ?? .max, valueBytes: valueBytes)
             } completion: { [weak self] result in
                 switch result {
