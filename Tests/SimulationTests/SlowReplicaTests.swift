@@ -44,7 +44,7 @@ import Testing
         cluster.lead(partition, at: 1)
         try putKeys(2)
         for other in cluster.world.systemPartitions where other != partition { cluster.lead(other, at: othersLeader) }
-        let end = try #require(status(at: 1)?.committed)
+        let end = try require(status(at: 1)?.committed)
         for node in nodes {
             cluster.kill(node)
             cluster.start(node)
@@ -83,6 +83,8 @@ import Testing
         case shutdown
         /// Node 1 has no reason to doubt node 2, as if that had fallen behind without a restart.
         case shutdownWithoutWarning
+        /// Node 1 has reason to doubt both of the others.
+        case shutdownWithoutChoice
         case operatorsTransfer
         case crash
         /// Only the slow replica has the dead leader's last entry, so only it can win the election.
@@ -91,7 +93,8 @@ import Testing
 
     /// Node 1 leads, node 2 is slow, and node 3 is healthy. Both ties and early campaigns favor node 2.
     @Test(arguments: Occasion.allCases) func aReplicaThatIsBehindDoesNotLead(occasion: Occasion) throws {
-        try restartBehind([2], othersLeader: occasion == .shutdownWithoutWarning ? 3 : 1)
+        let triesSlowNode = occasion == .shutdownWithoutWarning || occasion == .shutdownWithoutChoice
+        try restartBehind([2], othersLeader: triesSlowNode ? 3 : 1)
         let first = try cluster.loop(1)
         // Node 2 has responded, but has not lagged for long enough to report it.
         cluster.run { first.state(of: NodeID(2))?.isStalled == false }
@@ -104,6 +107,10 @@ import Testing
             first.end { [cluster] in cluster.kill(1) }
         case .shutdownWithoutWarning:
             first.store.returnTicks = [:]
+            first.end { [cluster] in cluster.kill(1) }
+            expectEqual(status(at: 1)?.transferTarget?.node, NodeID(2))
+        case .shutdownWithoutChoice:
+            first.store.returnTicks[NodeID(3)] = first.store.now
             first.end { [cluster] in cluster.kill(1) }
             expectEqual(status(at: 1)?.transferTarget?.node, NodeID(2))
         case .operatorsTransfer:
@@ -137,7 +144,7 @@ import Testing
             let outcome = try cluster.result(at: 1) {
                 $0.orderTransfer(of: partition, to: NodeID(2), patienceTicks: 300, reply: $1)
             }
-            try #require(outcome == .refused("node 2 is catching up, or waiting for its disk"))
+            try require(outcome == .refused("node 2 is catching up, or waiting for its disk"))
             cluster.run(seconds: 0.2)
         }
         cluster.run(seconds: 1)
@@ -149,7 +156,7 @@ import Testing
         cluster.run(seconds: 0.2)
         cluster.kill(1)
         cluster.run(seconds: 2)
-        let elected = try #require(leader)
+        let elected = try require(leader)
         let term = status(at: elected)?.term
         expect(isBehind(2) && isBehind(3))
         cluster.run(seconds: 2)
@@ -175,12 +182,47 @@ import Testing
         }
     }
 
-    @Test func aLeaderWhoseReadsHangMakesWay() throws {
+    @Test func aLeaderWhoseReplicaIsMovedPassesOverAStalledNode() throws {
+        let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }
+        cluster.join(4)
+        cluster.settle()
+        let voters = try require(cluster.world.leader(of: partition)).1.configuration.voters.map(\.node).sorted()
+        let spare = try require(cluster.world.machines.map(\.id).first { !voters.contains($0) })
+        let source = voters[2]
+        cluster.lead(partition, at: source.rawValue)
+        // The stalled node has the longest log, because the others sync more slowly.
+        for id in [voters[1], spare] { cluster.world.machine(id).usualDiskMicroseconds = 10_000...10_000 }
+        cluster.world.machine(voters[0]).engine?.writeBacklog = WriteBacklog(buffers: .reserved)
+        try cluster.put(2, at: [ScriptedCluster.operatorKey], through: source.rawValue)
+        cluster.run(seconds: 1)
+        cluster.order(.move(partition, from: source, to: spare), at: source.rawValue)
+        cluster.run { cluster.world.leader(of: partition)?.0.node != source }
+        cluster.run(seconds: 0.1)
+        expect(cluster.world.leader(of: partition) != nil)
+    }
+
+    /// Makes node 1 lead, with no cached rows, on a disk on which each job of the read pool takes so long.
+    private func slowDownLeader(readSeconds: Int) throws {
         cluster.lead(partition, at: 1)
         cluster.run(seconds: 1)
         cluster[1].engine?.cache?.evict(PartitionKeys(partition).afterState)
         try cluster.loop(1).store.versions.removeAll()
-        cluster[1].coldRows?.readMicroseconds = 600_000_000...600_000_000
+        cluster[1].coldRows?.readMicroseconds = readSeconds * 1_000_000...readSeconds * 1_000_000
+    }
+
+    @Test func aScanOfManyBlocksIsNoStall() throws {
+        let time = try cluster.timestamp()
+        try slowDownLeader(readSeconds: 4)
+        let loop = try cluster.loop(1)
+        loop.scan(KeyRange(keys[0], keys[100]), at: time, limit: ScanLimit(entries: 100), patience: .seconds(5)) { _ in
+        }
+        cluster.run(seconds: 3.5)
+        expectComparison(loop.readPool.runningCount, >, 0)
+        expect(!loop.isStalled)
+    }
+
+    @Test func aLeaderWhoseReadsHangMakesWay() throws {
+        try slowDownLeader(readSeconds: 600)
         let start = cluster.world.scheduler.now
         expect(try cluster.get(keys[0], through: 3) != nil)
         expectComparison(cluster.world.scheduler.now - start, <, .seconds(4))

@@ -96,6 +96,8 @@ extension StoreLoop {
             guard let change = group.nextChange(status, silent: store.silentNodes) else { continue }
             // An earlier leader may have followed a newer record, whose changes this one must not undo.
             if membership.confirmedTerms[group.partition] == status.term {
+                let stalled = status.followers.map(\.id).filter { seemsStalled($0.node, in: group.partition) }
+                store.replicas[group.partition]?.core.stalledMembers = stalled
                 try? changeMembership(of: group.partition, change)
             } else {
                 unconfirmed.append((group.partition, status.term))

@@ -117,7 +117,9 @@ extension RaftCore {
     /// election timeout (4.2.2).
     private mutating func stepDownRemoved() {
         for peer in peers.indices { sendFinalCommit(toPeer: peer) }
-        let successor = peers.filter { configuration.isVoter($0.id) }.max { $0.match < $1.match }
+        let voters = peers.filter { configuration.isVoter($0.id) }
+        let healthy = voters.filter { !stalledMembers.contains($0.id) }
+        let successor = (healthy.isEmpty ? voters : healthy).max { $0.match < $1.match }
         if let successor { send(CampaignNow(), to: successor.id) }
         stepDown(.removed)
     }

@@ -106,6 +106,8 @@ public struct RaftCore: Sendable {
     var peers: [Progress] = []
     var reads = ReadQueue()
     var transfer: LeadershipTransfer?
+    /// The members that the runtime believes cannot serve. A leader that is removed chooses them last as its successor.
+    package var stalledMembers: [NodeID] = []
     /// No configuration change is proposed until this index is applied. This allows one change at a time, and none
     /// before the leader knows its predecessors' commits.
     var configurationBarrier = LogIndex.zero

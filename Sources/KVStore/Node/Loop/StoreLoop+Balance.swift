@@ -127,8 +127,14 @@ extension StoreLoop {
         guard options.placement != nil else { return able.max { $0.match < $1.match }?.id.node }
         // Avoid nodes that would transfer the leadership again, unless this node is shutting down and has no other
         // choice.
-        let willing = able.filter { mayTakeOver($0.id.node) && !seemsStalled($0.id.node, in: partition) }
-        return (willing.isEmpty && isEnding ? able : willing).min { a, b in
+        var candidates = able.filter { mayTakeOver($0.id.node) && !seemsStalled($0.id.node, in: partition) }
+        if candidates.isEmpty, isEnding {
+            // Try them in turns, because only a transfer shows which one can take over.
+            let tried = store.replicas[partition]?.transferTicks ?? [:]
+            let oldest = able.map { tried[$0.id.node] ?? .min }.min()
+            candidates = able.filter { tried[$0.id.node] ?? .min == oldest }
+        }
+        return candidates.min { a, b in
             (room(of: b.id.node), leaderships[a.id.node] ?? 0, b.match, a.id)
                 < (room(of: a.id.node), leaderships[b.id.node] ?? 0, a.match, b.id)
         }?.id.node
