@@ -39,6 +39,12 @@ def is_behind(node):
     return int(found["appliedIndex"]) < int(found["committedIndex"])
 
 
+def is_balanced(cluster):
+    leaders = [each.get("leader") for each in cluster.operator.must("GET", "/v1/cluster")["partitions"]]
+    counts = [leaders.count(str(node.id)) for node in cluster]
+    return None not in leaders and max(counts) - min(counts) <= 1
+
+
 def transfer(cluster, target, **options):
     return cluster.run(f"galactl leader transfer {partition(cluster[1])['id']} --to {target}", **options)
 
@@ -77,20 +83,23 @@ def no_long_pause(app, step):
 
 
 @pytest.fixture
-def app(own_host):
-    """A namespace whose values are in node 2's tables, and not in its memory."""
+def cluster(own_host):
     cluster = Cluster(own_host).configure()
     preload_faulty_disk(cluster)
-    app = Application.create(cluster.bootstrap(), "slow")
+    return cluster.bootstrap()
+
+
+def stop_with_tables(node):
+    """Stops a node once it has all values. After its next start, they are in its tables and not in its memory."""
+    committed = max(int(partition(other)["committedIndex"]) for other in node.cluster)
+    wait_for(lambda: int(partition(node)["appliedIndex"]) >= committed, f"node {node.id} to apply the values")
+    node.stop()
+
+
+def test_a_node_leads_only_after_it_has_applied_what_it_missed(cluster):
+    app = Application.create(cluster, "slow")
     write_all(app, VALUE_BYTES)
-    app.must("PUT", "/kv/cached", b"value")
-    wait_for(lambda: not is_behind(cluster[2]), "node 2 to apply the values")
-    cluster[2].stop()
-    return app
-
-
-def test_a_node_leads_only_after_it_has_applied_what_it_missed(app):
-    cluster = app.cluster
+    stop_with_tables(cluster[2])
     write_all(app, 16)
     cluster.run("galactl node drain 3")
     with fault(cluster[2], "slow-read"):
@@ -110,33 +119,29 @@ def test_a_node_leads_only_after_it_has_applied_what_it_missed(app):
     assert len(app.ask("GET", f"/kv/{KEYS[-1]}").expect().content) == 16
 
 
-def test_a_leader_whose_reads_hang_makes_way(app):
-    cluster = app.cluster
-    cluster[2].start()
-    # Only node 2 may lead, so that the balancer leaves the partition there.
-    for id in (1, 3):
-        wait_for(lambda id=id: cluster.run(f"galactl node drain {id}", code=None).code == 0, f"node {id} to drain")
-    app.ask("GET", "/kv/cached").expect()
-    with fault(cluster[2], "stall-read"):
+def test_a_leader_whose_reads_hang_makes_way(cluster):
+    # A write that waited for a read would show the stall by itself, and a namespace's usage is written periodically.
+    for key in KEYS[:20]:
+        cluster.operator.must("PUT", f"/v1/kv/{key}", random.randbytes(VALUE_BYTES))
+    for node in cluster:
+        stop_with_tables(node)
+        node.start()
+    # The balancer must not be the one that moves the partition.
+    wait_for(lambda: is_balanced(cluster), "the leaderships to be balanced")
+    time.sleep(STALL_SECONDS)
+    leader = cluster[int(partition(cluster[1])["leader"])]
+    with fault(leader, "stall-read"):
         start = time.monotonic()
-        with concurrent.futures.ThreadPoolExecutor() as executor:
-            # The first block of each table is cached at the start, and this key is in none of them.
-            response = executor.submit(app.ask, "GET", f"/kv/{KEYS[1234]}", nodes=[1])
-            time.sleep(STALL_SECONDS / 2)
-            cluster.run("galactl node undrain 1")
+        response = cluster.operator.ask("GET", f"/v1/kv/{KEYS[10]}", nodes=[leader.id % 3 + 1])
         seconds = time.monotonic() - start
-        assert len(response.result().expect().content) == VALUE_BYTES
-        check(STALL_SECONDS <= seconds <= STALL_SECONDS + MAX_PAUSE_SECONDS, f"an uncached key takes {seconds:.2f} s")
+    assert len(response.expect().content) == VALUE_BYTES
+    check(STALL_SECONDS <= seconds <= STALL_SECONDS + MAX_PAUSE_SECONDS, f"an uncached key takes {seconds:.2f} s")
 
 
-def test_doctor_names_a_slow_disk(own_host):
-    cluster = Cluster(own_host).configure()
-    preload_faulty_disk(cluster)
-    app = Application.create(cluster.bootstrap(), "slow")
-
+def test_doctor_names_a_slow_disk(cluster):
     def findings():
         for _ in range(5):
-            app.must("PUT", "/kv/key", b"value")
+            cluster.operator.must("PUT", "/v1/kv/key", b"value")
             time.sleep(1)
         return [line for line in cluster.run("galactl doctor", code=None).output.splitlines() if "disk is slow" in line]
 
