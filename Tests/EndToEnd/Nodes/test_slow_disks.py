@@ -147,4 +147,4 @@ def test_doctor_names_a_slow_disk(cluster):
 
     with fault(cluster[2], "slow-sync"):
         (finding,) = eventually(findings, "doctor finds a slow disk")
-    check("node 2" in finding, finding)
+    check(cluster[2].url in finding, finding)
