@@ -261,13 +261,7 @@ struct LogRecoverer {
     /// batch but considers it clean and would never write it.
     private func makeDurable(_ batch: ScannedBatch, _ file: any DiskFile, _ format: SectorFormat) throws(LogError) {
         let count = BatchHeader.bytes + batch.header.attestationBytes + batch.header.recordBytes
-        var image: [UInt8] = []
-        format.frame(
-            Array(batch.bytes.prefix(count)),
-            sequence: batch.header.sequence,
-            start: batch.start,
-            into: &image
-        )
+        let image = format.frame(Array(batch.bytes.prefix(count)), sequence: batch.header.sequence, start: batch.start)
         try onDisk { () throws(DiskError) in
             try file.write(image, at: batch.start * SectorFormat.bytes)
             try file.synchronize()

@@ -24,16 +24,15 @@ struct SectorFormat {
     /// Returns the number of sectors needed for `count` bytes of a batch.
     static func sectors(for count: Int) -> Int { (count + payloadBytes - 1) / payloadBytes }
 
-    /// Appends `payload` to `image` as framed sectors, the first of which will be written at sector `start`.
-    func frame(_ payload: [UInt8], sequence: UInt64, start: Int, into image: inout [UInt8]) {
+    /// Returns `payload` as framed sectors, the first of which will be written at sector `start`.
+    func frame(_ payload: [UInt8], sequence: UInt64, start: Int) -> [UInt8] {
         let count = Self.sectors(for: payload.count)
-        let base = image.count
-        image.append(contentsOf: repeatElement(0, count: count * Self.bytes))
+        var image = [UInt8](repeating: 0, count: count * Self.bytes)
         payload.withUnsafeBytes { source in
             image.withUnsafeMutableBytes { target in
                 for index in 0..<count {
                     let sector = UnsafeMutableRawBufferPointer(
-                        rebasing: target[base + index * Self.bytes..<base + (index + 1) * Self.bytes]
+                        rebasing: target[index * Self.bytes..<(index + 1) * Self.bytes]
                     )
                     let from = index * Self.payloadBytes
                     let part = source[from..<min(from + Self.payloadBytes, source.count)]
@@ -52,6 +51,7 @@ struct SectorFormat {
                 }
             }
         }
+        return image
     }
 
     /// Validates the 512 bytes read from sector `number`.

@@ -92,9 +92,7 @@ struct Head {
 
     /// Writes a batch, zero-filling ahead of it when needed.
     mutating func write(_ payload: [UInt8], sequence: UInt64, zeroAheadBytes: Int) throws(DiskError) {
-        var image: [UInt8] = []
-        image.reserveCapacity(SectorFormat.sectors(for: payload.count) * SectorFormat.bytes)
-        format.frame(payload, sequence: sequence, start: nextSector, into: &image)
+        let image = format.frame(payload, sequence: sequence, start: nextSector)
         let end = nextSector + image.count / SectorFormat.bytes
         if image.count >= Self.largeBatchBytes { largeBatchEnd = end }
         if end > filledSectors {
