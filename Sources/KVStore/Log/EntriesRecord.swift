@@ -93,6 +93,7 @@ struct EntriesRecord {
 
     /// Returns the compressed body, or nil if compression saves too little. `count` is the uncompressed size.
     private static func compressed(_ entries: ArraySlice<Entry>, _ count: Int) -> [UInt8]? {
+        guard entries.contains(where: \.payload.mayCompress) else { return nil }
         var body: [UInt8] = []
         body.reserveCapacity(count)
         for entry in entries { entry.payload.encode(into: &body) }
@@ -200,6 +201,14 @@ extension EntriesHeader {
 }
 
 extension EntryPayload {
+    /// False for a large command whose middle does not compress, which the loop then need not copy and compress whole.
+    fileprivate var mayCompress: Bool {
+        let sampleBytes = 32 << 10
+        guard case .command(let command) = self, command.count >= 8 * sampleBytes else { return true }
+        let sample = command.dropFirst(command.count / 2).prefix(sampleBytes)
+        return Compression.compress(Array(sample)) != nil
+    }
+
     /// The number of bytes that `encode` appends.
     fileprivate var encodedBytes: Int {
         switch self {

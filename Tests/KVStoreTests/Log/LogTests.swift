@@ -90,6 +90,23 @@ import Testing
         try expectEqual(harness.log?.read(group, from: LogIndex(2), maxBytes: 9000).count, 2)
     }
 
+    @Test func aLargeCommandIsCompressedOnlyIfItsMiddleCompresses() throws {
+        var generator = SeededGenerator(seed: 3)
+        let noise = (0..<100_000).map { _ in UInt8.random(in: 0...255, using: &generator) }
+        let zeros = [UInt8](repeating: 0, count: 100_000)
+        for (command, isCompressed) in [(noise + zeros + noise, true), (zeros + noise + zeros, false)] {
+            let entries = [entry(1, 1, command)]
+            var bytes: [UInt8] = []
+            _ = EntriesRecord.encode(entries[...], of: group, after: .zero, compressionBytes: 64, into: &bytes)
+            expectEqual(bytes.count < command.count, isCompressed)
+            let decoded = try bytes.withUnsafeBytes { raw in
+                var reader = ByteReader(raw)
+                return try EntriesRecord(from: &reader).entries()
+            }
+            expectEqual(decoded, entries)
+        }
+    }
+
     @Test func compressibleEntriesAreCompressed() throws {
         let dull = try started()
         let random = try started()
