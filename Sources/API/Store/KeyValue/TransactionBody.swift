@@ -27,6 +27,8 @@ struct TransactionBody {
     /// The maximum number of client operations. One is reserved for the ID's record.
     private static let maxOperations = TransactionLimits.operations - 1
     private static let milliseconds: ClosedRange<Int64> = 1...60_000
+    /// For a body without an ID. Only a body with one is compared with a record, so its real digest could never match.
+    private static let unmatchedDigest = [UInt8](repeating: 0, count: 32)
 
     /// - Parameter hasLeases: Whether the members for leases, locks and TTLs are known.
     init(_ http: Request, _ body: ByteBuffer, hasLeases: Bool, maxValueBytes: Int) throws(Problem) {
@@ -53,7 +55,7 @@ struct TransactionBody {
         if id != nil || request.hasWrites {
             request.identity = .init(
                 id: id ?? RequestIdentity.minted(),
-                digest: BodyDigest.of(parsed),
+                digest: id == nil ? Self.unmatchedDigest : BodyDigest.of(parsed),
                 mayBeRetried: id != nil
             )
         }
