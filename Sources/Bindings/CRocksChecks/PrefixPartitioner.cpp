@@ -10,6 +10,9 @@ namespace gala {
 namespace {
 
 /// Unlike RocksDB's own, it has a minimum size, without which each small partition would take several tables a level.
+///
+/// A table with several prefixes ends as soon as it has that size. Its range spans older rows of the earlier prefixes, so
+/// it cannot move down a level without being rewritten, and should hold few rows of a large prefix that follows them.
 class PrefixPartitioner : public SstPartitioner {
 public:
     PrefixPartitioner(size_t prefixBytes, size_t minTableBytes) : prefixBytes(prefixBytes), minTableBytes(minTableBytes) {}
@@ -17,10 +20,12 @@ public:
     const char *Name() const override { return "gala.prefix"; }
 
     PartitionerResult ShouldPartition(const PartitionerRequest &request) override {
-        if (request.current_output_file_size < minTableBytes) return kNotRequired;
         const Slice &key = *request.current_user_key;
         const Slice prefix(key.data(), std::min(key.size(), prefixBytes));
-        return request.prev_user_key->starts_with(prefix) ? kNotRequired : kRequired;
+        if (!request.prev_user_key->starts_with(prefix)) hasPrefixChanged = true;
+        if (!hasPrefixChanged || request.current_output_file_size < minTableBytes) return kNotRequired;
+        hasPrefixChanged = false;
+        return kRequired;
     }
 
     bool CanDoTrivialMove(const Slice &, const Slice &) override { return true; }
@@ -28,6 +33,8 @@ public:
 private:
     size_t prefixBytes;
     size_t minTableBytes;
+    /// Since the last cut that this partitioner required. Each compaction has its own partitioner.
+    bool hasPrefixChanged = false;
 };
 
 class PrefixPartitionerFactory : public SstPartitionerFactory {

@@ -6,7 +6,7 @@ import Testing
 @testable import KVStoreHarness
 
 @Suite struct WriteAmplificationTests {
-    @Test func aCompactionEndsATableAfterEachLargeKeySpace() throws {
+    @Test func aCompactionGivesLargeKeySpacesTheirOwnTables() throws {
         var options = RocksOptions(directory: "\(try TemporaryDirectory.make())/data")
         options.tableFileBytes = 256 << 10
         let database = try RocksDatabase(options, compactions: Pacer {})
@@ -23,7 +23,8 @@ import Testing
             try withExtendedLifetime(file) { try database.ingest(path: file.takePath()) }
         }
         database.compact(KeyRange([], [0xFF]))
-        expectEqual(database.tables.count, 3)
+        // Key space 0 with the start of 1, the rest of 1, all of 2, and the two small ones together.
+        expectEqual(database.tables.count, 4)
     }
 
     @Test func theLogWritesFewZerosBetweenLargeBatches() throws {

@@ -21,7 +21,7 @@ struct rocksdb_readoptions_t;
 /// Makes a database read its tables through the file system that checked iterators rely on.
 void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
 
-/// Makes compactions end a table of at least `min_table_bytes` where the first `prefix_bytes` of the keys change.
+/// Makes compactions end a table once it has `min_table_bytes`, and the first `prefix_bytes` of its keys have changed.
 void gala_options_set_table_boundaries(struct rocksdb_options_t *options, size_t prefix_bytes, size_t min_table_bytes);
 
 /// Lets compactions start only if their inputs have at most `bytes` in all, less what the tables grow from now on.
