@@ -4,7 +4,7 @@
 One namespace holds incompressible values of 2,000 bytes. Cold requests choose among all keys, and cached ones among
 2,000 that are spread evenly over them. Requests go to all nodes. The phases run in this order:
 
-  load         four clients write all keys in ascending order, in transactions of 1 MB. It runs if there is no data
+  load         four clients write all keys, in transactions of 1 MB. It runs if there is no data
   gets         cached gets, then cold gets; and one client's gets of a cached key, alone and beside the cold ones
   transaction  five transactions, each of which overwrites 900 random cold keys with 1,000 bytes each
   gifts        cached gets, alone and beside one wallet gift a second
@@ -14,8 +14,14 @@ One namespace holds incompressible values of 2,000 bytes. Cold requests choose a
   replace      a node is lost and replaced
   backup       a backup is restored into one node, and every key is compared
 
-The last three run under light load, with a history of 30 seconds, on nodes that control groups cap at 1 GiB. That needs
-root. The default size needs about 30 GB of free space.
+The load has one of these orders:
+
+  ascending         each transaction continues where the previous one ended
+  shuffled-batches  each transaction has consecutive keys, and the transactions are sent in random order
+  shuffled-keys     each transaction has random keys, so it spans the partitions
+
+The last three phases run under light load, with a history of 30 seconds, on nodes that control groups cap at 1 GiB.
+That needs root. The default size needs about 30 GB of free space.
 
 Exit codes: 0, measured; 1, a value was wrong, a node ended or a request kept failing; 2, the measurement could not run.
 """
@@ -35,7 +41,7 @@ import subprocess
 import sys
 import time
 import uuid
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
 from typing import Any
 
@@ -56,9 +62,21 @@ untyped_throughput: Any = throughput
 RATE_PHASES = ("gets", "transaction", "gifts", "puts")
 RECOVERY_PHASES = ("kill", "replace", "backup")
 PHASES = ("load", *RATE_PHASES, "postgresql", *RECOVERY_PHASES)
+ORDERS = ("ascending", "shuffled-batches", "shuffled-keys")
 BATCH_KEYS = 500
 TRANSACTION_KEYS = 900
 SHOWN_METRICS = re.compile(r"^(gala_\w*(?:loop|election|cache|compaction|stall)\w*) (\S+)$", re.MULTILINE)
+
+
+def batches(keys: int, order: str) -> list[Sequence[int]]:
+    """Returns the keys of each transaction of a load. Every run has the same ones."""
+    numbers, generator = list(range(keys)), random.Random(0)
+    if order == "shuffled-keys":
+        generator.shuffle(numbers)
+    found: list[Sequence[int]] = [numbers[first : first + BATCH_KEYS] for first in range(0, keys, BATCH_KEYS)]
+    if order == "shuffled-batches":
+        generator.shuffle(found)
+    return found
 
 
 class Measurement:
@@ -73,6 +91,8 @@ class Measurement:
         before = cluster.totals()
         if not cluster.contents.keys:
             self.create_users()
+            if self.options.partitions:
+                self.cut_partitions()
             self.load()
         for _ in range(self.options.rounds):
             for phase in RATE_PHASES:
@@ -103,29 +123,46 @@ class Measurement:
         self.cluster.send("POST", "/transactions", body)
         return 1_000 * (time.monotonic() - start)
 
+    def cut_partitions(self) -> None:
+        """Gives the namespace partitions of equal size, as docs/operating/scaling.md advises before a load."""
+        cluster, keys, count = self.cluster, self.options.keys, self.options.partitions
+        namespace = int(cluster.call("GET", cold_cluster.NAMESPACE, token=cluster.token)["id"])
+        first_keys = (cold_cluster.key(keys * index // count) for index in range(1, count))
+        cuts = [f"04{namespace:016x}01{key.encode().hex()}" for key in first_keys]
+        for cut in [f"04{namespace:016x}", *cuts, f"04{namespace + 1:016x}"]:
+            cluster.galactl("partition", "split", cluster.partition_of(cut)["id"], "--at", cut)
+        cluster.await_calm()
+
     def load(self) -> None:
         cluster, keys = self.cluster, self.options.keys
+        transactions = batches(keys, self.options.order)
         start, before = time.monotonic(), cluster.totals()
 
-        def written() -> str:
-            sizes = (f"{cluster.process_count(node, 'io', 'write_bytes') / 1e9:.2f}" for node in cluster.nodes)
-            return f"after {time.monotonic() - start:.0f} s; GB written by node: {', '.join(sizes)}"
+        def cost(loaded_keys: int) -> str:
+            increase, loaded_bytes = cluster.totals() - before, loaded_keys * VALUE_BYTES
+            written = (f"{increase[f'written {node}'] / loaded_bytes:.2f}" for node in cluster.nodes)
+            processor = increase["processor"] / 1e6 / (loaded_bytes / 1e9)
+            return (
+                f"after {time.monotonic() - start:.0f} s; bytes written per byte by node: {', '.join(written)}; "
+                f"CPU seconds per GB on all nodes: {processor:.1f}"
+            )
 
-        def write(first: int) -> float:
-            if first and first % (250 * BATCH_KEYS) == 0:
-                print(f"  {first:,} keys {written()}")
-            return self.commit(cold_cluster.transaction(range(first, min(first + BATCH_KEYS, keys))))
+        def write(index: int) -> float:
+            if index and index % 250 == 0:
+                print(f"  {index * BATCH_KEYS:,} keys {cost(index * BATCH_KEYS)}")
+            return self.commit(cold_cluster.transaction(transactions[index]))
 
         with cluster.disk.evicting():
-            durations = clusters.in_parallel(write, range(0, keys, BATCH_KEYS), workers=4)
+            durations = clusters.in_parallel(write, range(len(transactions)), workers=4)
             rate = keys * VALUE_BYTES / 1e6 / (time.monotonic() - start)
         cluster.contents.keys = keys
         cluster.contents_file.write_text(json.dumps(dataclasses.asdict(cluster.contents)))
-        print(f"load: {rate:.1f} MB/s, {keys:,} keys {written()}\n  transactions: {latencies(durations)}")
+        print(f"load, {self.options.order}: {rate:.1f} MB/s, {keys:,} keys {cost(keys)}")
+        print(f"  transactions: {latencies(durations)}")
         print(cluster.describe(cluster.totals() - before, len(durations)))
         # Longer than the interval at which a leader considers a split.
         cluster.settle(self.options.settle_seconds, calm_seconds=12)
-        print(f"  {len(cluster.partitions())} partitions {written()}")
+        print(f"  settled with {len(cluster.partitions())} partitions {cost(keys)}")
 
     def wrk(self, method: str, keys: int, seconds: int) -> Any:
         contents = self.cluster.contents
@@ -229,12 +266,15 @@ def parse_options() -> argparse.Namespace:
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="examples:\n  cold.py --directory /var/tmp/cold --phases load\n"
-        "  cold.py --directory /var/tmp/cold --phases gets,puts,postgresql --rounds 3",
+        "  cold.py --directory /var/tmp/cold --phases gets,puts,postgresql --rounds 3\n"
+        "  cold.py --phases load --keys 250000 --order shuffled-batches --partitions 4",
     )
     programs = str(peers.ROOT / ".build/release")
     parser.add_argument("--programs", "--binaries", default=programs, help="directory with gala and galactl")
     parser.add_argument("--phases", type=lambda text: text.split(","), default=PHASES, help="by default, all")
     parser.add_argument("--keys", type=int, default=1_500_000, help="number of keys to load")
+    parser.add_argument("--order", choices=ORDERS, default=ORDERS[0], help="order of the load")
+    parser.add_argument("--partitions", type=int, help="cut the namespace into so many partitions before the load")
     parser.add_argument("--seconds", type=int, default=6, help="duration of each run")
     parser.add_argument("--rounds", type=int, default=1, help="repetitions of the phases from gets to puts")
     parser.add_argument("--clients", type=int, default=63, help="number of connections; a third go to each node")
@@ -248,12 +288,14 @@ def parse_options() -> argparse.Namespace:
         parser.error(f"--keys must be at least {CACHED_KEYS}, and --clients at least 3")
     if min(options.seconds, options.rounds, options.settle_seconds) < 1:
         parser.error("all numbers must be positive")
+    if options.partitions is not None and not 1 <= options.partitions <= options.keys:
+        parser.error("--partitions must be between 1 and --keys")
     return options
 
 
 def main() -> None:
     options = parse_options()
-    if not shutil.which("wrk"):
+    if set(options.phases).intersection(RATE_PHASES) and not shutil.which("wrk"):
         raise peers.Trouble("wrk is not installed: apt-get install wrk")
     if isinstance(sys.stdout, io.TextIOWrapper):
         sys.stdout.reconfigure(line_buffering=True)

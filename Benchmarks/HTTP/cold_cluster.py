@@ -149,13 +149,14 @@ class Cluster(clusters.Cluster):
         return sum(len(LOST_QUORUM.findall(log.read_text())) for log in self.directory.glob("node*.log"))
 
     def totals(self) -> Counter[str]:
-        """Returns the counters whose increase `describe` explains. Processor times are in microseconds."""
+        """Returns the counters whose increase a phase reports. Processor times are in microseconds."""
         found = self.disk.delayed_reads()
         found["lost quorums"] = self.lost_quorums()
         for node in self.nodes:
             counts = self.counts(node)
             found["processor"] += round(1_000 * counts["processor"])
             found[f"loop {node}"] = round(1_000 * counts["thread main loop"])
+            found[f"written {node}"] = self.process_count(node, "io", "write_bytes")
             for status, count in re.findall(r'gala_http_requests_total.*status="(\d+)".* (\S+)', self.metrics(node)):
                 found[status] += int(float(count))
         return found
