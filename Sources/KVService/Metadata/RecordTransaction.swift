@@ -13,6 +13,7 @@ package final class RecordTransaction {
     /// Whether it has put or deleted a key.
     package private(set) var hasWrites = false
     fileprivate private(set) var added = (rows: 0, bytes: 0)
+    private var deleted = (keys: 0, leased: 0)
 
     fileprivate init(_ view: NamespaceView, _ transaction: Transaction) {
         (self.view, self.transaction) = (view, transaction)
@@ -93,6 +94,8 @@ package final class RecordTransaction {
 
     package func delete(_ record: KeyRecord) throws {
         transaction.delete(try view.scope.stored(record.key))
+        deleted.keys += 1
+        if record.lease != nil { deleted.leased += 1 }
         hasWrites = true
     }
 
@@ -115,7 +118,9 @@ package final class RecordTransaction {
                 """
             )
         }
-        if added.rows == 0 { transaction.allowDiskReserve() }
+        guard added.rows == 0 else { return }
+        // etcd's clients release a lock by deleting its one key, which has a lease.
+        if deleted == (keys: 1, leased: 1) { transaction.allowExpiryReserve() } else { transaction.allowDiskReserve() }
     }
 }
 
