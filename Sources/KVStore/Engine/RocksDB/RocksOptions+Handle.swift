@@ -33,8 +33,9 @@ extension RocksOptions {
         rocksdb_options_set_max_open_files(options, Int32(openFiles))
         rocksdb_options_set_target_file_size_base(options, UInt64(tableFileBytes))
         rocksdb_options_set_max_bytes_for_level_base(options, 4 * UInt64(tableFileBytes))
-        // A compaction frees its inputs only at its end, so its size bounds the free space that it needs.
-        rocksdb_options_set_max_compaction_bytes(options, 12 * UInt64(tableFileBytes))
+        // A compaction frees its inputs only at its end, so its size bounds the free space that it needs. The limit is
+        // soft, so it is well below what the `DiskBudget` keeps free.
+        rocksdb_options_set_max_compaction_bytes(options, 8 * UInt64(tableFileBytes))
         rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1)
         // A table that reached from the end of one key space into the next would overlap all rows that are appended to
         // the first. They would be rewritten at each level rather than moved.
