@@ -8,7 +8,7 @@ struct DiskReport: Sendable {
     let level: DiskLevel
     /// Nil until it has been measured.
     let freeBytes: Int?
-    /// The space to add before the node accepts new data again. Nil if it accepts it, or does not say.
+    /// The space to add before the node accepts all writes again. Nil if it accepts them, or does not say.
     let missingBytes: Int?
 
     var check: SetupCheck {

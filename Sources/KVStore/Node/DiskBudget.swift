@@ -42,8 +42,8 @@ struct DiskBudget {
         return max(0, (spareBytes - engineBytes) / 2, spareBytes - maxCompactionBytes)
     }
 
-    /// The space that an operator must add for the node to accept new data again.
-    var missingBytes: Int { max(0, options.resumeDiskBytes + options.diskMarginBytes + compactionBytes - freeBytes) }
+    /// The space that an operator must add for the node to accept all writes again.
+    var missingBytes: Int { max(0, options.tightDiskBytes + options.diskMarginBytes + compactionBytes - freeBytes) }
 }
 
 extension StoreLoopOptions {
@@ -56,7 +56,7 @@ extension StoreLoopOptions {
     package var compactionFloorBytes: Int { spentDiskBytes + diskMarginBytes }
     /// The distance between two limits, for what is written between measurements or beyond an allowance: 16 MiB.
     var diskMarginBytes: Int { (reservedDiskBytes - spentDiskBytes) / 6 }
-    /// How far promises may exceed an allowance in all: 4 MiB.
+    /// How much a leader lets promises copy while deletes are refused: 4 MiB in all.
     var promiseCopyBytes: Int { diskMarginBytes / 4 }
     /// The largest copy that needs space only on a quorum: 12 MiB. The batches of Gala's own tools are smaller.
     var copyBatchBytes: Int { 3 * promiseCopyBytes }

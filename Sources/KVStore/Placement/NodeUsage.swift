@@ -20,7 +20,7 @@ struct NodeUsage: Hashable, Sendable {
     var freeBytes: Int?
     var leaderships: [Leadership] = []
     var copySpace: CopySpace?
-    /// See ``DiskBudget/missingBytes``. Only a node that refuses new data reports it.
+    /// See ``DiskBudget/missingBytes``. Only a node that is at least tight reports it.
     var missingBytes: Int?
 
     /// Sizes are capped at this, so that their sums cannot overflow.

@@ -136,8 +136,17 @@ import Testing
         var expiry = TransactionDraft(changes: Array(deletes[20...]))
         expiry.isExpiry = true
         try expectEqual(commit([expiry]), [.diskFull])
-        expiry.changes = [deletes[20]]
-        try expectEqual(commit([expiry]), [nil])
+        // Renewals copy more than the 16 KiB for promises, but do not count against them.
+        let renewal = TransactionDraft.Change(key: FaultCluster.keys[0], .put([UInt8](repeating: 1, count: 1 << 10)))
+        for _ in 0..<30 { try expectNil(nodes.commit([renewal], mayUseReserve: true)) }
+        nodes.run(seconds: 1)
+        let errors = try deletes[20..<24].flatMap { delete in
+            expiry.changes = [delete]
+            defer { nodes.run(seconds: 1) }
+            return try commit([expiry])
+        }
+        // Garbage collection lets deletes resume only in the first case.
+        expectEqual(Array(errors.prefix(deleted == 0 ? 4 : 1)), deleted == 0 ? [nil, nil, nil, .diskFull] : [nil])
     }
 
     @Test(arguments: [(kibibytes: 3_500, fits: false), (kibibytes: 4_000, fits: true)])

@@ -86,11 +86,12 @@ import Testing
         try expectNil(nodes.commit([deletes[1]], mayUseReserve: true))
 
         let missingBytes = try #require(nodes.loops[0].missingBytes(of: NodeID(2)))
-        expectComparison(missingBytes, <, 2_100 << 10)
+        expectComparison(missingBytes, <, 4_200 << 10)
         nodes.leave(freeBytes + missingBytes)
         nodes.run(seconds: 3)
         try expectNil(nodes.commit([deletes[0]]))
         try expectNil(nodes.commit(puts))
+        expectEqual(nodes.loops[0].diskLevel(of: NodeID(2)), .low)
         expectNil(nodes.loops[0].missingBytes(of: NodeID(2)))
     }
 

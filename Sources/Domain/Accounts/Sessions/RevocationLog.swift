@@ -19,7 +19,7 @@ public struct RevocationLog: Sendable {
 
     /// Appends a revocation in the transaction that causes it. Full disks must not keep access open.
     package static func append(_ revocation: Revocation, _ transaction: Transaction) async throws {
-        transaction.allowDiskReserve()
+        transaction.allowExpiryReserve()
         let now = try await transaction.now()
         let detail =
             switch revocation.scope {

@@ -59,7 +59,8 @@ extension StoreLoop {
         guard let configuration = store.replicas[step.leadership.partition]?.core.configuration else { return true }
         // One value may exceed the allowance, so that every key can be deleted as long as any allowance is left.
         // The budget's margin covers both excesses.
-        let excess = step.largestBytes + (step.draft.spaceNeed == .promise ? options.promiseCopyBytes : 0)
+        let promiseBytes = max(0, options.promiseCopyBytes - transactions.copies.overdrawnBytes)
+        let excess = step.largestBytes + (step.draft.isExpiry ? promiseBytes : 0)
         let short = configuration.members.map(\.node).filter { member in
             guard let allowed = copySpace(of: member)?.allowedBytes else { return false }
             return reservedBytes + step.copiedBytes - excess >= allowed - options.unmeasuredCopyBytes(of: allowed)

@@ -9,6 +9,8 @@ struct CopyAdmission {
     fileprivate var waiting: [CopyingStep] = []
     /// The bytes of the steps for which the other nodes are being polled.
     fileprivate var claimedBytes = 0
+    /// What this node has admitted since deletes are refused. It omits small steps, so that renewals do not add up.
+    fileprivate(set) var overdrawnBytes = 0
 
     /// See ``CopySpace/reservedBytes``.
     var reservedBytes: Int { reservations.measuredBytes + claimedBytes }
@@ -52,6 +54,7 @@ extension Transactions {
 
     func continueCopyAdmission() {
         copies.reservations.releaseFinished(in: loop.store, at: loop.ticks)
+        if !loop.store.isAnyDiskShort { copies.overdrawnBytes = 0 }
         if loop.ticks % Self.shareUpdateTicks == 1 { copies.maxUnmeasuredBytes = loop.unmeasuredCopyShare }
         claimSpace()
     }
@@ -77,6 +80,10 @@ extension Transactions {
 
     private func decide(_ step: CopyingStep) {
         if loop.hasSpace(for: step, after: copies.reservations.measuredBytes + loop.copyBytesReservedByPeers) {
+            let isOverdraft =
+                loop.store.diskLevel >= .collecting
+                || loop.store.lacksSpace(for: .deletion, in: step.leadership.partition)
+            copies.overdrawnBytes = isOverdraft ? copies.overdrawnBytes + step.copiedBytes : 0
             reserve(step.copiedBytes, isMeasured: true, for: step.proposal, step.leadership)
             return propose(step.proposal, step.number, step.leadership)
         }

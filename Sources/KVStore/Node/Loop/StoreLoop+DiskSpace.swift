@@ -7,10 +7,11 @@ extension StoreLoop {
         other == node ? store.diskLevel : state(of: other).map { DiskLevel($0, options) }
     }
 
-    /// Returns the space that an operator must add to a node that refuses new data; nil if it has not reported any.
+    /// Returns the space that an operator must add for a node to accept all writes; nil if it has not reported any.
     package func missingBytes(of other: NodeID) -> Int? {
         guard other == node else { return state(of: other)?.usage?.missingBytes }
-        return store.shedsWrites ? sizes.budget?.missingBytes : nil
+        guard store.diskLevel >= .tight, let bytes = sizes.budget?.missingBytes, bytes > 0 else { return nil }
+        return bytes
     }
 
     // MARK: This node
@@ -41,8 +42,7 @@ extension StoreLoop {
     private func allowCopies(_ bytes: Int) {
         let written = store.versionBytes
         let unflushed = max(0, written - reclaiming.flushedVersionBytes)
-        // Without an allowance, only the copies beyond its end count as a debt, and not what other files have taken.
-        store.reserveEnd = bytes > unflushed ? written + bytes - unflushed : min(store.reserveEnd, written)
+        store.reserveEnd = written + max(0, bytes - unflushed)
         // Copies that the engine has compressed or flushed by itself take less than this until the next flush.
         if bytes > 0, unflushed > bytes / 4 { mustFlush = true }
     }

@@ -235,7 +235,7 @@ public final class Transaction {
     /// for small writes that keep a promise or help to free space. Has no effect below feature level 3.
     package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
 
-    /// Like ``allowDiskReserve()``, for the end of a lease or the release of a lock. From feature level 7, it goes on
+    /// Like ``allowDiskReserve()``, for the end of a lease, a lock or a credential. From feature level 7, it goes on
     /// while other deletes are refused.
     package func allowExpiryReserve() {
         allowDiskReserve()
