@@ -161,7 +161,7 @@ extension StoreLoop {
     }
 
     private func createRecordedReplicas(_ options: PlacementOptions, _ membership: Membership) {
-        guard let topology, membership.stored?.topology?.revision == topology.revision, !store.shedsWrites,
+        guard let topology, membership.stored?.topology?.revision == topology.revision, store.spaceToLead > .nothing,
             topology.node(node)?.disk == membership.file.history.disk, betweenTurns.isEmpty
         else { return }
         var budget = options.replicasPerLook
@@ -171,6 +171,7 @@ extension StoreLoop {
                 !awaitsRows(member.id, of: group.partition)
             else { continue }
             let hasRows = repartitioning.copied.contains(group.partition)
+            if store.shedsWrites, !hasRows { continue }
             guard member.id.generation == 0 || hasRows || prepareIngestion(options) else { return }
             budget -= 1
             let initial = Configuration(voters: member.id.generation == 0 ? topology.founders : [])

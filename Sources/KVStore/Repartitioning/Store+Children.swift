@@ -2,12 +2,14 @@ internal import Raft
 
 /// The first replicas of a partition that a split has made. Their data exists before their logs do.
 extension Store {
-    /// Starts a replica on the durable result of a ``ChildCopy``, unless the node has had one or is short of space.
+    /// Starts a replica on the durable result of a ``ChildCopy``, unless the node has had one or its disk is full.
+    ///
+    /// It starts at the reserve too: its rows already take their space, and only a replica can serve and collect them.
     ///
     /// The caller must rule out that the log has lost all trace of this replica.
     func start(copied partition: PartitionID) throws(StoreError) {
         precondition(phase == .idle, "replicas must be created between turns")
-        guard generations[partition] == nil, !shedsWrites else { return }
+        guard generations[partition] == nil, spaceToLead > .nothing else { return }
         try guarded { () throws(StoreError) in
             let machine = try callMachine(partition) { () throws(StateMachineError) in
                 try openMachine(partition, initial: Configuration(voters: []))

@@ -47,11 +47,13 @@ extension StoreLoop {
         }
     }
 
-    /// A split copies rows too, and frees the originals only in a compaction.
+    /// A split copies rows too, and frees the originals only in a compaction. It can wait, so it must not take a disk
+    /// to its reserve either.
     func hasSpaceToSplit(_ partition: PartitionID) -> Bool {
         guard let bytes = estimatedBytes(of: partition), bytes > 0 else { return true }
         let voters = store.replicas[partition]?.core.configuration.voters ?? []
-        return voters.allSatisfy { copySpace(of: $0.node)?.allowedBytes ?? .max >= bytes }
+        let neededBytes = bytes + options.resumeDiskBytes - options.compactionFloorBytes - options.diskMarginBytes
+        return voters.allSatisfy { copySpace(of: $0.node)?.allowedBytes ?? .max >= neededBytes }
     }
 
     /// Whether the disks of a step's partition can hold its copies in addition to `reservedBytes`.
