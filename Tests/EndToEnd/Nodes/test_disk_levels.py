@@ -151,6 +151,17 @@ def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_spac
     wait_for(lambda: all(shutil.disk_usage(node.data).free > 580 * MEBIBYTE for node in cluster), "free space", 300)
 
 
+def test_a_split_ends_although_its_copy_takes_the_disks_to_their_reserve(cluster):
+    for number in range(30):
+        cluster.operator.must("PUT", f"/v1/kv/value{number}", os.urandom(MEBIBYTE))
+    # The reserve makes the nodes flush. The copy then takes 30 MiB, and so does its share of a compaction.
+    reach("reserve", 240, *cluster)
+    reach("tight", 360, *cluster)
+    reach("tight", 300, *cluster)
+    cluster.run("""galactl partition split 2 --at '01"v"' --timeout 30""", timeout=60)
+    cluster.operator.ask("GET", "/v1/kv/value0").expect(200)
+
+
 def test_a_node_that_cannot_start_names_its_disk(cluster):
     node = cluster[3]
     node.stop()

@@ -1,7 +1,7 @@
 """Sweeps the free space of small disks, with large and small tables and each way of deleting. Needs root, for tmpfs.
 
 In every case, the space returns, or the deletion is refused until the space that `doctor` names has been added.
-Meanwhile another namespace renews its lease, and no disk reaches zero. Each case has its own cluster and mostly waits
+Meanwhile another namespace renews its lease, and no disk falls below 160 MiB. Each case has its own cluster and mostly waits
 for garbage collection, so several run at once. With `--short`, a case ends as soon as its keys are gone.
 """
 
@@ -85,7 +85,7 @@ class Case:
             for node in self.cluster:
                 shutil.rmtree(node.data / "engine", ignore_errors=True)
                 shutil.rmtree(node.data / "log", ignore_errors=True)
-        assert self.least_free > 0, "a disk was filled"
+        assert self.least_free >= 160 * MEBIBYTE, f"a disk had only {self.least_free // MEBIBYTE} MiB free"
         assert not self.errors, self.errors[0]
         say(
             f"{self.name}: {time.monotonic() - began:.0f} s, {self.added} MiB added, "
@@ -223,6 +223,8 @@ class Case:
                 least, since = size, time.monotonic()
             if time.monotonic() - since > STALL_SECONDS:
                 assert self.space in ("short", "scant") and not self.added, f"{size // MEBIBYTE} MiB of tables remain"
+                self.cluster.operator.send("DELETE", "/v1/kv/greeting").expect(503)
+                assert size < (self.options.mebibytes + 16) * MEBIBYTE, "admitted deletions have kept their copies"
                 self.add_the_missing_space()
                 since = time.monotonic()
             time.sleep(1)
@@ -232,7 +234,9 @@ def test_space_returns_or_the_deletion_is_refused(own_host, options):
     chosen = [each for each in itertools.product(SPACES, TABLES, WAYS) if re.search(options.only, "-".join(each))]
     assert chosen, f"no case matches {options.only}"
     cases = [Case(own_host, options, *each) for each in chosen]
-    with ThreadPoolExecutor(options.jobs) as pool:
-        runs = {case.name: pool.submit(case.run) for case in cases}
+    pool = ThreadPoolExecutor(options.jobs)
+    # After an interruption, no further case begins.
+    own_host.cleanup.callback(pool.shutdown, wait=False, cancel_futures=True)
+    runs = {case.name: pool.submit(case.run) for case in cases}
     failures = {name: run.exception() for name, run in runs.items() if run.exception()}
     assert not failures, "\n".join(f"{name}: {error!r}" for name, error in failures.items())
