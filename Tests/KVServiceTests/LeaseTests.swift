@@ -68,6 +68,16 @@ import Testing
         try await expectEqual(shop.contents, "")
     }
 
+    @Test func aLeaseWithSmallValuesEndsInStepsIfAFullDiskRefusesItWhole() async throws {
+        let (world, shop) = try await World.make()
+        let lease = try await shop.grant(1)
+        try await shop.put(count: 40, prefix: "k", .lease(lease))
+        var worker = try await world.worker()
+        world.model.fillDisk { DraftParts($0).fitsReserve && $0.changes.count < 20 }
+        try await world.pass(seconds: 3, &worker)
+        try await expectEqual(shop.contents, "")
+    }
+
     @Test func belowLevel6ALeaseHasOnlyAsManyKeysAsOneTransactionDeletes() async throws {
         let (world, shop) = try await World.make()
         world.model.level = .namespaces

@@ -29,8 +29,6 @@ struct LeaseRemoval {
 
         var count: Int { Int(counter?.sum ?? 0) }
         var isLarge: Bool { count > ServiceLimits.atomicAttachments }
-        /// The disks refuse fewer bytes only when they would refuse batches too.
-        var hasLargeValues: Bool { valueBytes > 256 << 10 }
         var operations: Int { 4 + Attachment.operations * count }
         var valueBytes: Int { attachments.reduce(0) { $0 + $1.valueBytes } }
     }
@@ -140,7 +138,7 @@ struct LeaseRemoval {
         do {
             outcome.timestamp = try await commitRemoval(of: batch)
             outcome.ended = batch.count
-        } catch TransactionError.diskFull where canClose && batch.count == 1 && batch[0].hasLargeValues {
+        } catch TransactionError.diskFull where canClose && batch.count == 1 && !batch[0].attachments.isEmpty {
             outcome.large.append(batch[0].lease)
             outcome.lacksSpace = true
         }
