@@ -1,8 +1,8 @@
 """Sweeps the free space of small disks, with large and small tables and each way of deleting. Needs root, for tmpfs.
 
 In every case, the space returns, or the deletion is refused until the space that `doctor` names has been added.
-Meanwhile another namespace renews its lease, and no disk falls below 160 MiB. Each case has its own cluster and mostly waits
-for garbage collection, so several run at once. With `--short`, a case ends as soon as its keys are gone.
+Meanwhile another namespace renews its lease, and no disk falls below 160 MiB. Each case has its own cluster and
+mostly waits for garbage collection, so several run at once. With `--short`, a case ends as soon as its keys are gone.
 """
 
 import contextlib
