@@ -16,6 +16,8 @@ void gala_options_limit_compactions(rocksdb_options_t *handle, uint64_t bytes) {
     constexpr uint64_t buffer = uint64_t(1) << 60;
     Options &options = gala::unwrap<Options>(handle);
     if (!options.sst_file_manager) {
+        // RocksDB would preallocate each output table at up to its full size, so a compaction could exceed its input.
+        options.allow_fallocate = false;
         options.sst_file_manager.reset(NewSstFileManager(options.env));
         options.sst_file_manager->SetCompactionBufferSize(buffer);
     }
