@@ -98,8 +98,7 @@ struct FuzzLog: FuzzTarget {
     private static func scan(_ payload: [UInt8]) throws {
         guard !payload.isEmpty else { return }
         let format = SectorFormat(identity: 77, segment: 1)
-        var image = [UInt8](repeating: 0, count: SectorFormat.bytes)
-        format.frame(payload, sequence: 1, start: 1, into: &image)
+        let image = [UInt8](repeating: 0, count: SectorFormat.bytes) + format.frame(payload, sequence: 1, start: 1)
         let file = try SimulatedDisk(seed: 1).directory(path).create("1")
         try file.write(image, at: 0)
         let scanner = SegmentScanner(reader: try SectorReader(file: file, format: format), capacity: 64)
@@ -147,8 +146,7 @@ struct FuzzLog: FuzzTarget {
             start += 1
         }
         let batch = BatchHeader.batch(.commit, sequence: sequence, attestations: [0], records: records)
-        var image: [UInt8] = []
-        format.frame(batch, sequence: sequence, start: start, into: &image)
+        let image = format.frame(batch, sequence: sequence, start: start)
         disk.overwrite(path, name, at: start * SectorFormat.bytes, with: image)
         try open(disk)
     }
