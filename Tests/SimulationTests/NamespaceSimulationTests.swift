@@ -30,5 +30,8 @@ import Testing
         #expect(run.coverage.figures.contains { $0.name == "usages compared" && $0.count > 0 })
     }
 
+    /// The snapshot of a transaction that checks for an empty range expires. The caller has named no time of their own.
+    @Test func aSlowCheckOfAnEmptyRangeIsNoExpiredCursor() { runner.run(281) }
+
     @Test func isDeterministic() { runner.expectDeterminism(1, seconds: 4) }
 }

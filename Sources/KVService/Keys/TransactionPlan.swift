@@ -108,7 +108,7 @@ struct TransactionPlan {
             ServiceError(.idReused)
         case .refused(let refusal, let key): rejection(refusal, at: key)
         case .invalid(let error): ServiceError(.limitExceeded, "The \(error.field) \(error.rule).")
-        case .snapshotTooOld where !rangeChecks.isEmpty:
+        case .snapshotTooOld where request.rangeChecks.contains(where: { $0.condition != .isEmpty }):
             ServiceError(.cursorExpired, "The time of unchangedSince is older than the retained history.")
         default: error
         }
