@@ -103,9 +103,10 @@ def heal(node):
 
     def is_sound():
         await_health(cluster)
+        # The load may split a partition meanwhile.
+        partitions = len(cluster.run("galactl partition list").stdout.splitlines()) - 1
         return cluster.run(manual("Repair a damaged disk")[0], code=None).stdout.count("nodes 1, 2, 3") == partitions
 
-    partitions = len(cluster.run("galactl partition list").stdout.splitlines()) - 1
     wait_for(is_sound, "the replicas to be equal")
     wait_for(lambda: not (node.data / "engine.damaged").exists(), "damaged tables to be deleted")
     assert all(each.should_run for each in cluster), f"a node needs an operator: {cluster.supervisor.exits}"
