@@ -174,7 +174,7 @@ final class DonorReader {
     }
 
     private func record(of user: UserID, named name: String, visit: UInt64?, at time: Instant) -> DonorID {
-        // Only guests are told apart by name, and folding a name is slow.
+        // Only a guest's record depends on the name, and normalizing a name is slow.
         let nameHash = user.isGuest ? name.foldedWords.donorHash : 0
         let (first, known) = (DonorID(user: user), payer(user, nameHash))
         let id = known ?? DonorID(user: user, name: records[first]?.guestNames.count ?? 0)

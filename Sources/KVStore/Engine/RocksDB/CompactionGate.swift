@@ -12,6 +12,7 @@ final class CompactionGate: Sendable {
     private struct State {
         /// Nil until the database is open.
         var refusals: Int?
+        /// Limits only the rate of log messages. The simulator does not run this engine, so it may read the real clock.
         var nextReport = ContinuousClock.now
     }
 

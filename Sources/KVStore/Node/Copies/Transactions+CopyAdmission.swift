@@ -9,7 +9,8 @@ struct CopyAdmission {
     fileprivate var waiting: [CopyingStep] = []
     /// The bytes of the steps for which the other nodes are being polled.
     fileprivate var claimedBytes = 0
-    /// What this node has admitted since deletes are refused. It omits small steps, so that renewals do not add up.
+    /// The bytes of copies that this node has admitted while deletes are refused. Small steps, such as renewals, do
+    /// not count.
     fileprivate(set) var overdrawnBytes = 0
 
     /// See ``CopySpace/reservedBytes``.

@@ -4,7 +4,7 @@ internal import Raft
 /// while its node's reads hang.
 ///
 /// - A replica with a backlog does not take over; see ``RaftOptions/appliesBeforeCampaigning``. This holds for every
-///   transfer and election, whoever began it.
+///   transfer and election, regardless of which node started it.
 /// - A transfer stops writes even if it fails. So a node reports a stall early, and no leader then chooses it,
 ///   for any partition, because all of them share its disk.
 /// - A leader that stalls makes way for a node that does not. If all disks are equally busy, it stays.
