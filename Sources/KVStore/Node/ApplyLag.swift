@@ -9,8 +9,8 @@ struct ApplyLag {
     /// Applicable indices that were not applied yet, each with the tick at which it was first seen. Both ascend.
     private var samples: Deque<(index: LogIndex, tick: Int)> = []
 
-    /// Returns the wait in ticks, as far as earlier calls show. Waits of more than `maxTicks` are not told apart, which
-    /// bounds the memory.
+    /// Returns for how many ticks the oldest unapplied entry has waited since a call first saw it. To bound the memory,
+    /// a wait of more than `maxTicks` is not exact.
     mutating func observe(applied: LogIndex, applicable: LogIndex, at now: Int, maxTicks: Int) -> Int {
         while let oldest = samples.first, oldest.index <= applied { samples.removeFirst() }
         while samples.count > 1, now - samples[1].tick >= maxTicks { samples.removeFirst() }
