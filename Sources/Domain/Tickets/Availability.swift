@@ -1,5 +1,5 @@
 public import DomainCore
-internal import DomainEvents
+package import DomainEvents
 public import KVStore
 
 /// A snapshot of an event's remaining places.
@@ -46,12 +46,24 @@ extension TicketTypes {
         guard let event = try await snapshot.event(event) else {
             throw DomainError.notFound
         }
+        return try await availability(of: event, in: snapshot)
+    }
+
+    package func availability(of event: Event, in snapshot: Snapshot) async throws(TransactionError) -> Availability {
         guard let offer = try await Offers.read(event.id, snapshot) else {
             let size = event.details.capacity
             let all = Availability.Places(size: size, sold: 0, held: 0, blocked: 0, returned: 0, available: size)
             return Availability(at: snapshot.timestamp, capacity: all, types: [])
         }
         return Availability(offer, try await PlaceCounts(of: event.id, snapshot), at: snapshot.timestamp)
+    }
+}
+
+extension Snapshot {
+    /// Returns the timestamp of the last change to an event or to any of its ticket types.
+    package func lastChangeToOffer(at event: EventID) async throws(TransactionError) -> Timestamp {
+        try await entries(at: [EventKeys.event(event), TicketKeys.sales(of: event)])
+            .compactMap { $0?.version }.max() ?? .zero
     }
 }
 

@@ -44,7 +44,7 @@ WALLET_ROUNDS = 50
 EMAILED_ROUNDS = 3
 EMAILS_PER_BURST = 10
 # Each round opens the cause's page once. After more than ten visits, the node may begin to share one rendering of it,
-# depending on their rate (`CauseDemand`).
+# depending on their rate (`PageDemand`).
 READ_ROUNDS = 10
 # Spreads the rounds over time, so that no single background task overlaps all of them.
 PAUSE_SECONDS = 0.05

@@ -4,7 +4,6 @@ internal import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
 internal import KVStore
-internal import NIOCore
 
 /// A cause's page: description, live totals and the donation form.
 struct CausePages: PlatformPageGroup {
@@ -91,72 +90,14 @@ struct CausePages: PlatformPageGroup {
         try await platform.events.requireVisible(cause.event, to: try? call.actor())
         PageScope.update { [host = cause.organizer] in $0.host = host }
         let promise = cause.hasPromises && !isOld ? try await PromiseOffer(at: id, call, sessions, platform) : nil
-        if !isOld, wallet?.amount ?? 0 == 0, promise == nil, let audience = audience(of: call),
-            let (pending, isFirst) = states.rendering(of: cause, for: audience)
-        {
-            if isFirst { return rendering(cause, for: audience, PendingRendering.Promise(pending), call) }
-            if let rendering = await pending.value() { return page(from: rendering, of: cause, for: audience, call) }
+        guard !isOld, wallet?.amount ?? 0 == 0, promise == nil else {
+            let own = content(of: cause, isOld: isOld, wallet: wallet, promise: promise, form: call.form, call)
+            return PageReply(kind: .content(own))
         }
-        let own = content(of: cause, isOld: isOld, wallet: wallet, promise: promise, form: call.form, call)
-        return page(own, of: cause.event)
-    }
-
-    // MARK: Sharing
-
-    /// Returns nil if the form is the visitor's own. Other parameters and cookies, as for tracking, change nothing.
-    private func audience(of call: PageCall) -> CauseStates.Audience? {
-        guard call.request.isRead, !call.form.isPrefilled, call.query["attempt"] == nil else { return nil }
-        if call.isSignedIn { return .init(kind: .signedIn) }
-        return call.context.caller == nil ? .init(kind: sessions.hasGuestPage(call.request) ? .guest : .anonymous) : nil
-    }
-
-    /// Renders the page, and shares it. For a signed-in visitor, that is only the content: header and footer name them.
-    private func rendering(
-        _ cause: CauseState,
-        for audience: CauseStates.Audience,
-        _ promise: PendingRendering.Promise,
-        _ call: PageCall
-    ) -> PageReply {
-        let attempt = call.form.attempt
-        if audience.kind == .signedIn {
-            let brand = PageBrand(cause.site, host: cause.organizer)
-            let frame = PageFrame(content(of: cause, form: call.form, call), brand: brand, isSignedIn: true)
-            let rendering = SharedRendering(frame.contentText, attempt: attempt, secret: call.form.token)
-            promise.fulfil(rendering)
-            return page(from: rendering, of: cause, for: audience, call)
-        }
-        var form = call.form
-        let nonce = form.guestNonce
-        form.put(nonce, for: GuestAdmission.nonceField)
-        var content = content(of: cause, form: form, call)
-        content.didRender = { promise.fulfil(SharedRendering($0, $1, attempt: attempt, secret: nonce)) }
-        return page(content, of: cause.event)
-    }
-
-    private struct Rendered {
-        let markup: String
-    }
-
-    private func page(
-        from rendering: SharedRendering,
-        of cause: CauseState,
-        for audience: CauseStates.Audience,
-        _ call: PageCall
-    ) -> PageReply {
-        if audience.kind == .signedIn {
-            let text = rendering.text(attempt: call.form.attempt, secret: call.form.token)
-            let view = Rendered(markup: String(buffer: text))
-            return page(content("rendered", view, of: cause.event, form: call.form), of: cause.event)
-        }
-        let text = rendering.text(attempt: call.form.attempt, secret: call.form.guestNonce)
-        return .other(Response(status: .ok, headers: rendering.headers, body: ResponseBody(byteBuffer: text)))
+        return await states.page(of: cause, for: call, sessions) { content(of: cause, wallet: wallet, form: $0, call) }
     }
 
     // MARK: Rendering
-
-    private func page(_ content: PageContent, of event: Event) -> PageReply {
-        PageReply(kind: .content(content)).previewing(event, at: "/causes/\(event.id)", site: platform.site)
-    }
 
     private func content(
         of cause: CauseState,
@@ -205,19 +146,14 @@ struct CausePages: PlatformPageGroup {
             hasPromises: cause.hasPromises,
             promise: promise
         )
-        return content("cause", view, of: event, form: form)
-    }
-
-    private func content(_ template: String, _ view: any Sendable, of event: Event, form: Form) -> PageContent {
-        let lead = event.details.description?.paragraphs.first
         return PageContent(
-            template: template,
+            template: "cause",
             view: view,
             title: event.details.name,
-            about: lead.map { $0.beginning(200) } ?? tr("Give to “\(event.details.name)”."),
+            about: paragraphs.first.map { $0.beginning(200) } ?? tr("Give to “\(event.details.name)”."),
             form: form,
-            feed: "/causes/\(event.id)/live"
-        )
+            feed: "/causes/\(id)/live"
+        ).previewing(event, at: "/causes/\(id)", site: platform.site)
     }
 
     /// Returns the text that replaces the form if the cause takes no gifts.

@@ -4,7 +4,7 @@ internal import DomainCommitments
 internal import KVStore
 
 /// All that a cause's page shows to everybody, from one snapshot and in no language.
-final class CauseState: Sendable {
+final class CauseState: SharedState {
     private static let giftsShown = 8
 
     let event: Event
@@ -17,9 +17,10 @@ final class CauseState: Sendable {
     let giftAidCharity: String?
     /// Whether guests owe something that they have promised with their paddles.
     let hasPromises: Bool
-    /// When the read began.
     let readAt: ContinuousClock.Instant
     private let gifts: [ReceivedGift]
+
+    var timestamp: Timestamp { totals.at }
 
     /// - Parameter siblings: Returns the causes that one form can give to.
     init(

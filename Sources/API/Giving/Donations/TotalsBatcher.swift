@@ -1,4 +1,4 @@
-package import APIPlatform
+internal import APIPlatform
 internal import KVStore
 
 /// Batches reads of event totals. An event's money is spread over several partitions, and the cost of a read is mostly
@@ -8,8 +8,8 @@ internal import KVStore
 ///     next         events 2, 4, 5 …      collects new callers; starts when the previous read ends
 ///
 /// A caller never joins a read that has started, so it sees every write acknowledged before its call.
-package actor TotalsBatcher {
-    package typealias Found = [EventID: Causes.Totals]
+actor TotalsBatcher {
+    typealias Found = [EventID: Causes.Totals]
 
     private let read: @Sendable ([EventID]) async throws -> Found
     private var current: Task<Found, any Error>?
@@ -18,12 +18,12 @@ package actor TotalsBatcher {
     private var events: Set<EventID> = []
 
     /// - Parameter read: Reads the totals of events, omitting those that do not exist.
-    package init(_ read: @escaping @Sendable ([EventID]) async throws -> Found) { self.read = read }
+    init(_ read: @escaping @Sendable ([EventID]) async throws -> Found) { self.read = read }
 
     /// Returns the totals of an event.
     ///
     /// - Throws: ``DomainError`` `not-found`, or the error of the read.
-    package func totals(of event: EventID) async throws -> Causes.Totals {
+    func totals(of event: EventID) async throws -> Causes.Totals {
         events.insert(event)
         guard let totals = try await (next ?? begin()).value[event] else { throw DomainError.notFound }
         return totals

@@ -19,16 +19,14 @@ package struct EventPresentation: Sendable {
     }
 }
 
-extension PageReply {
-    /// Returns the page with a link preview of an event.
-    package func previewing(_ event: Event, at path: String, site: String) -> PageReply {
-        guard case .content(var content) = kind else { return self }
+extension PageContent {
+    /// Returns the content with a link preview of an event.
+    package func previewing(_ event: Event, at path: String, site: String) -> PageContent {
         let image = event.picture.map {
             LinkPreview.Image(url: site + EventCover(event).large, width: $0.width, height: $0.height)
         }
+        var content = self
         content.preview = LinkPreview(url: site + path, image: image)
-        var reply = self
-        reply.kind = .content(content)
-        return reply
+        return content
     }
 }

@@ -11,12 +11,14 @@ internal import NIOCore
 struct EventPages: PlatformPageGroup {
     private let platform: Platform
     private let promoCodeLimit: PromoCodeLimit
-    private let totals: TotalsBatcher
+    private let sessions: PageSessions
+    private let states: EventStates
 
     init(_ services: PageServices, _ platform: Platform) {
         self.platform = platform
         promoCodeLimit = PromoCodeLimit(services.api, platform)
-        totals = TotalsBatcher { events in try await platform.causes.totals(of: events) }
+        sessions = services.sessions
+        states = services.shared { EventStates(platform) }
     }
 
     var routes: [PageRoute] {
@@ -31,80 +33,38 @@ struct EventPages: PlatformPageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let id: EventID = try call.id("event")
-        let event = try await platform.events.event(id, visibleTo: try? call.actor()).record
-        let places = try await platform.tickets.types.availability(of: id)
+        if call.request.isRead { states.count(id, isSignedIn: call.isSignedIn) }
+        let own = try await OwnPlaces(at: id, call, sessions, platform)
+        let state = try await state(of: id, including: own, call)
+        try await platform.events.requireVisible(state.event, to: try? call.actor())
         // An event with no date and no tickets is shown as a cause.
-        if places.types.isEmpty, event.details.starts == nil { return .redirect("/causes/\(id)") }
-        let now = places.at.instant
-        let user = call.optionalUser
-        var view = EventView(
-            event,
-            places,
-            call.form,
-            holdings: try await holdings(of: user, at: event, now),
-            isOrganizer: try await platform.causes.viewer(of: id, user) == .organizer,
-            now: now
-        )
-        try await addDeductibleParts(to: &view, places, event)
-        view.presentation = EventPresentation(event, site: platform.site, scene: view.picture)
-        view.admitsGuests = !call.isSignedIn && (view.hasPrices ? platform.acceptsCards : platform.guests.hasMail)
-        try await PageScope.host([event], platform)
-        view.organizer = PageScope.current.host
-        if !view.isCancelled { view.progress = CauseProgress(event, try await totals.totals(of: id)) }
-        let about = [view.when, event.details.location].compactMap(\.self).joined(separator: ", ")
-        return .page("event", view, title: event.details.name, about: about.isEmpty ? event.details.name : about)
-            .previewing(event, at: view.path, site: platform.site)
+        if state.places.types.isEmpty, state.event.details.starts == nil { return .redirect("/causes/\(id)") }
+        PageScope.update { $0.host = state.organizer }
+        var isOrganizer = false
+        if let user = call.optionalUser { isOrganizer = try await platform.causes.viewer(of: id, user) == .organizer }
+        func content(_ form: Form) -> PageContent {
+            let view = EventView(state, form, own: own, isSignedIn: call.isSignedIn, isOrganizer: isOrganizer, platform)
+            let occasion = [view.when, view.location].compactMap(\.self).joined(separator: ", ")
+            let about = occasion.isEmpty ? view.name : occasion
+            return PageContent(template: "event", view: view, title: view.name, about: about, form: form)
+                .previewing(state.event, at: view.path, site: platform.site)
+        }
+        guard own.isEmpty, !isOrganizer else { return PageReply(kind: .content(content(call.form))) }
+        return await states.page(of: state, for: call, sessions, content: content)
     }
 
-    private func addDeductibleParts(to view: inout EventView, _ places: Availability, _ event: Event) async throws {
-        let types = places.types.map(\.type.details)
-        guard types.contains(where: { $0.valueReceived != nil }),
-            try await platform.services.database.snapshot().identityAndCountry(of: event.namedOrganization).country?
-                .form?.benefitNote != nil
-        else { return }
-        for (index, type) in types.enumerated() {
-            guard let value = type.valueReceived, type.price > 0 else { continue }
-            view.types[index].deductible = MoneyText.short(Money(max(0, type.price - value), event.currency))
+    /// Returns the event's state, which may be a shared one unless that would contradict what the visitor has just done.
+    private func state(of id: EventID, including own: OwnPlaces, _ call: PageCall) async throws -> EventState {
+        // The counts beside a refusal must agree with it.
+        guard call.request.isRead else { return try await states.refresh(id) }
+        var changedAt = own.changedAt
+        if call.isSignedIn {
+            // An organizer or admin sees their change at once.
+            changedAt = max(changedAt, try await platform.services.database.snapshot().lastChangeToOffer(at: id))
         }
-    }
-
-    /// Returns the user's pending reservations and waitlist entries for the event, so that a returning visitor does not
-    /// create duplicates.
-    private func holdings(of user: UserID?, at event: Event, _ now: Instant) async throws -> [EventView.Holding] {
-        guard let user else { return [] }
-        var found: [EventView.Holding] = []
-        let reservations = try await ListCursor { try await platform.tickets.reservations.list(of: user, $0) }.collect()
-        for shown in reservations where shown.reservation.event == event.id {
-            let reservation = shown.reservation
-            let count = CountText.capital(CountText.number(reservation.places))
-            let held = tr(reservation.places, "\(count) ticket held for you", "\(count) tickets held for you")
-            let address = "/reservations/\(reservation.id)"
-            switch shown.status {
-            case .held: found.append(.init(text: held, address: address, action: tr("Pay now")))
-            case .processing:
-                found.append(.init(text: tr("Your payment is being confirmed"), address: address, action: tr("View")))
-            default: break
-            }
-        }
-        let waiting = try await ListCursor { try await platform.tickets.waitlist.list(of: user, $0) }.collect()
-        for shown in waiting where shown.entry.event == event.id && shown.status == .waiting {
-            let count = CountText.number(shown.entry.quantity)
-            let tickets = tr(
-                shown.entry.quantity,
-                "You are on the waitlist for \(count) ticket",
-                "You are on the waitlist for \(count) tickets"
-            )
-            let tables = tr(
-                shown.entry.quantity,
-                "You are on the waitlist for \(count) table",
-                "You are on the waitlist for \(count) tables"
-            )
-            let type = try await platform.tickets.types.type(shown.entry.type, of: event.id).record
-            let text = type.details.admits > 1 ? tables : tickets
-            let address = "/events/\(event.id)/waitlist?type=\(shown.entry.type)"
-            found.append(.init(text: text, address: address, action: tr("View")))
-        }
-        return found
+        let (state, isOld) = try await states.current(id)
+        // The state from before an outage may have any age, so its counts are not shown.
+        return isOld || state.timestamp < changedAt ? try await states.refresh(id) : state
     }
 
     @Sendable private func showCalendar(_ call: PageCall) async throws -> PageReply {

@@ -1,6 +1,7 @@
 internal import APIFrame
 internal import APIGiving
 internal import APIPlatform
+internal import KVStore
 
 /// The public view of an event, for the template `event`.
 struct EventView: Sendable {
@@ -15,7 +16,7 @@ struct EventView: Sendable {
     let isCancelled: Bool
     /// The number of places left across all ticket types; nil if unlimited.
     let left: String?
-    var types: [PlaceView]
+    let types: [PlaceView]
     /// The reason no tickets can be selected; nil if some can.
     let closed: String?
     let hasPrices: Bool
@@ -27,12 +28,12 @@ struct EventView: Sendable {
     let holdings: [Holding]
     /// The URL of the organizer dashboard; nil unless the visitor is an organizer.
     let desk: String?
-    var presentation: EventPresentation?
+    let presentation: EventPresentation
     /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
-    var admitsGuests = false
-    var organizer: OrganizerByline?
+    let admitsGuests: Bool
+    let organizer: OrganizerByline?
     /// What gifts have raised; nil if the event is cancelled.
-    var progress: CauseProgress?
+    let progress: CauseProgress?
     /// The URL of the gift form; nil if the event takes no gifts.
     let giftForm: String?
 
@@ -42,7 +43,8 @@ struct EventView: Sendable {
         let action: String
     }
 
-    init(_ event: Event, _ places: Availability, _ form: Form, holdings: [Holding], isOrganizer: Bool, now: Instant) {
+    init(_ state: EventState, _ form: Form, own: OwnPlaces, isSignedIn: Bool, isOrganizer: Bool, _ platform: Platform) {
+        let (event, places, now) = (state.event, state.places, state.timestamp.instant)
         let details = event.details
         path = "/events/\(event.id)"
         // The table illustration, in the same palette as the event's cover image.
@@ -60,7 +62,7 @@ struct EventView: Sendable {
             return tr(places, "\(count) ticket left", "\(count) tickets left")
         }
         types = places.types.enumerated().map {
-            PlaceView($1, at: $0, of: event, form, isOnly: places.types.count == 1, now)
+            PlaceView($1, at: $0, in: state, form, isOnly: places.types.count == 1)
         }
         let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
         closed = isOpen ? nil : Self.closed(event, places, now)
@@ -71,7 +73,11 @@ struct EventView: Sendable {
             ? tr("We will hold them for a few minutes while you pay.")
             : tr("Registration is free. You will get your ticket immediately.")
         rules = Self.rules(places.types.map(\.type), in: details.timeZone, now)
-        self.holdings = holdings
+        holdings = own.holds.map { Holding($0) } + own.entries.map { Holding($0, places) }
+        presentation = EventPresentation(event, site: platform.site, scene: picture)
+        admitsGuests = !isSignedIn && (hasPrices ? platform.acceptsCards : platform.guests.hasMail)
+        organizer = state.organizer
+        progress = isCancelled ? nil : CauseProgress(event, state.totals)
         giftForm = event.acceptsDonations ? "/causes/\(event.id)#give" : nil
         desk = isOrganizer ? "/organize/\(event.id)" : nil
     }
@@ -114,6 +120,36 @@ struct EventView: Sendable {
     }
 }
 
+extension EventView.Holding {
+    init(_ hold: Reservation) {
+        let address = "/reservations/\(hold.id)"
+        guard hold.status == .held else {
+            self.init(text: tr("Your payment is being confirmed"), address: address, action: tr("View"))
+            return
+        }
+        let count = CountText.capital(CountText.number(hold.places))
+        let text = tr(hold.places, "\(count) ticket held for you", "\(count) tickets held for you")
+        self.init(text: text, address: address, action: hold.total.amount > 0 ? tr("Pay now") : tr("View"))
+    }
+
+    init(_ entry: WaitlistEntry, _ places: Availability) {
+        let count = CountText.number(entry.quantity)
+        let tickets = tr(
+            entry.quantity,
+            "You are on the waitlist for \(count) ticket",
+            "You are on the waitlist for \(count) tickets"
+        )
+        let tables = tr(
+            entry.quantity,
+            "You are on the waitlist for \(count) table",
+            "You are on the waitlist for \(count) tables"
+        )
+        let isTable = places.types.contains { $0.type.id == entry.type && $0.type.details.admits > 1 }
+        let address = "/events/\(entry.event)/waitlist?type=\(entry.type)"
+        self.init(text: isTable ? tables : tickets, address: address, action: tr("View"))
+    }
+}
+
 /// A ticket type in the selection form.
 struct PlaceView: Sendable {
     let name: String
@@ -127,15 +163,17 @@ struct PlaceView: Sendable {
     /// The URL of the waitlist; nil unless the type is on sale and sold out.
     let waitlist: String?
     /// The part of the price that a buyer can deduct, if the organization's receipts state one.
-    var deductible: String?
+    let deductible: String?
 
     struct Option: Sendable {
         let count: Int64
         let isChosen: Bool
     }
 
-    init(_ places: Availability.OfType, at index: Int, of event: Event, _ form: Form, isOnly: Bool, _ now: Instant) {
-        let details = places.type.details
+    init(_ places: Availability.OfType, at index: Int, in page: EventState, _ form: Form, isOnly: Bool) {
+        let (event, details, now) = (page.event, places.type.details, page.timestamp.instant)
+        let valueReceived = page.statesDeductibleParts && details.price > 0 ? details.valueReceived : nil
+        deductible = valueReceived.map { MoneyText.short(Money(max(0, details.price - $0), event.currency)) }
         name = details.name
         price = MoneyText.price(places.type.price)
         field = PlaceChoice.name(at: index)

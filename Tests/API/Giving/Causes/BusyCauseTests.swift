@@ -21,40 +21,18 @@ import Testing
     /// The pages of a node on which the cause is busy, and whose clock the test moves.
     private struct Crowd: Sendable {
         let world: CharityWorld
-        let client: any TestClientProtocol
-        let states: CauseStates
+        let pages: BusyPages<CauseState>
         let id: EventID
-        let clock: NIOLockedValueBox<ContinuousClock.Instant>
 
+        var client: any TestClientProtocol { pages.client }
+        var states: CauseStates { pages.states }
         var path: String { "/causes/\(id)" }
 
         static func run(_ script: @Sendable (Crowd) async throws -> Void) async throws {
             try await CharityWorld.run(sandbox: SandboxWorld()) { world in
-                let (platform, usual) = (world.server.platform, world.server.service.pageServices)
-                let services = PageServices(
-                    api: usual.api,
-                    groups: [],
-                    sessions: usual.sessions,
-                    inspector: usual.inspector,
-                    operations: usual.operations,
-                    bodies: usual.bodies
-                )
-                let clock = NIOLockedValueBox(ContinuousClock.now)
-                let states = services.shared { CauseStates(platform) { clock.withLockedValue { $0 } } }
-                let dispatcher = PageDispatcher(
-                    sessions: usual.sessions,
-                    inspector: usual.inspector,
-                    bodies: usual.bodies,
-                    limit: UserRateLimit(limiter: RateLimiter(.init(name: "users", quota: 1_000, windowSeconds: 1))),
-                    guests: nil,
-                    platform: platform,
-                    hasSite: true
-                )
-                let table = RouteTable()
-                Pages.add(to: table.root, services, dispatcher)
                 let id = try require(EventID(world.event))
-                try await Application(responder: RouteResponder(table)).test(.router) { client in
-                    let crowd = Crowd(world: world, client: client, states: states, id: id, clock: clock)
+                try await BusyPages.run(on: world.server, { CauseStates($0, now: $1) }) { pages in
+                    let crowd = Crowd(world: world, pages: pages, id: id)
                     try await crowd.pass(.zero)
                     try await script(crowd)
                 }
@@ -67,11 +45,7 @@ import Testing
             _ = try await open()
         }
 
-        /// Keeps the cause busy, but leaves the next read to the test.
-        func advance(by time: Duration) {
-            clock.withLockedValue { $0 += time }
-            for _ in 0..<CauseDemand.threshold { states.count(id, isSignedIn: false) }
-        }
+        func advance(by time: Duration) { pages.advance(by: time, crowding: id) }
 
         func open(_ query: String = "") async throws -> Browser.Window { try await Browser(client).open(path + query) }
 
@@ -247,11 +221,11 @@ import Testing
 
     @Test func aSlowReadIsSharedForLongerButNotWithoutALimit() async throws {
         try await Crowd.run { crowd in
-            let (clock, readTime) = (crowd.clock, NIOLockedValueBox(Duration.zero))
+            let (clock, readTime) = (crowd.pages.clock, NIOLockedValueBox(Duration.zero))
             let states = CauseStates(crowd.world.server.platform) {
                 clock.withLockedValue { $0 } - readTime.withLockedValue { exchange(&$0, with: .zero) }
             }
-            let stay = { for _ in 0..<CauseDemand.threshold { states.count(crowd.id, isSignedIn: false) } }
+            let stay = { for _ in 0..<PageDemand.threshold { states.count(crowd.id, isSignedIn: false) } }
             stay()
             readTime.withLockedValue { $0 = .seconds(1.5) }
             let slow = try await states.refresh(crowd.id)
@@ -272,15 +246,15 @@ import Testing
     }
 
     @Test func aCrowdOnManyCausesMakesThemAllBusy() {
-        var demand = CauseDemand()
-        let causes = (1...CauseDemand.threshold / 2).map { EventID(UInt64($0)) }
+        var demand = PageDemand()
+        let causes = (1...PageDemand.threshold / 2).map { EventID(UInt64($0)) }
         for id in causes + causes + [EventID(99)] { demand.count(id, isSignedIn: false) }
         #expect(causes.allSatisfy(demand.isBusy) && !demand.isBusy(EventID(99)))
     }
 
     @Test func steadyAnonymousDemandMakesACauseBusyUntilAQuietSecond() {
-        var demand = CauseDemand()
-        let (crowded, edited, seconds) = (EventID(1), EventID(2), Int64(CauseDemand.steadySeconds))
+        var demand = PageDemand()
+        let (crowded, edited, seconds) = (EventID(1), EventID(2), Int64(PageDemand.steadySeconds))
         for second in 0..<seconds {
             demand.advance(to: second)
             for _ in 0..<3 {
@@ -291,7 +265,7 @@ import Testing
         }
         demand.advance(to: seconds)
         #expect(demand.isBusy(crowded) && !demand.isBusy(edited))
-        for _ in 0..<CauseDemand.threshold { demand.count(edited, isSignedIn: true) }
+        for _ in 0..<PageDemand.threshold { demand.count(edited, isSignedIn: true) }
         #expect(demand.isBusy(edited))
         demand.advance(to: seconds + 1)
         #expect(!demand.isBusy(crowded) && demand.isBusy(edited))

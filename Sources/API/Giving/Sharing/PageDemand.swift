@@ -1,19 +1,19 @@
 internal import APIPlatform
 
-/// Counts the requests for causes' pages, to tell which causes are busy on this node.
+/// Counts the requests for one kind of page, to tell which events are busy on this node.
 ///
-/// With ``threshold`` requests for all causes in a second, every cause with several of them is busy in that second and
+/// With ``threshold`` requests for all events in a second, every event with several of them is busy in that second and
 /// the next one. Several requests in each of ``steadySeconds`` suffice if they are not signed in: an organizer who works
 /// on a page does not make it busy.
-struct CauseDemand {
+struct PageDemand {
     static let threshold = 20
     static let steadySeconds = 5
-    private static let causesLimit = 4_096
+    private static let eventsLimit = 4_096
 
     private struct Count {
         var requests = 0
         var anonymous = 0
-        /// For how many seconds before this one the cause has had several anonymous requests.
+        /// For how many seconds before this one the event has had several anonymous requests.
         var streak = 0
         var wasBusy = false
     }
@@ -35,7 +35,7 @@ struct CauseDemand {
 
     mutating func count(_ id: EventID, isSignedIn: Bool) {
         requests += 1
-        guard counts[id] != nil || counts.count < Self.causesLimit else { return }
+        guard counts[id] != nil || counts.count < Self.eventsLimit else { return }
         counts[id, default: Count()].requests += 1
         if !isSignedIn { counts[id]?.anonymous += 1 }
     }

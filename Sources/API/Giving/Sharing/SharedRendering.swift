@@ -1,16 +1,30 @@
+internal import APIFrame
 internal import HTTPTypes
+internal import Hummingbird
 internal import NIOCore
 internal import Synchronization
 
 /// A page or its content, cut at the two values that each visitor needs for themselves: the form's attempt id, and its
 /// secret, which is a guest's nonce or a session's CSRF token.
 struct SharedRendering: Sendable {
-    let headers: HTTPFields
+    /// What the text is.
+    enum Extent: Sendable {
+        /// A whole page, with the headers of its response.
+        case page(HTTPFields)
+        /// The markup of this content, around which each visitor gets their own header and footer.
+        case content(PageContent)
+    }
+
+    private struct Rendered {
+        let markup: String
+    }
+
+    private let extent: Extent
     private let parts: [[ByteBuffer]]
     private let byteCount: Int
 
-    init(_ text: ByteBuffer, _ headers: HTTPFields = [:], attempt: String, secret: String) {
-        self.headers = headers
+    init(_ text: ByteBuffer, _ extent: Extent, attempt: String, secret: String) {
+        self.extent = extent
         byteCount = text.readableBytes
         parts = Self.split(text, at: Array(attempt.utf8)).map { Self.split($0, at: Array(secret.utf8)) }
     }
@@ -34,8 +48,22 @@ struct SharedRendering: Sendable {
         }
     }
 
+    /// Returns the page with the values of a visitor's form.
+    func reply(for form: Form) -> PageReply {
+        switch extent {
+        case .page(let headers):
+            let text = text(attempt: form.attempt, secret: form.guestNonce)
+            return .other(Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: text)))
+        case .content(var content):
+            content.template = "rendered"
+            content.view = Rendered(markup: String(buffer: text(attempt: form.attempt, secret: form.token)))
+            content.form = form
+            return PageReply(kind: .content(content))
+        }
+    }
+
     /// The values are not escaped, so they must not come from the request.
-    func text(attempt: String, secret: String) -> ByteBuffer {
+    private func text(attempt: String, secret: String) -> ByteBuffer {
         var text = ByteBuffer()
         text.reserveCapacity(byteCount)
         for (index, pieces) in parts.enumerated() {

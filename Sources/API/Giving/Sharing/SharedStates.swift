@@ -1,0 +1,147 @@
+internal import APIFrame
+package import APIPlatform
+package import KVStore
+internal import Synchronization
+
+/// All that a public page of an event shows to everybody, from one snapshot and in no language.
+package protocol SharedState: AnyObject, Sendable {
+    var event: Event { get }
+    /// The timestamp of the snapshot.
+    var timestamp: Timestamp { get }
+    /// When the read began.
+    var readAt: ContinuousClock.Instant { get }
+}
+
+/// Keeps the state of each busy event once on this node, with the pages rendered from it. A quiet event is read for each
+/// request, unless a read is already in flight. The cause's page and the event's page each have one instance.
+///
+///     a cause's feed, after a change ───┐           ┌─▶ the page, and its renderings for each audience
+///     a visitor's own, newer change ────┼─▶ state ──┼─▶ the gift form's total, a feed's first update
+///     a request, late in the lifetime ──┘           └─▶ the thanks, if the state has the donor's gift
+///
+/// No state is used after its lifetime. That bounds every change that no watch reports, such as a donor's erasure.
+package final class SharedStates<State: SharedState>: Sendable {
+    /// The lifetime of a state that was read quickly.
+    static var maxAge: Duration { .seconds(2) }
+    /// A slow read shows that the node is overloaded. If its state expired as soon, requests would only add reads.
+    static var maxAgeUnderOverload: Duration { .seconds(10) }
+    private static var lifetimePerReadTime: Int { 10 }
+    private static var eventsLimit: Int { 256 }
+
+    private struct Entry {
+        let state: State
+        let lifetime: Duration
+        var renderings: [PageAudience: PendingRendering] = [:]
+        var isRefreshing = false
+
+        /// A little more than a feed's interval, so that a cause with viewers and gifts is read only by its feed.
+        var refreshAge: Duration { lifetime * 5 / 8 }
+    }
+
+    private struct Table {
+        var demand = PageDemand()
+        var entries: [EventID: Entry] = [:]
+    }
+
+    private let table = Mutex(Table())
+    private let start: ContinuousClock.Instant
+    private let now: @Sendable () -> ContinuousClock.Instant
+    private let read: @Sendable (EventID) async throws -> State
+    private let fallback: FallbackCache<EventID, State>
+
+    /// - Parameter read: Reads an event's state, and gives it the instant as its ``SharedState/readAt``.
+    package init(
+        _ services: Services,
+        now: @escaping @Sendable () -> ContinuousClock.Instant,
+        read: @escaping @Sendable (EventID, ContinuousClock.Instant) async throws -> State
+    ) {
+        self.read = { id in try await ReadScope.outside { try await read(id, now()) } }
+        fallback = FallbackCache(services, self.read, isCacheable: { !$0.event.isHidden })
+        self.now = now
+        start = now()
+    }
+
+    /// Records a request for an event's page.
+    package func count(_ id: EventID, isSignedIn: Bool) {
+        withTable { table, _ in table.demand.count(id, isSignedIn: isSignedIn) }
+    }
+
+    /// Returns the state of a busy event without a read, or nil. It is never that of a hidden event.
+    func shared(_ id: EventID) -> State? {
+        let (state, refreshes) = withTable { table, now -> (State?, Bool) in
+            guard table.demand.isBusy(id), let entry = table.entries[id], !entry.state.event.isHidden,
+                now - entry.state.readAt < entry.lifetime
+            else { return (nil, false) }
+            guard !entry.isRefreshing, now - entry.state.readAt >= entry.refreshAge else { return (entry.state, false) }
+            table.entries[id]?.isRefreshing = true
+            return (entry.state, true)
+        }
+        // Nobody waits for it. If it fails, the state expires, and the next request gets the error.
+        if refreshes { Task.detached { _ = try? await self.refresh(id) } }
+        return state
+    }
+
+    /// Returns the state of a busy event if it includes a commit.
+    func shared(_ id: EventID, including commit: Timestamp) -> State? {
+        shared(id).flatMap { $0.timestamp >= commit ? $0 : nil }
+    }
+
+    /// Returns the shared state, or else reads it. While the store is unavailable, it returns the last one.
+    package func current(_ id: EventID) async throws -> (state: State, isOld: Bool) {
+        if let state = shared(id) { return (state, false) }
+        // The cache would keep a value for each language.
+        let found = try await PageLanguage.$current.withValue(.english) { try await fallback.value(of: id) }
+        if found.oldSince == nil { keep(found.value) }
+        return (found.value, found.oldSince != nil)
+    }
+
+    /// Reads a state that includes every commit acknowledged before the call.
+    package func refresh(_ id: EventID) async throws -> State {
+        try await PageLanguage.$current.withValue(.english) {
+            let state = try await read(id)
+            keep(state)
+            await fallback.store(state, of: id, readAt: state.timestamp.instant)
+            return state
+        }
+    }
+
+    private func keep(_ state: State) {
+        withTable { table, now in
+            let id = state.event.id
+            if let known = table.entries[id] {
+                guard known.state.timestamp < state.timestamp else { return }
+            } else {
+                guard table.demand.isBusy(id), table.entries.count < Self.eventsLimit else { return }
+            }
+            let lifetime = max(Self.maxAge, (now - state.readAt) * Self.lifetimePerReadTime)
+            table.entries[id] = Entry(state: state, lifetime: min(lifetime, Self.maxAgeUnderOverload))
+        }
+    }
+
+    // MARK: Renderings
+
+    /// Returns a state's rendering, which the first caller must provide. A rendering ends with its state.
+    ///
+    /// - Returns: Nil if the state is not the shared one.
+    func rendering(of state: State, for audience: PageAudience) -> (PendingRendering, isFirst: Bool)? {
+        table.withLock { table in
+            guard let entry = table.entries[state.event.id], entry.state === state else { return nil }
+            if let known = entry.renderings[audience] { return (known, false) }
+            let pending = PendingRendering()
+            table.entries[state.event.id]?.renderings[audience] = pending
+            return (pending, true)
+        }
+    }
+
+    private func withTable<Result: Sendable>(_ body: (inout Table, ContinuousClock.Instant) -> Result) -> Result {
+        let now = now()
+        return table.withLock { table in
+            let second = (now - start).components.seconds
+            if second > table.demand.second {
+                table.demand.advance(to: second)
+                table.entries = table.entries.filter { now - $0.value.state.readAt < $0.value.lifetime }
+            }
+            return body(&table, now)
+        }
+    }
+}
