@@ -23,6 +23,10 @@ bench-night: programs # measure 1,000 guests who give by card within a minute, w
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl wrk"
 	Benchmarks/HTTP/night.py $(OPTIONS)
 
+bench-onsale: programs # measure 1,000 guests who open one event within ten seconds and compete for 500 seats
+	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl"
+	Benchmarks/HTTP/night.py --seats 500 --seconds 10 $(OPTIONS)
+
 bench-targets: bench-programs # measure all performance targets beside etcd and PostgreSQL; OLD=DIR adds another build
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="nginx openssl postgresql-15"
 	$(SWIFT_RELEASE) build --product bench-users

@@ -10,6 +10,9 @@ its calls to Stripe's own host, so it runs without its pacer.
 
 With --flood, each night is repeated beside an application that floods its namespace with puts, which the costs include.
 
+With --seats, tickets go on sale instead: the guests open one event's page from addresses of their own, and compete for
+so many seats, which they pay by card. Each seat must be sold once.
+
 Exit codes: 0, measured; 1, the first build broke a promise to a guest; 2, the measurement could not run.
 """
 
@@ -30,6 +33,7 @@ from clusters import untyped_donations, untyped_peers
 # peers has put these modules on the path. They have no type annotations.
 harness: Any = importlib.import_module("harness")
 appeals: Any = importlib.import_module("Night.appeal")
+sales: Any = importlib.import_module("Night.onsale")
 
 FLOOD_CONNECTIONS = 64
 
@@ -42,7 +46,7 @@ def measure(binaries: str, plan: Any) -> Any:
     directory = tempfile.mkdtemp(prefix="night-", dir=untyped_peers.place())
     try:
         with harness.Host(binaries, directory) as host:
-            appeal = appeals.Appeal(host, plan).run()
+            appeal = (sales.OnSale if plan.seats else appeals.Appeal)(host, plan).run()
     except harness.Failed as failure:
         raise peers.Trouble(f"{failure}; logs are in {directory}") from failure
     if appeal.violations:
@@ -73,7 +77,10 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--rivals", type=int, help="confine the nodes to one core, with so many busy processes")
     parser.add_argument("--one-leader", action="store_true", help="let one node lead all partitions")
     parser.add_argument("--flood", action="store_true", help="also measure beside an application's flood")
+    parser.add_argument("--seats", type=int, help="sell so many seats of one event, in place of the appeal")
     options = parser.parse_args()
+    if options.seats is not None and (options.seats < 1 or options.kill or options.flood):
+        parser.error("--seats must be at least 1, and cannot be combined with --kill or --flood")
     if options.flood and not shutil.which("wrk"):
         parser.error("--flood needs wrk: apt-get install wrk")
     for name in ("rounds", "guests", "seconds", "typing", "rate", "endpoint_rate"):
@@ -88,7 +95,7 @@ def main() -> None:
     options = parse_options()
     rates = {"gateway_rate": options.rate, "endpoint_rate": options.endpoint_rate}
     plan = appeals.Plan(options.guests, options.seconds, options.typing, options.nodes, options.kill, **rates)
-    plan = dataclasses.replace(plan, rivals=options.rivals, has_one_leader=options.one_leader)
+    plan = dataclasses.replace(plan, rivals=options.rivals, has_one_leader=options.one_leader, seats=options.seats)
     print(untyped_peers.describe_machine(), plan, sep="\n", flush=True)
     runs = collections.defaultdict(list)
     plans = {"": plan}

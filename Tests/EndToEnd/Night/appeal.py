@@ -47,6 +47,8 @@ class Plan:
     rivals: int | None = None
     # Drains all nodes but the first, which then leads every partition.
     has_one_leader: bool = False
+    # For the sale of tickets that takes the appeal's place. See onsale.py.
+    seats: int | None = None
 
 
 async def until(condition, seconds):
@@ -55,6 +57,11 @@ async def until(condition, seconds):
     while not condition() and time.monotonic() < end:
         await asyncio.sleep(0.25)
     return condition()
+
+
+def allow_all_files():
+    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
 
 
 def percentile_ms(seconds, share):
@@ -70,8 +77,7 @@ class Appeal:
         self.calls = collections.Counter()
 
     def run(self):
-        _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
-        resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+        allow_all_files()
         asyncio.run(self.open_hall())
         return self
 
@@ -110,7 +116,7 @@ class Appeal:
             for guest in self.guests:
                 due = began + plan.seconds * generator.random()
                 typing = plan.typing_seconds * generator.uniform(0.32, 1)
-                group.create_task(guest.give(due, typing, TIMEOUT_SECONDS))
+                group.create_task(guest.visit(due, typing, TIMEOUT_SECONDS))
             if plan.kills:
                 group.create_task(self.kill_halfway())
         paid = {guest.email for guest in self.guests if guest.paid_at}

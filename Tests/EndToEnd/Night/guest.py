@@ -29,6 +29,7 @@ asyncio.sslproto.SSLProtocol.max_size = 16 << 10
 class Guest:
     def __init__(self, number, cause_url, gateway_url, tls):
         self.cause_url, self.gateway_url, self.tls = cause_url, gateway_url, tls
+        self.address = HALL
         self.name, self.email = f"Guest {number}", f"guest{number}@example.test"
         # No two guests give the same amount, so it identifies their charge.
         self.amount = 1_000 + number
@@ -42,19 +43,12 @@ class Guest:
         self.paid_at = self.shown_count = None
         self.requests = self.updates = self.feed_bytes = self.feed_connections = 0
 
-    async def give(self, due, typing_seconds, timeout_seconds):
+    async def visit(self, due, typing_seconds, timeout_seconds):
         await asyncio.sleep(due - time.monotonic())
         self.seconds["lag"] = time.monotonic() - due
         try:
             async with asyncio.timeout(timeout_seconds):
-                await self.step("form", self.cause_url, None, lambda: b'name="own"' in self.page.body)
-                await self.step("card page", self.cause_url + "?send", self.form(), self.is_at_gateway)
-                await asyncio.sleep(typing_seconds)
-                self.paid_at = time.monotonic()
-                card = {"number": "4242 4242 4242 4242"}
-                await self.step("payment", self.url, card, self.is_sent_back)
-                await asyncio.sleep(RETURN_SECONDS)
-                await self.step("thanks", self.page.header("location"), None, lambda: b"has arrived" in self.page.body)
+                await self.browse(typing_seconds)
         except (Failed, TimeoutError) as error:
             text = re.sub(r"(?s).*<main[^>]*>|<[^>]*>", " ", self.page.body.decode()) if self.page else ""
             self.failure = f"{self.name} at {self.url}: {error!r}: {' '.join(text.split())[:300]}"
@@ -62,21 +56,33 @@ class Guest:
             for origin in list(self.connections):
                 self.disconnect(origin)
 
+    async def browse(self, typing_seconds):
+        await self.step("form", self.cause_url, None, lambda: b'name="own"' in self.page.body)
+        form = self.form(own=f"{self.amount / 100:.2f}", interval="once", name=self.name, email=self.email)
+        await self.pay(self.cause_url + "?send", form, typing_seconds, thanks=b"has arrived")
+
+    async def pay(self, url, form, typing_seconds, thanks):
+        await self.step("card page", url, form, self.is_at_gateway)
+        await asyncio.sleep(typing_seconds)
+        self.paid_at = time.monotonic()
+        await self.step("payment", self.url, {"number": "4242 4242 4242 4242"}, self.is_sent_back)
+        await asyncio.sleep(RETURN_SECONDS)
+        await self.step("thanks", self.page.header("location"), None, lambda: thanks in self.page.body)
+
     def is_at_gateway(self):
         return self.page.status == 200 and self.url.startswith(self.gateway_url)
 
     def is_sent_back(self):
         return self.page.header("location").startswith("https:")
 
-    def form(self):
+    def form(self, **typed):
         hidden = re.findall(r'<input type="hidden" name="([^"]+)" value="([^"]*)"', self.page.body.decode())
-        typed = {"own": f"{self.amount / 100:.2f}", "interval": "once", "name": self.name, "email": self.email}
         return {name: html.unescape(value) for name, value in hidden} | typed
 
     async def step(self, name, url, form, is_done):
         began = time.monotonic()
         await self.load(url, form)
-        while not (self.page.status in (200, 302, 303) and is_done()):
+        while not (self.page.status in (200, 302, 303, 409) and is_done()):
             location, refresh = self.page.header("location"), self.page.header("refresh")
             if not (location or refresh):
                 raise Failed(f"a page with status {self.page.status} does not lead to the {name}")
@@ -133,7 +139,7 @@ class Guest:
         if url.netloc not in (urllib.parse.urlsplit(known).netloc for known in (self.cause_url, self.gateway_url)):
             raise Failed(f"{url.netloc} is neither the site nor the gateway")
         tls = self.tls if url.scheme == "https" else None
-        return await asyncio.open_connection(url.hostname, url.port, ssl=tls, local_addr=(HALL, 0))
+        return await asyncio.open_connection(url.hostname, url.port, ssl=tls, local_addr=(self.address, 0))
 
     def disconnect(self, origin):
         if origin in self.connections:
