@@ -54,6 +54,9 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
     /// An upper bound on the time between two dates, in milliseconds.
     private var maxMilliseconds: UInt64 { UInt64(months > 0 ? months * 31 * 86_400 : seconds) * 1_000 }
 
+    /// An upper bound on the time between two dates.
+    package var maxLength: Duration { .milliseconds(maxMilliseconds) }
+
     /// Returns the last date at or before `time`, and the date after it. Earlier dates count as missed.
     ///
     /// - Parameters:

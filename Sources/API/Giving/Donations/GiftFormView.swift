@@ -68,7 +68,8 @@ struct GiftFormView: Sendable {
                 isChosen: filled.text("amount") == value
             )
         }
-        intervals = Self.intervals(chosen: form.text("interval"))
+        let repetitions = GiftRepetition.offered(for: event.details, at: platform.services.now)
+        intervals = Self.intervals(repetitions, chosen: form.text("interval"))
         sign = MoneyText.sign(currency)
         self.others = others.map { other in
             let name = "to-\(other.id)"
@@ -84,6 +85,7 @@ struct GiftFormView: Sendable {
         for name in form.names(like: "to-*") where !others.contains(where: { name == "to-\($0.id)" }) {
             shown.put("", for: name)
         }
+        if !repetitions.contains(where: { $0.name == filled.text("interval") }) { shown.put("", for: "interval") }
         if !hasCards { shown.put("wallet", for: "source") }
         fee = hasCards && cardFee.isOffered ? Self.feeHint(of: shown, for: event, fee: cardFee) : nil
         tax = TaxFields(country: country, giftAidCharity: giftAidCharity, filled, platform)
@@ -99,9 +101,9 @@ struct GiftFormView: Sendable {
         return tr("Adds \(addition) to a gift of \(MoneyText.short(money)), if you pay by card")
     }
 
-    private static func intervals(chosen name: String?) -> [Preset] {
-        guard !GiftRepetition.all.isEmpty else { return [] }
-        let repeated = GiftRepetition.all.map {
+    private static func intervals(_ repetitions: [GiftRepetition], chosen name: String?) -> [Preset] {
+        guard !repetitions.isEmpty else { return [] }
+        let repeated = repetitions.map {
             Preset(value: $0.name, text: CountText.capital($0.words), isChosen: $0.name == name)
         }
         return [Preset(value: GiftForm.once, text: tr("Once"), isChosen: !repeated.contains(where: \.isChosen))]

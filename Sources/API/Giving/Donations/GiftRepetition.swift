@@ -20,11 +20,20 @@ struct GiftRepetition: Sendable {
     let name: String
     /// The catalogue key of ``words``.
     let wordsKey: String
+    /// An upper bound on the time between two gifts.
+    let maxLength: Duration
     /// Starts the series. The location of the recorded response must be that of the first donation.
     let start: @Sendable (Gift, CardSource?, RequestKey, Platform) async throws -> IdempotentResult
 
     /// The text that donors read: `every month`.
     var words: String { tr(key: wordsKey) }
+
+    /// Returns the choices for an event. A series stops when its event is over, so each choice must repeat before then.
+    /// An event that has yet to begin, such as a concert, offers none.
+    static func offered(for event: EventDetails, at now: Instant) -> [GiftRepetition] {
+        if let starts = event.starts, now < starts { return [] }
+        return all.filter { !event.isOver(at: now.advanced(by: $0.maxLength)) }
+    }
 }
 
 /// The part of a donation's page that describes its series.

@@ -13,7 +13,8 @@ extension MenuEntry {
 
 extension RecurringGiftsCapability: GiftRepetitionProvider {
     static let repetitions = GiftInterval.allCases.map { interval in
-        GiftRepetition(name: interval.name, wordsKey: interval.wordsKey) { gift, card, key, platform in
+        GiftRepetition(name: interval.name, wordsKey: interval.wordsKey, maxLength: interval.maxLength) {
+            (gift, card, key, platform) in
             let card = card.map { RecurringGiftDraft.Card($0) }
             let draft = RecurringGiftDraft(gift, interval, from: card)
             return try await platform.recurringGifts.make(draft, once: key, answer: answer)
