@@ -250,7 +250,9 @@ public struct Events: Sendable {
             try await notifyObservers(of: event, previousStatus: stored.record.status, in: txn)
             let (old, new) = (stored.record.details, event.details)
             if (old.starts, old.ends, old.location) != (new.starts, new.ends, new.location) {
-                for observer in observers { try await observer.eventMoved(event, at: services.now, in: txn) }
+                for observer in observers {
+                    try await observer.eventMoved(event, from: old, at: services.now, in: txn)
+                }
             }
             try await notifyWebhooks(.eventUpdated, event, in: txn)
             if event.details != stored.record.details { try await log(.eventChanged, of: event, by: user, in: txn) }

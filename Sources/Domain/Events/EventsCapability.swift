@@ -46,15 +46,24 @@ package protocol EventObserver: Capability {
     ) async throws(TransactionError)
 
     /// Called after ``eventChanged(_:previousStatus:at:in:)``, if the date or the place is new.
-    static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
+    static func eventMoved(
+        _ event: Event,
+        from previous: EventDetails,
+        at now: Instant,
+        in txn: Transaction
+    ) async throws(TransactionError)
 
     /// Returns the business error for a commit that failed because of the observer's writes, and otherwise nil.
     static func businessError(for error: TransactionError) -> DomainError?
 }
 
 extension EventObserver {
-    package static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
-    {}
+    package static func eventMoved(
+        _ event: Event,
+        from previous: EventDetails,
+        at now: Instant,
+        in txn: Transaction
+    ) async throws(TransactionError) {}
 }
 
 extension EventObserver {

@@ -12,8 +12,8 @@ package struct EventCopies: Sendable {
 
     /// Creates a draft with an event's details, story, ticket types, questions and tables.
     ///
-    /// - Parameter starts: The new start. The end, and the dates of the ticket types, keep their distance from it. If
-    ///   either event has no start, they are removed.
+    /// - Parameter starts: The new start. The end, and the dates of the ticket types, move with it by the rules of
+    ///   ``EventShift``. If either event has no start, they are removed.
     /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer; `invalid`; `upgrade-not-finished`.
     package func copy(
         _ sourceID: EventID,
@@ -26,13 +26,12 @@ package struct EventCopies: Sendable {
         let snapshot = try await services.database.snapshot()
         let source = try await context.event(sourceID, organizedBy: user, or: .notFound, in: snapshot)
         try services.requireDinners()
-        func moved(_ time: Instant?) -> Instant? {
-            guard let time, let starts, let old = source.details.starts else { return nil }
-            return starts.advanced(by: time.duration(since: old))
-        }
         var details = source.details
         details.name = name ?? details.name
-        (details.starts, details.ends, details.slug) = (starts, moved(source.details.ends), nil)
+        (details.starts, details.ends, details.slug) = (starts, nil, nil)
+        let shift = EventShift(from: source.details, to: details)
+        func moved(_ time: Instant?) -> Instant? { time.flatMap { shift?.shifted($0) } }
+        details.ends = moved(source.details.ends)
         var errors = ValidationErrorCollector()
         details.validate(&errors)
         try errors.finish()
@@ -57,7 +56,8 @@ package struct EventCopies: Sendable {
             let now = try await txn.now()
             let types = zip(offer.types, ids.dropFirst()).map { old, typeID in
                 var details = old.details
-                (details.saleStarts, details.saleEnds) = (moved(old.details.saleStarts), moved(old.details.saleEnds))
+                details.saleEnds = moved(old.details.saleEnds)
+                details.saleStarts = moved(old.details.saleStarts).map { min($0, details.saleEnds ?? .latest) }
                 details.refundableUntil = moved(old.details.refundableUntil)
                 return TicketType(id: TicketTypeID(typeID), of: event, details, made: now)
             }

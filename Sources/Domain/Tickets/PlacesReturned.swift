@@ -180,7 +180,7 @@ private struct OfferRound {
         guard try await txn.counter(owned) + pools.places(for: queued) <= type.details.placesLimitPerUser else {
             return try await end(queued)
         }
-        let latest = now.advanced(by: .seconds(reservations.context.settings.offerSeconds))
+        let event = try await txn.requiredEvent(pools.sales.event).details
         let reservation = Reservation(
             id: id,
             of: queued.user,
@@ -188,12 +188,25 @@ private struct OfferRound {
             [.init(queued.quantity, of: type)],
             pools.sales.currency,
             made: now,
-            expires: min(latest, type.details.saleEnds ?? pools.sales.ends ?? latest)
+            expires: endOfOffer(for: event, saleEnds: type.details.saleEnds ?? pools.sales.ends)
         )
         pools.take(queued)
         try txn.add(reservation.places, to: owned)
         try await reservations.write(reservation, in: txn)
         try txn.schedule(PlacesOffered(reservation), at: Home(of: queued.user), due: now)
         try await txn.dequeue(entry(queued), offering: id)
+    }
+
+    /// An offer takes at most half of the time until the event begins or the sale ends, so that the next entry gets a
+    /// turn. It lasts at least as long as an ordinary hold, which is all that it gets once the event has begun.
+    private func endOfOffer(for event: EventDetails, saleEnds: Instant?) -> Instant {
+        let settings = reservations.context.settings
+        let usual = now.advanced(by: .seconds(settings.offerSeconds))
+        let saleEnds = saleEnds ?? .latest
+        // A place at a festival or an exhibition is still of use after the start.
+        let runsOn = event.isRunning(at: now) && !event.isOver(at: usual)
+        let deadline = runsOn ? saleEnds : min(saleEnds, event.starts ?? .latest)
+        let turn = max(deadline.duration(since: now) / 2, .seconds(settings.holdSeconds))
+        return min(usual, saleEnds, now.advanced(by: turn))
     }
 }

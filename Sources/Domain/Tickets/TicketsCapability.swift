@@ -100,9 +100,14 @@ extension TicketsCapability: EventObserver {
         try await txn.changeTicketSales(of: event, at: now)
     }
 
-    package static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
-    {
+    package static func eventMoved(
+        _ event: Event,
+        from previous: EventDetails,
+        at now: Instant,
+        in txn: Transaction
+    ) async throws(TransactionError) {
         guard try await txn.get(TicketKeys.sales(of: event.id).bytes) != nil else { return }
+        try await txn.moveTicketDates(with: event, from: previous, at: now)
         if txn.level >= .realMoney { try await EventMoved.announce(event.id, at: now, in: txn) }
         try await RelistTickets(of: event.id).schedule(at: Home(of: event.id), due: now, in: txn)
     }

@@ -24,6 +24,7 @@ struct TicketTypePages: OrganizerPageGroup {
         let name: String
         let price: String
         let places: String
+        let dates: [String]
     }
 
     private struct All: Sendable {
@@ -41,13 +42,27 @@ struct TicketTypePages: OrganizerPageGroup {
                 name: type.type.details.name,
                 price: MoneyText.price(type.type.price),
                 places: (size.map { "\(sold) of \($0) sold" } ?? "\(sold) sold")
-                    + (type.type.details.admits > 1 ? ", each for \(type.type.details.admits) guests" : "")
+                    + (type.type.details.admits > 1 ? ", each for \(type.type.details.admits) guests" : ""),
+                dates: dates(of: type.type.details, at: event)
             )
         }
         let view = All(
             types: rows
         )
         return .page("ticket-types", view, title: "Tickets for " + event.details.name)
+    }
+
+    /// Says when a type is sold and can be returned, so that a date that did not move with the event is seen.
+    private func dates(of details: TicketTypeDetails, at event: Event) -> [String] {
+        let now = platform.services.now
+        func line(_ time: Instant?, coming: String, passed: String) -> String? {
+            time.map { (now < $0 ? coming : passed) + " " + TimeText.span($0, nil, in: event.pageTimeZone, now: now) }
+        }
+        return [
+            line(details.saleStarts, coming: "Sale begins", passed: "Sale began"),
+            line(details.saleEnds, coming: "Sale ends", passed: "Sale ended"),
+            line(details.refundableUntil, coming: "Returns end", passed: "Returns ended"),
+        ].compactMap(\.self)
     }
 
     // MARK: Creating and editing

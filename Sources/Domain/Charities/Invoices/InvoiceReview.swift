@@ -68,8 +68,12 @@ extension CharitiesCapability: EventObserver {
     package static func eventChanged(_ event: Event, previousStatus: Event.Status, at now: Instant, in txn: Transaction)
     {}
 
-    package static func eventMoved(_ event: Event, at now: Instant, in txn: Transaction) async throws(TransactionError)
-    {
+    package static func eventMoved(
+        _ event: Event,
+        from previous: EventDetails,
+        at now: Instant,
+        in txn: Transaction
+    ) async throws(TransactionError) {
         try await InvoiceReview.schedule(for: event.organizationID, event: event.id, in: txn)
     }
 }

@@ -1,0 +1,150 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+@testable import DomainCore
+@testable import DomainEvents
+@testable import DomainTickets
+
+/// The times that depend on an event's date.
+@Suite struct EventDateTests {
+    private static func instant(_ london: String) throws -> Instant {
+        NamedTimeZone(storedOrUTC: "Europe/London").instant(of: try require(LocalDateTime(london)))
+    }
+
+    private static func change(_ world: CharityWorld, _ body: String) async throws {
+        let uri = "/v1/events/\(world.event)"
+        let version = try require(try await world.get(uri).headers[.eTag])
+        let changed = try await world.client.send(.patch, uri, as: world.owner, ifMatch: version, body: body)
+        expectEqual(changed.status, 200, "\(changed.text)")
+    }
+
+    private static func order(_ world: CharityWorld, of type: String) -> String {
+        #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
+    }
+
+    /// The concert is on 10 March at 19:00, and it is 1 February. British summer time begins on 30 March.
+    @Test func aMoveKeepsWhatHasBegunOrEnded() throws {
+        let cases: [(start: String, date: String, opening: String, deadline: String)] = [
+            ("04-19T19:00", "03-03T23:59", "04-12T23:59", "04-12T23:59"),
+            ("04-19T19:00", "01-20T10:00", "01-20T10:00", "01-20T10:00"),
+            ("03-10T19:30", "03-03T23:59", "03-03T23:59", "03-03T23:59"),
+            ("03-10T19:30", "03-10T18:00", "03-10T18:30", "03-10T18:30"),
+            ("03-01T19:00", "03-03T23:59", "02-22T23:59", "02-22T23:59"),
+            // These would fall in the past.
+            ("02-05T19:00", "03-03T23:59", "02-01T12:00", "02-05T19:00"),
+            ("02-20T19:00", "02-10T23:59", "02-01T12:00", "02-10T23:59"),
+            ("01-10T19:00", "03-03T23:59", "03-03T23:59", "03-03T23:59"),
+        ]
+        func at(_ time: String) throws -> Instant { try Self.instant("2031-" + time) }
+        func concert(_ start: String, until end: String? = nil) throws -> EventDetails {
+            var details = EventDetails(name: "Concert")
+            details.starts = try at(start)
+            details.ends = try end.map(at)
+            details.timeZone = "Europe/London"
+            return details
+        }
+        let (planned, now) = (try concert("03-10T19:00", until: "03-10T22:00"), try at("02-01T12:00"))
+        for row in cases {
+            let shift = try require(EventShift(from: planned, to: try concert(row.start)))
+            try expectEqual(shift.opening(at(row.date), at: now), at(row.opening), "\(row)")
+            try expectEqual(shift.deadline(at(row.date), at: now), at(row.deadline), "\(row)")
+        }
+        let postponed = try require(EventShift(from: planned, to: try concert("04-19T19:00")))
+        try expectEqual(postponed.deadline(at("03-10T18:00"), at: at("03-11T09:00")), at("04-19T18:00"))
+        let corrected = try require(EventShift(from: try concert("01-10T19:00"), to: planned))
+        try expectEqual(corrected.deadline(at("03-03T23:59"), at: now), at("03-03T23:59"))
+        let extended = try require(EventShift(from: planned, to: try concert("03-10T19:00", until: "03-11T22:00")))
+        try expectEqual(extended.deadline(at("03-10T22:00"), at: now), at("03-11T22:00"))
+    }
+
+    @Test func salesReturnsAndPromoCodesMoveWithTheEvent() async throws {
+        try await CharityWorld.run { world in
+            let uri = "/v1/events/\(world.event)"
+            try await Self.change(world, #"{"startsAt": "2031-03-10T19:00:00Z", "timeZone": "Europe/London"}"#)
+            let seat = """
+                {"name": "Seat", "price": 0, "saleStartsAt": "2020-01-01T00:00:00Z", \
+                "saleEndsAt": "2031-03-10T18:00:00Z", "refundableUntil": "2031-03-03T12:00:00Z"}
+                """
+            let type = try await world.create(uri + "/ticket-types", seat)
+            let code = #"{"code": "EARLY", "percentOff": 10, "endsAt": "2031-02-01T12:00:00Z"}"#
+            try await expectEqual(world.post(uri + "/promo-codes", code).status, 201)
+            let berta = try await world.client.user("berta")
+            let sale = try await world.create("/v1/reservations", Self.order(world, of: type), as: berta)
+            func dates() async throws -> [String?] {
+                let found = try await world.get(uri + "/ticket-types/\(type)").json
+                let code = try await world.get(uri + "/promo-codes").json["items"].array?.first
+                let times = [found["saleStartsAt"], found["saleEndsAt"], found["refundableUntil"], code?["endsAt"]]
+                return times.map { $0?.string.map { String($0.prefix(13)) } }
+            }
+
+            let browser = try await world.browser(world.owner)
+            let form = try await browser.open("/organize/\(world.event)/edit").form()
+            _ = try await browser.send(form, ["startsAt": "2031-04-19T19:00"])
+            try await expectEqual(dates(), ["2020-01-01T00", "2031-04-19T17", "2031-04-12T11", "2031-03-13T12"])
+            let list = try await browser.open("/organize/\(world.event)/tickets").text
+            expect(list.contains(#/Sale ends \w+,? 19 April/#), "\(list)")
+
+            try await Self.change(world, #"{"startsAt": "2031-02-10T19:00:00Z"}"#)
+            try await expectEqual(dates(), ["2020-01-01T00", "2031-02-10T18", "2031-02-03T12", "2031-01-04T12"])
+            // The sold ticket keeps the later deadline.
+            try await world.advance(to: "2031-02-10T18:30:00Z")
+            try await expectEqual(world.post("/v1/reservations/\(sale)/refunds", "{}", as: berta).status, 201)
+        }
+    }
+
+    @Test func offersNearTheStartGiveTheNextInLineATurn() async throws {
+        try await CharityWorld.run { world in
+            let uri = "/v1/events/\(world.event)"
+            let starts = world.server.backend.estimatedNow.instant.advanced(by: .seconds(3_600))
+            try await Self.change(world, #"{"startsAt": "\#(starts)"}"#)
+            let type = try await world.create(uri + "/ticket-types", #"{"name": "Seat", "price": 100, "quantity": 1}"#)
+            try await world.create("/v1/reservations", Self.order(world, of: type))
+            var users: [UserID] = []
+            for name in ["berta", "carla", "dora", "erik"] {
+                let user = try await world.client.user(name)
+                try await world.create(uri + "/waitlist", #"{"ticketTypeId": "\#(type)", "quantity": 1}"#, as: user)
+                users.append(try require(UserID(user.id)))
+            }
+            // The first hold ends 50 minutes before the start.
+            try await world.runJobs(after: .seconds(601))
+            var minutes: [Int64] = []
+            for user in users {
+                try await world.runJobs(after: .seconds(1))
+                let offers = try await world.server.platform.tickets.reservations.list(of: user, PageRequest())
+                let offer = try require(offers.items.first).reservation
+                let length = offer.expires.duration(since: offer.made)
+                minutes.append(length.components.seconds / 60)
+                try await world.runJobs(after: length)
+            }
+            expectEqual(minutes, [24, 12, 10, 10])
+        }
+    }
+
+    @Test func thePageOffersOnlyGiftsThatCanRepeat() async throws {
+        try await CharityWorld.run { world in
+            let now = world.server.platform.services.now
+            func day(_ days: Int) -> String { #""\#(now.advanced(by: .seconds(days * 86_400)))""# }
+            let cases = [
+                (#""location": "Hall""#, ["once", "weekly", "monthly", "yearly"]),
+                (#""startsAt": \#(day(40))"#, []),
+                (#""startsAt": \#(day(-2))"#, []),
+                (#""endsAt": \#(day(100))"#, ["once", "weekly", "monthly"]),
+                (#""startsAt": \#(day(-2)), "endsAt": \#(day(20))"#, ["once", "weekly"]),
+            ]
+            for (dates, expected) in cases {
+                let event = try await world.create("/v1/events", #"{"name": "Concert", "currency": "USD", \#(dates)}"#)
+                let page = try await Browser(world.client.client).open("/causes/\(event)?amount=40&interval=monthly")
+                let offered = page.html.matches(of: #/name="interval" value="(\w+)"/#).map { String($0.1) }
+                expectEqual(offered, expected, "\(dates)")
+                expectEqual(page.html.contains("Give $40 every month"), expected.contains("monthly"), "\(dates)")
+            }
+        }
+    }
+}
