@@ -1,6 +1,7 @@
 import Domain
 import FoundationEssentials
 import HTTPTypes
+import Mustache
 import TestAssertions
 import Testing
 
@@ -33,23 +34,41 @@ import Testing
     @Test func templatesGetTheFieldsOfAView() throws {
         struct Part {
             let name: String
-            let note: String?
+            var note: String?
+            var parts: [Part?] = []
+        }
+        struct Described: CustomStringConvertible {
+            let hidden = "hidden"
+            var description: String { "described" }
         }
         struct View {
-            let parts = [Part(name: "a", note: nil), Part(name: "b", note: "c")]
-            let first: Part? = Part(name: "d", note: nil)
+            let action: () -> Void = {}
+            let note = "outer"
+            let parts = [Part(name: "a"), Part(name: "b", note: "c", parts: [nil, Part(name: "d")])]
+            let first: Part? = Part(name: "e")
             let last: Part? = nil
-            let field: any Sendable = FormField(name: "e", value: "f", error: nil)
+            let field: any Sendable = FormField(name: "f", value: "g", error: nil)
+            let present: (any Sendable)? = Part(name: "h")
+            let absent: (any Sendable)? = nil
+            let erasedNone: any Sendable = Part?.none
+            let described = Described()
+            let names = ["key": "value"]
             let count: Int? = 2
-            let isOpen = false
+            let isOpen: Bool? = false
         }
-        let view = try require(PageTemplates.read(View()) as? [String: Any])
-        expectEqual(Set(view.keys), ["parts", "first", "field", "count", "isOpen"])
-        expectEqual(view["parts"] as? [[String: String]], [["name": "a"], ["name": "b", "note": "c"]])
-        expectEqual(view["first"] as? [String: String], ["name": "d"])
-        expectEqual((view["field"] as? FormField)?.value, "f")
-        expectEqual(view["count"] as? Int, 2)
-        expectEqual(view["isOpen"] as? Bool, false)
+        let cases = [
+            ("{{#parts}}{{name}}:{{note}}:{{.note}};{{/parts}}", "a:outer:;b:c:c;"),
+            ("{{#parts}}({{count(parts)}}{{#parts}}{{name}}{{/parts}}){{/parts}}", "(0)(1d)"),
+            ("{{first.name}}{{#last}}last{{/last}}", "e"),
+            ("{{field.value}}{{#field.is.g}}!{{/field.is.g}}", "g!"),
+            ("{{present.name}}{{#absent}}absent{{/absent}}{{#erasedNone}}erased{{/erasedNone}}", "h"),
+            ("{{described}} {{names.key}} {{count}}", "described value 2"),
+            ("{{#isOpen}}open{{/isOpen}}{{^isOpen}}closed{{/isOpen}}", "closed"),
+        ]
+        for (template, expected) in cases {
+            let view = try require(TemplateValues.read(View()))
+            try expectEqual(MustacheTemplate(string: template).render(view), expected, "\(template)")
+        }
     }
 
     @Test func aBackslashContinuesATemplateLine() {

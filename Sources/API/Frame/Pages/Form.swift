@@ -222,7 +222,7 @@ extension Form: MustacheParent {
         case "attempt": return attempt
         case "token": return token
         case "guestNonce": return guestNonce
-        case "tickedFiles": return PageTemplates.read(tickedFiles)
+        case "tickedFiles": return TemplateValues.read(tickedFiles)
         case "fileLimits": return fileBytesLimit.map(Self.fileLimits)
         case "problem": return faults.isEmpty && notice == nil ? nil : FormProblem(notice: notice, faults: faults)
         default: return field(name)

@@ -30,39 +30,10 @@ package enum PageTemplates {
     /// Renders a template with `value` as its context. Traps if the template does not exist.
     package static func render(_ name: String, _ value: Any) -> String {
         let library = library(PageLanguage.current)
-        guard let text = library.render(read(value) ?? value, withTemplate: name) else {
+        guard let text = library.render(TemplateValues.read(value) ?? value, withTemplate: name) else {
             preconditionFailure("there is no template \(name) in any Templates folder of Sources/API")
         }
         return text
-    }
-
-    /// Recursively converts structs to dictionaries of their fields. Returns nil for an empty optional.
-    ///
-    /// Otherwise the library would reflect over all fields of a struct, and of every enclosing struct, on each name
-    /// lookup.
-    static func read(_ value: Any) -> Any? {
-        // Comparing types is much faster than casting.
-        let type = type(of: value)
-        if type == String.self || type == Bool.self || type == Int.self { return value }
-        if type == String?.self { return value as? String }
-        switch value {
-        case let text as String: return text
-        case let parent as any MustacheParent: return parent
-        case let items as [Any]: return items.compactMap { read($0) } as [Any]
-        default: break
-        }
-        let mirror = Mirror(reflecting: value)
-        switch mirror.displayStyle {
-        case .optional:
-            guard let some = mirror.children.first else { return nil }
-            return read(some.value)
-        // `CustomStringConvertible` values are rendered by their description.
-        case .struct where !(value is any CustomStringConvertible):
-            return mirror.children.reduce(into: [String: Any]()) { fields, field in
-                if let name = field.label { fields[name] = read(field.value) }
-            }
-        default: return value
-        }
     }
 
     /// The other languages' templates are parsed on first use.
