@@ -14,9 +14,10 @@ struct StartPages: PlatformPageGroup {
 
     /// The data shared by all visitors.
     private struct Front: Sendable {
-        let causes: [CauseCard]
+        /// The markup of each card and row. Rendering them takes longer than the rest of the page.
+        let causes: [String]
+        let events: [String]
         let hasMore: Bool
-        let events: [AgendaRow]
         let gifts: Int
         let welcome: StartPageView?
     }
@@ -34,10 +35,11 @@ struct StartPages: PlatformPageGroup {
             let shown = causes.prefix(Self.causesShown)
             let totals = try await platform.causes.totals(of: shown.map(\.id))
             let now = platform.services.now
+            let rows = events.compactMap { event in event.details.starts.map { AgendaRow(event, $0, now: now) } }
             return Front(
-                causes: shown.map { CauseCard($0, totals[$0.id]) },
+                causes: shown.map { PageTemplates.render("cause-card", CauseCard($0, totals[$0.id])) },
+                events: rows.map { PageTemplates.render("agenda-row", $0) },
                 hasMore: causes.count > shown.count || events.count == Self.eventsShown,
-                events: events.compactMap { event in event.details.starts.map { AgendaRow(event, $0, now: now) } },
                 gifts: totals.values.reduce(0) { $0 + Int($1.count + $1.offlineCount) },
                 welcome: try await Self.welcome(among: causes, platform)
             )
@@ -76,9 +78,9 @@ struct StartPages: PlatformPageGroup {
 
     private struct View {
         let welcome: StartPageView?
-        let causes: [CauseCard]
+        let causes: [String]
         let hasMore: Bool
-        let events: [AgendaRow]
+        let events: [String]
         let litWidth: Int
         let caption: String?
         let oldSince: Moment?
