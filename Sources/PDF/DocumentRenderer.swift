@@ -1,3 +1,4 @@
+internal import KVStore
 internal import NIOPosix
 internal import Synchronization
 
@@ -8,6 +9,18 @@ public final class DocumentRenderer: Sendable {
     public static let shared = DocumentRenderer()
     /// The instance for documents that take seconds, so that receipts and tickets do not queue behind them.
     package static let background = DocumentRenderer()
+    /// The instance for the attachments of emails. No request waits for them, so its thread has a low priority.
+    ///
+    /// Rendering is the largest part of an email's cost. A backlog of emails therefore gives way to a crowd of requests
+    /// at once, whereas the `BackgroundPacer` reacts only after some of them have been slow.
+    package static let mail = {
+        let renderer = DocumentRenderer()
+        renderer.thread.submit { _ in
+            NamedThread.name("mail-pdf")
+            NamedThread.lowerPriority()
+        }
+        return renderer
+    }()
 
     private let thread = NIOThreadPool(numberOfThreads: 1)
     private let waitingLimit: Int

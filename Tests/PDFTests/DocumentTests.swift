@@ -1,3 +1,5 @@
+import FoundationEssentials
+import Glibc
 import NIOPosix
 import TestAssertions
 import Testing
@@ -110,6 +112,15 @@ import Testing
             for try await bytes in group { expectEqual(bytes, expected) }
         }
         try await renderer.shutDown()
+    }
+
+    @Test func attachmentsAreRenderedAtLowPriority() async throws {
+        try await expectEqual(DocumentRenderer.mail.print(Self.document).bytes, Self.document.print().bytes)
+        let threads = try FileManager.default.contentsOfDirectory(atPath: "/proc/self/task").filter { thread in
+            (try? String(contentsOfFile: "/proc/self/task/\(thread)/comm", encoding: .utf8)) == "mail-pdf\n"
+        }
+        let thread = try require(threads.first.flatMap { id_t($0) })
+        expect(getpriority(Int32(PRIO_PROCESS.rawValue), thread) >= 10)
     }
 
     @Test func aFullQueueRejectsImmediately() async throws {

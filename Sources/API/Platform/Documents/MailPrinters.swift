@@ -47,7 +47,7 @@ extension MailAttachment {
     package init?(pdf document: Document, named name: String, _ platform: Platform) async throws {
         let document = await platform.payments.ledger.isTestMode ? document.markedAsTest() : document
         do {
-            let printed = try await DocumentRenderer.shared.print(document)
+            let printed = try await DocumentRenderer.mail.print(document)
             self.init(name: name + ".pdf", mediaType: "application/pdf", bytes: printed.bytes)
         } catch RenderError.noFonts {
             return nil
