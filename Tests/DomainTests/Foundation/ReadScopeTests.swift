@@ -37,6 +37,28 @@ import Testing
         expectEqual(model.reads, 1)
     }
 
+    @Test(arguments: [false, true]) func aFullCacheDropsEntriesAndKeepsItsTimestamp(scans: Bool) async throws {
+        let large = (0..<50).map { [9, UInt8($0)] }
+        for key in large { _ = try await database.transact { $0.put([UInt8](repeating: 0, count: 100_000), at: key) } }
+        try await write(1, at: a)
+        try await request {
+            _ = try await read(a)
+            try await write(2, at: a)
+            let snapshot = try await database.snapshot()
+            for key in large {
+                if scans {
+                    try await expectEqual(snapshot.scan(KeyRange(key, key + [0]), limit: 1).entries.count, 1)
+                } else {
+                    // The read that fills the cache also needs a key that it drops.
+                    try await expectEqual(snapshot.get([b, key]).map { $0 != nil }, [false, true])
+                }
+            }
+            let before = model.reads
+            for _ in 0..<2 { try await expectEqual(read(a), .bytes([1])) }
+            expectEqual(model.reads, before + 1)
+        }
+    }
+
     @Test func aCommitRenewsTheSnapshotAndKeepsWhatItProves() async throws {
         let counter: [UInt8] = [3]
         try await request {

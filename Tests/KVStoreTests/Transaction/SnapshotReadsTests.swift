@@ -14,6 +14,7 @@ struct SnapshotReadsTests {
         memory.note([entry, nil], of: [[1], [2]])
         expectEqual(memory.missing(of: [[2], [3], [1]]), [[3]])
         expectEqual(memory.entries(of: [[2], [1], [2]]), [nil, entry, nil])
+        expectNil(memory.entries(of: [[1], [3]]))
     }
 
     @Test("A page is identified by its range and limit")

@@ -26,10 +26,16 @@ public struct Snapshot: Sendable {
     }
 
     func get(_ keys: [[UInt8]], timeout: Duration) async throws(TransactionError) -> [StoredEntry?] {
-        guard let memory else { return try await backend.read(keys, at: timestamp, patience: timeout) }
-        let batch = memory.takeBatch(for: keys)
-        if !batch.isEmpty { memory.note(try await backend.read(batch, at: timestamp, patience: timeout), of: batch) }
-        return memory.entries(of: keys)
+        if let memory {
+            if let known = memory.entries(of: keys) { return known }
+            let batch = memory.takeBatch(for: keys)
+            if !batch.isEmpty {
+                memory.note(try await backend.read(batch, at: timestamp, patience: timeout), of: batch)
+            }
+            // This fails only if the cache has just been full, and has dropped some of the keys.
+            if let known = memory.entries(of: keys) { return known }
+        }
+        return try await backend.read(keys, at: timestamp, patience: timeout)
     }
 
     /// Returns the entries of any number of keys, with only the first bytes of each value.
@@ -38,9 +44,7 @@ public struct Snapshot: Sendable {
     }
 
     func get(_ keys: [[UInt8]], valueBytes: Int, timeout: Duration) async throws(TransactionError) -> [StoredEntry?] {
-        if let memory, memory.missing(of: keys).isEmpty {
-            return memory.entries(of: keys).map { $0?.truncated(to: valueBytes) }
-        }
+        if let known = memory?.entries(of: keys) { return known.map { $0?.truncated(to: valueBytes) } }
         return try await backend.read(keys, at: timestamp, valueBytes: valueBytes, timeout: timeout)
     }
 

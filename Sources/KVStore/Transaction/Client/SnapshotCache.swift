@@ -1,7 +1,14 @@
 /// The read cache of a snapshot. A snapshot is immutable, so nothing is ever invalidated.
 ///
+/// The cache holds at most ``maxBytes``, or one larger response. A full cache starts again empty, so that it always serves the
+/// latest reads. What it has dropped is read again at the same timestamp.
+///
 /// `lock` guards all fields.
 final class SnapshotCache: @unchecked Sendable {
+    static let maxBytes = 4 << 20
+    /// An estimate of what a row or a page takes beyond its keys and value.
+    private static let overheadBytes = 128
+
     private let lock = ReadWriteLock()
     /// Never iterated.
     private var entries: [HashedKey: StoredEntry?] = [:]
@@ -9,6 +16,7 @@ final class SnapshotCache: @unchecked Sendable {
     private var pages: [Scan: EntryPage] = [:]
     /// The keys to add to the next read that misses.
     private var expected: [[UInt8]] = []
+    private var sizeBytes = 0
 
     private struct Scan: Hashable {
         let range: KeyRange
@@ -42,14 +50,23 @@ final class SnapshotCache: @unchecked Sendable {
     }
 
     func note(_ found: [StoredEntry?], of keys: [[UInt8]]) {
+        let bytes = zip(keys, found).reduce(0) { $0 + Self.overheadBytes + $1.0.count + ($1.1?.sizeBytes ?? 0) }
         lock.withExclusive { () -> Void in
+            reserve(bytes)
             for (key, entry) in zip(keys, found) { entries[HashedKey(key)] = .some(entry) }
         }
     }
 
-    /// Returns the entries of keys, which must all be cached.
-    func entries(of keys: [[UInt8]]) -> [StoredEntry?] {
-        lock.withShared { keys.map { entries[HashedKey($0)] ?? nil } }
+    /// Returns the entries of keys, or nil unless all of them are cached.
+    func entries(of keys: [[UInt8]]) -> [StoredEntry?]? {
+        lock.withShared {
+            var found: [StoredEntry?] = []
+            for key in keys {
+                guard let entry = entries[HashedKey(key)] else { return nil }
+                found.append(entry)
+            }
+            return found
+        }
     }
 
     /// Returns the cached result of a scan, if any.
@@ -58,6 +75,19 @@ final class SnapshotCache: @unchecked Sendable {
     }
 
     func note(_ page: EntryPage, of range: KeyRange, limit: Int) {
-        lock.withExclusive { pages[Scan(range: range, limit: limit)] = page }
+        let rowBytes = page.entries.reduce(0) { $0 + Self.overheadBytes + $1.sizeBytes }
+        lock.withExclusive { () -> Void in
+            reserve(Self.overheadBytes + range.lower.count + range.upper.count + rowBytes)
+            pages[Scan(range: range, limit: limit)] = page
+        }
+    }
+
+    private func reserve(_ bytes: Int) {
+        if sizeBytes + bytes > Self.maxBytes {
+            entries = [:]
+            pages = [:]
+            sizeBytes = 0
+        }
+        sizeBytes += bytes
     }
 }
