@@ -26,8 +26,20 @@ struct AccountHistory {
     private static let blockLength: UInt64 = 16 * 96
     private static let giftsByte: UInt8 = 1
     static let salesByte: UInt8 = 2
+    /// Limits the entries that one round trip returns for all accounts together, unless they are many.
+    private static let entriesPerTrip = 8_000
 
     private let prefix: DomainKey
+    private let holds: DomainKey
+    private let gifts: Int64
+    /// The balance without the pending debits, once the holds are read.
+    private var balance: Int64
+    /// The entries that remain to be read; nil once the result is complete.
+    private var unread: KeyRange?
+    /// The sum of ``posted``.
+    private var sum = PeriodTotals()
+    /// Whether the reader has passed enough entries that the stored counters include.
+    private var isPast = false
     private var checkpoint: Stored<Checkpoint>?
     private let readAt: Timestamp
     /// The posted entries.
@@ -54,70 +66,115 @@ struct AccountHistory {
         )
     }
 
-    /// - Parameter home: Nil for the account of sales.
-    init(of event: Event, giftsIn home: Home?, _ snapshot: Snapshot) async throws {
+    /// Reads accounts of an event. Each step takes one round trip for all of them.
+    ///
+    /// - Parameter homes: The homes of its gifts, and nil for the account of sales.
+    /// - Returns: The accounts that may have entries, in the order of `homes`.
+    static func read(of event: Event, in homes: [Home?], _ snapshot: Snapshot) async throws -> [AccountHistory] {
+        var accounts = try await accountsInUse(of: event, in: homes, snapshot)
+        if accounts.isEmpty { return [] }
+        let lists = try await snapshot.allEntries(underEach: accounts.flatMap { [$0.holds, $0.prefix] })
+        for index in accounts.indices {
+            try accounts[index].add(holds: lists[2 * index])
+            try accounts[index].add(counters: lists[2 * index + 1])
+        }
+        try await readPage(of: &accounts, limit: 1, snapshot) { $0.agrees }
+        var limit = 2 * overlap
+        while case let count = accounts.count(where: { $0.unread != nil }), count > 0 {
+            try await readPage(of: &accounts, limit: limit, snapshot) { _ in true }
+            limit = min(max(2 * overlap, entriesPerTrip / count), PageRequest.limits.upperBound)
+        }
+        return accounts
+    }
+
+    private static func accountsInUse(
+        of event: Event,
+        in homes: [Home?],
+        _ snapshot: Snapshot
+    ) async throws -> [AccountHistory] {
+        let balances = homes.map { LedgerKeys.balance(of: account(of: event, giftsIn: $0), event.currency, in: $0) }
+        let counts = homes.compactMap(\.self).map { EventKeys.giftCount(event.id, in: $0) }
+        let values = try await snapshot.counters(balances + counts)
+        var giftCounts = values.dropFirst(homes.count)
+        return zip(homes, values).compactMap { home, balance in
+            let gifts = home == nil ? 0 : giftCounts.removeFirst()
+            // No money leaves a home that has received none, except by an overdraft in the event's own.
+            if let home, home != Home(of: event.id), gifts == 0 { return nil }
+            return AccountHistory(of: event, giftsIn: home, gifts: gifts, balance: balance, at: snapshot.timestamp)
+        }
+    }
+
+    private static func account(of event: Event, giftsIn home: Home?) -> LedgerAccount {
+        home == nil ? .eventSales(event.id) : .cause(event.id)
+    }
+
+    private init(of event: Event, giftsIn home: Home?, gifts: Int64, balance: Int64, at timestamp: Timestamp) {
+        let account = Self.account(of: event, giftsIn: home)
         prefix = Self.prefix(of: event.id, giftsIn: home)
-        readAt = snapshot.timestamp
-        let account: LedgerAccount = home == nil ? .eventSales(event.id) : .cause(event.id)
-        let counters = try await snapshot.counters(
-            [LedgerKeys.balance(of: account, event.currency, in: home)]
-                + (home == nil ? [] : [EventKeys.giftCount(event.id, in: home)])
-        )
-        let gifts = home == nil ? 0 : counters[1]
-        // No money leaves a home that has received none, except by an overdraft in the event's own.
-        if let home, home != Home(of: event.id), gifts == 0 { return }
-        var balance = counters[0]
-        for hold in try await snapshot.allRecords(LedgerEntry.self, under: LedgerKeys.holds(at: account, in: home))
+        holds = LedgerKeys.holds(at: account, in: home)
+        unread = LedgerKeys.entries(of: account, in: home).range
+        readAt = timestamp
+        self.gifts = gifts
+        self.balance = balance
+    }
+
+    /// Reads the next entries of the selected accounts that are not complete. They bypass the snapshot's cache, because a
+    /// history may be long.
+    private static func readPage(
+        of accounts: inout [AccountHistory],
+        limit: Int,
+        _ snapshot: Snapshot,
+        where isSelected: (AccountHistory) -> Bool
+    ) async throws {
+        let selected = accounts.indices.filter { accounts[$0].unread != nil && isSelected(accounts[$0]) }
+        if selected.isEmpty { return }
+        let pages = try await snapshot.scan(selected.compactMap { accounts[$0].unread }, ScanLimit(entries: limit))
+        for (index, page) in zip(selected, pages) { try accounts[index].add(entries: page) }
+    }
+
+    private var agrees: Bool { sum.gifts == gifts && sum.change == balance }
+
+    private mutating func add(holds: [EntryPage.Entry]) throws {
+        for hold in try holds.map({ try Stored<LedgerEntry>($0.entry, at: $0.key) })
         where hold.record.money.amount < 0 {
             balance &-= hold.record.money.amount
             pending[QuarterHour(of: hold.version.instant), default: PeriodTotals()] += PeriodTotals(hold.record)
         }
-        try await readCounters(snapshot)
-        try await readEntries(LedgerKeys.entries(of: account, in: home), gifts: gifts, balance: balance, snapshot)
     }
 
-    private mutating func readCounters(_ snapshot: Snapshot) async throws {
-        for try await item in snapshot.allEntries(under: prefix) {
+    private mutating func add(counters: [EntryPage.Entry]) throws {
+        for item in counters {
             if item.key == prefix.bytes {
                 checkpoint = try Stored(item.entry, at: item.key)
             } else {
                 for row in try Stored<Block>(item.entry, at: item.key).record.rows {
                     posted[row.period] = row.totals
+                    sum += row.totals
                 }
             }
         }
     }
 
-    private mutating func readEntries(
-        _ list: DomainKey,
-        gifts: Int64,
-        balance: Int64,
-        _ snapshot: Snapshot
-    ) async throws {
+    private mutating func add(entries page: EntryPage) throws {
         let through = checkpoint?.record.through ?? .zero
-        var sum = posted.values.reduce(into: PeriodTotals()) { $0 += $1 }
-        var isPast = false
-        var agrees: Bool { sum.gifts == gifts && sum.change == balance }
-        var request = PageRequest(limit: agrees ? 1 : 2 * Self.overlap)
-        while true {
-            let page = try await snapshot.entries(under: list, request)
-            for item in page.items {
-                let posting = try Posting(item)
-                latest = max(latest, posting.at)
-                guard posting.at > through else {
-                    passedEntries += 1
-                    if passedEntries >= Self.overlap || posting.at.advanced(by: Self.skew) < through { isPast = true }
-                    continue
-                }
-                let (period, totals) = (QuarterHour(of: posting.at.instant), PeriodTotals(posting.entry))
-                posted[period, default: PeriodTotals()] += totals
-                sum += totals
-                changedBlocks.insert(period.number / Self.blockLength)
-                newEntries += 1
+        for item in page.entries {
+            let posting = try Posting(item)
+            latest = max(latest, posting.at)
+            guard posting.at > through else {
+                passedEntries += 1
+                if passedEntries >= Self.overlap || posting.at.advanced(by: Self.skew) < through { isPast = true }
+                continue
             }
-            guard !(isPast && agrees), let next = page.next else { return }
-            let limit = request.limit == 1 ? 2 * Self.overlap : PageRequest.limits.upperBound
-            request = PageRequest(limit: limit, after: next)
+            let (period, totals) = (QuarterHour(of: posting.at.instant), PeriodTotals(posting.entry))
+            posted[period, default: PeriodTotals()] += totals
+            sum += totals
+            changedBlocks.insert(period.number / Self.blockLength)
+            newEntries += 1
+        }
+        if !(isPast && agrees), let next = page.next, let end = unread?.upper {
+            unread = KeyRange(next, end)
+        } else {
+            unread = nil
         }
     }
 
@@ -136,6 +193,18 @@ struct AccountHistory {
         } catch TransactionError.refused(.checkFailed, _) {
             // The other reader's counters serve as well.
         }
+    }
+}
+
+extension Snapshot {
+    /// Returns the entries under each prefix. Lists that fit into a page share one round trip.
+    fileprivate func allEntries(underEach prefixes: [DomainKey]) async throws -> [[EntryPage.Entry]] {
+        let pages = try await scan(prefixes.map(\.range), limit: PageRequest.limits.upperBound)
+        var lists: [[EntryPage.Entry]] = []
+        for (prefix, page) in zip(prefixes, pages) {
+            lists.append(page.next == nil ? page.entries : try await allEntries(under: prefix).collect())
+        }
+        return lists
     }
 }
 

@@ -38,9 +38,9 @@ extension Analytics {
 extension Database {
     fileprivate func storeCounters(of event: Event) async throws {
         let snapshot = try await snapshot()
-        for home in try await Analytics.accounts(of: event, snapshot) {
-            let history = try await AccountHistory(of: event, giftsIn: home, snapshot)
-            if history.newEntries > 0 { try await history.store(in: self, timeout: .seconds(5)) }
+        let homes: [Home?] = try await snapshot.homes(of: event.id).all + [nil]
+        for history in try await AccountHistory.read(of: event, in: homes, snapshot) where history.newEntries > 0 {
+            try await history.store(in: self, timeout: .seconds(5))
         }
     }
 }

@@ -46,7 +46,7 @@ package final class Analytics: Sendable {
     }
 
     private func figures(of events: [Event], _ snapshot: Snapshot) async throws -> [EventFigures] {
-        let totals = try await causes.totals(of: events.map(\.id), at: snapshot.timestamp)
+        let totals = try await causes.totals(of: events.map(\.id), in: snapshot)
         let refunds = try await snapshot.counters(events.map { EventFunds.openRefunds(of: $0.id) })
         let tickets = try await TicketCounts.read(of: events, in: snapshot)
         let sales = try await snapshot.ticketIncome(of: events)
@@ -103,7 +103,7 @@ package final class Analytics: Sendable {
     private func activity(of event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> EventActivity
     {
         var table = try await gifts(to: event, fallbackZone, snapshot)
-        for (period, totals) in try await periods(of: event, giftsIn: nil, snapshot) {
+        for (period, totals) in try await periods(of: event, in: [nil], snapshot) {
             let date = table.zone.date(at: period.start)
             table[date].sales = Money(table[date].sales.amount &+ totals.income, event.currency)
         }
@@ -125,12 +125,10 @@ package final class Analytics: Sendable {
 
     private func gifts(to event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> DayTable {
         var table = DayTable(NamedTimeZone(storedOrUTC: event.details.timeZone ?? fallbackZone), event.currency)
-        for home in try await snapshot.homes(of: event.id).all {
-            for (period, totals) in try await periods(of: event, giftsIn: home, snapshot) {
-                let date = table.zone.date(at: period.start)
-                table[date].gifts += totals.gifts
-                table[date].raised = Money(table[date].raised.amount &+ totals.income, event.currency)
-            }
+        for (period, totals) in try await periods(of: event, in: snapshot.homes(of: event.id).all, snapshot) {
+            let date = table.zone.date(at: period.start)
+            table[date].gifts += totals.gifts
+            table[date].raised = Money(table[date].raised.amount &+ totals.income, event.currency)
         }
         for sum in try await OfflineSums.of(event, in: snapshot) {
             if !sum.isRefund { table[sum.date].offlineGifts += sum.count }
@@ -139,23 +137,23 @@ package final class Analytics: Sendable {
         return table
     }
 
-    /// - Parameter home: Nil for the account of sales.
+    /// - Parameter homes: The homes of the gifts, or nil for the account of sales.
     private func periods(
         of event: Event,
-        giftsIn home: Home?,
+        in homes: [Home?],
         _ snapshot: Snapshot
-    ) async throws -> [(key: QuarterHour, value: PeriodTotals)] {
-        let history = try await AccountHistory(of: event, giftsIn: home, snapshot)
-        if history.isWorthStoring, services.database.level >= .realMoney {
-            // The result does not depend on this write.
-            try? await history.store(in: services.database, timeout: .seconds(1))
+    ) async throws -> [QuarterHour: PeriodTotals] {
+        var periods: [QuarterHour: PeriodTotals] = [:]
+        for history in try await AccountHistory.read(of: event, in: homes, snapshot) {
+            if history.isWorthStoring, services.database.level >= .realMoney {
+                // The result does not depend on this write, so a page keeps its snapshot.
+                try? await ReadScope.outside { try await history.store(in: services.database, timeout: .seconds(1)) }
+            }
+            for (period, totals) in Array(history.posted) + Array(history.pending) {
+                periods[period, default: PeriodTotals()] += totals
+            }
         }
-        return Array(history.posted) + Array(history.pending)
-    }
-
-    /// Returns the homes of an event's gifts, and nil for its sales.
-    static func accounts(of event: Event, _ snapshot: Snapshot) async throws -> [Home?] {
-        try await snapshot.homes(of: event.id).all + [nil]
+        return periods
     }
 
     private func organized(_ id: EventID, by user: UserID, _ snapshot: Snapshot) async throws -> Event {

@@ -22,7 +22,7 @@ extension RecordView {
     }
 
     package func hasTicketTypes(of event: EventID) async throws(TransactionError) -> Bool {
-        try await !records(TicketType.self, under: TicketKeys.types(of: event), PageRequest(limit: 1)).items.isEmpty
+        try await record(TicketSales.self, at: TicketKeys.sales(of: event))?.record.typeCount ?? 0 > 0
     }
 
     /// Returns one page of an event's tickets, oldest first.
@@ -38,6 +38,9 @@ extension RecordView {
 }
 
 extension Snapshot {
+    /// Adds the key that tells whether an event has ticket types to the next round trip.
+    package func expectTicketSales(of event: EventID) { expect([TicketKeys.sales(of: event)]) }
+
     /// Returns the distinct reservations of a page of tickets. Throws if one is missing.
     package func reservations(of tickets: [Ticket]) async throws(TransactionError) -> [Reservation] {
         var seen: Set<ReservationID> = []

@@ -46,6 +46,11 @@ struct DonorListPages: PlatformPageGroup {
         return .redirect("\(visit.root)/\(page)\(event.id)")
     }
 
+    /// The name of a ranking follows.
+    private static func reportRoot(of organization: OrganizationID) -> String {
+        "/reports/of/\(organization)/queries/new?ranking="
+    }
+
     // MARK: Gifts
 
     private struct GiftsView {
@@ -75,7 +80,7 @@ struct DonorListPages: PlatformPageGroup {
                 SelectOption(value: $0.id.description, text: $0.details.name, isChosen: $0.id == filter.event)
             },
             gifts: page.items.map { ReceivedGiftRow($0, visit) },
-            reports: visit.reportRoot,
+            reports: Self.reportRoot(of: visit.organization),
             sum: try await sum(of: page, isFirst: call.page(limit: Self.pageSize).after == nil, filter, visit),
             isNarrowed: !form.query(Array(Self.filters.dropFirst())).isEmpty,
             isFiltered: !query.isEmpty,
@@ -146,20 +151,22 @@ struct DonorListPages: PlatformPageGroup {
     }
 
     @Sendable private func showDonors(_ call: PageCall) async throws -> PageReply {
-        let visit = try await DonorsVisit(call, platform)
+        let user = try call.user()
+        let organization: OrganizationID = try call.id("organization")
+        let root = "/organizations/\(organization)"
         let form = call.prefilledForm(["q"])
         let (search, query) = (TextSearch(form.text("q") ?? ""), form.query(["q"]))
         let page = try await lists.donors(
-            of: visit.organization,
+            of: organization,
             matching: search,
             call.page(limit: Self.pageSize),
-            for: visit.user
+            for: user
         )
         let view = DonorsView(
-            donors: page.items.map { DonorRow($0, visit) },
-            reports: visit.reportRoot,
+            donors: page.items.map { DonorRow($0, under: root) },
+            reports: Self.reportRoot(of: organization),
             isFiltered: !query.isEmpty,
-            export: visit.root + "/donors.csv" + (query.isEmpty ? "" : "?" + query),
+            export: root + "/donors.csv" + (query.isEmpty ? "" : "?" + query),
             more: call.next(page).map { query.isEmpty ? $0 : $0 + "&" + query },
             wasDeleted: call.query["deleted"] != nil
         )
@@ -185,7 +192,8 @@ struct DonorListPages: PlatformPageGroup {
         let id = try call.id("donor", as: UserID.self).rawValue
         let profile = try await platform.donorDirectory.profile(DonorID(id), of: visit.organization, for: visit.user)
         let (donor, record) = (
-            DonorRow(profile.summary, visit), DonorProfileView(profile, visit, outcome: call.query["done"])
+            DonorRow(profile.summary, under: visit.root),
+            DonorProfileView(profile, visit, outcome: call.query["done"])
         )
         var filter = ReceivedGiftFilter()
         filter.donor = id
@@ -279,9 +287,10 @@ struct DonorRow: Sendable {
     let lastGift: String?
     let recurring: String?
 
-    init(_ row: DonorSummary, _ visit: DonorsVisit) {
+    /// - Parameter root: The path of the organization's pages.
+    init(_ row: DonorSummary, under root: String) {
         id = "\(row.donor.id)"
-        link = "\(visit.root)/donors/\(id)"
+        link = "\(root)/donors/\(id)"
         name = row.donor.name ?? ReceivedGift.erasedDonorText
         email = row.donor.email
         mailto = email.map { "mailto:" + URLText.encoded($0).replacing("%40", with: "@") }

@@ -10,8 +10,6 @@ struct DonorsVisit: Sendable {
     private let now: Instant
 
     var root: String { "/organizations/\(organization)" }
-    /// The name of a ranking follows.
-    var reportRoot: String { "/reports/of/\(organization)/queries/new?ranking=" }
 
     init(_ call: PageCall, _ platform: Platform, of organization: OrganizationID? = nil) async throws {
         user = try call.user()

@@ -27,8 +27,8 @@ struct ConsoleOverviewPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/console", for: .admins, show: showOverview),
-            PageRoute("/console/checks", for: .admins, show: showChecks, send: checkAgain),
+            PageRoute("/console", for: .admins, show: showOverview).readingAfresh,
+            PageRoute("/console/checks", for: .admins, show: showChecks, send: checkAgain).readingAfresh,
         ]
     }
 

@@ -17,7 +17,7 @@ struct AssociatePages: DispatchPageGroup {
         [
             PageRoute(Self.path, for: .users, show: show, send: send),
             PageRoute(Self.path + "/feed", for: .users, show: follow),
-            PageRoute(Self.offersFeed, for: .users, show: followOffers),
+            PageRoute(Self.offersFeed, for: .users, show: followOffers).readingAfresh,
         ]
     }
 

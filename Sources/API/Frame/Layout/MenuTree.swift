@@ -22,24 +22,40 @@ struct MenuTree {
     init(around current: MenuEntry, _ context: MenuContext, hasSite: Bool) async {
         self.current = current
         scope = context.scope
-        let found = await withTaskGroup(of: Shown?.self) { group in
-            for entry in MenuEntry.all where entry.menu.root === current.menu.root {
-                guard hasSite || ClusterPaths.contains(entry.path) else { continue }
-                let isCurrent = entry.isSame(as: current)
-                guard isCurrent || Self.permits(entry, context) else { continue }
-                group.addTask {
-                    // If a read fails, the link stays.
-                    if !isCurrent, (try? await entry.isInUse(context)) == false { return nil }
-                    return (entry, try? await entry.unread?(context))
-                }
-            }
-            var found: [Shown] = []
-            for await case let item? in group { found.append(item) }
-            return found
+        let permitted = MenuEntry.all.filter { entry in
+            guard entry.menu.root === current.menu.root else { return false }
+            guard hasSite || ClusterPaths.contains(entry.path) else { return false }
+            return entry.isSame(as: current) || Self.permits(entry, context)
         }
+        let found = await Self.shown(among: permitted, around: current, context)
         let position = { (entry: MenuEntry) in entry.menu.lineage.map(\.rank) + [entry.rank] }
         shown = found.sorted { $0.entry.path < $1.entry.path }
             .sorted { position($0.entry).lexicographicallyPrecedes(position($1.entry)) }
+    }
+
+    private static func shown(
+        among entries: [MenuEntry],
+        around current: MenuEntry,
+        _ context: MenuContext
+    ) async -> [Shown] {
+        @Sendable func show(_ entry: MenuEntry) async -> Shown? {
+            // If a read fails, the link stays.
+            if !entry.isSame(as: current), (try? await entry.isInUse(context)) == false { return nil }
+            return (entry, try? await entry.unread?(context))
+        }
+        var found: [Shown] = []
+        if current.menu.root === Menu.organization {
+            // These entries depend on the same few keys, which concurrent tasks would each read.
+            for entry in entries {
+                if let item = await show(entry) { found.append(item) }
+            }
+            return found
+        }
+        await withTaskGroup(of: Shown?.self) { group in
+            for entry in entries { group.addTask { await show(entry) } }
+            for await case let item? in group { found.append(item) }
+        }
+        return found
     }
 
     private static func permits(_ entry: MenuEntry, _ context: MenuContext) -> Bool {

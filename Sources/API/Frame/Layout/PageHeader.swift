@@ -42,10 +42,11 @@ final class PageHeaders: Sendable {
     func header(for caller: Caller?, on site: SiteIdentity, isAvailable: () async -> Bool) async -> PageHeader {
         let needsRead = caller?.user != nil ? true : await !helpers.isFresh(0)
         let mayRead = needsRead ? await isAvailable() : false
-        async let offersHelpers = Self.value(of: 0, in: helpers, mayRead: mayRead)
+        async let offersHelpers = mayRead ? try? helpers.value(of: 0).value : helpers.lastValue(of: 0)
         var found = Teams()
-        if let user = caller?.user, let known = await Self.value(of: user, in: teams, mayRead: mayRead) {
-            found = known
+        if let user = caller?.user {
+            let known = await mayRead ? try? teams.ownValue(of: user).value : teams.lastValue(of: user)
+            found = known ?? Teams()
         }
         let charity = found.joined.first { $0.id == site.charity }
         var header = PageHeader(
@@ -60,15 +61,6 @@ final class PageHeaders: Sendable {
             header.workspace = MenuLink(address: "/organize", text: tr("Manage"))
         }
         return header
-    }
-
-    private static func value<Key, Value>(
-        of key: Key,
-        in cache: FallbackCache<Key, Value>,
-        mayRead: Bool
-    ) async -> Value? {
-        guard mayRead else { return await cache.lastValue(of: key) }
-        return try? await cache.value(of: key).value
     }
 
     private static func teams(of user: UserID, _ platform: Platform) async throws -> Teams {

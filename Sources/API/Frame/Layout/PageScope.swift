@@ -78,10 +78,12 @@ package struct PageScope: Sendable {
     /// Puts the page into an organization's area, if the visitor is a member or an admin.
     package static func enter(_ id: OrganizationID, _ call: PageCall, _ platform: Platform) async throws {
         guard call.isSignedIn, let actor = try? call.actor(), current.workspace?.id != id else { return }
-        let snapshot = try await platform.services.database.snapshot()
-        async let identity = snapshot.identity(of: id)
+        let snapshot = try await platform.services.database.snapshot().remembering()
+        // One round trip serves the role, the identity and the menu.
+        snapshot.expectIdentityAndCountry(of: id)
+        snapshot.expect([UserBlock.key(actor.user)])
         let role = try await snapshot.effectiveRole(of: actor.user, in: id)
-        let workspace = Workspace(id: id, identity: try await identity, role: role)
+        let workspace = Workspace(id: id, identity: try await snapshot.identity(of: id), role: role)
         if role != nil || actor.roles.contains(.admin) && workspace.identity != nil {
             update { $0.workspace = workspace }
         }
@@ -92,10 +94,10 @@ package struct PageScope: Sendable {
         guard call.isSignedIn, current.entries.contains(where: { $0.menu.root === Menu.organization }) else { return }
         if let id = OrganizationID(call.part("organization")) { return try await enter(id, call, platform) }
         guard let id = EventID(call.part("event")) else { return }
-        let snapshot = try await platform.services.database.snapshot()
-        async let stored = snapshot.storedEvent(id)
+        let snapshot = try await platform.services.database.snapshot().remembering()
+        snapshot.expectTicketSales(of: id)
+        guard let event = try await platform.causes.event(id, in: snapshot) else { return }
         let hasTicketTypes = try await snapshot.hasTicketTypes(of: id)
-        guard let event = try await stored?.record else { return }
         try await enter(event.organization ?? .personal(event.owner), call, platform)
         guard current.workspace != nil else { return }
         update { ($0.event, $0.hasTicketTypes) = (event, hasTicketTypes) }

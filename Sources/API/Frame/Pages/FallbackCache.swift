@@ -60,7 +60,16 @@ package actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
     ///
     /// - Throws: The read's error, if it is not an outage or no value is cached.
     package func value(of key: Key) async throws -> Snapshot {
-        let (key, clock) = (Slot(key: key), ContinuousClock())
+        try await value(in: Slot(key: key)) { try await self.sharedRead($0) }
+    }
+
+    /// Like ``value(of:)``, for a key that belongs to one visitor. The read uses their request's snapshot and its cache.
+    func ownValue(of key: Key) async throws -> Snapshot {
+        try await value(in: Slot(key: key)) { try await self.timedRead($0) }
+    }
+
+    private func value(in key: Slot, read: @Sendable (Slot) async throws -> Value) async throws -> Snapshot {
+        let clock = ContinuousClock()
         if let entry = entries[key] {
             if clock.now - entry.readAt < freshFor { return Snapshot(value: entry.value, at: entry.at) }
             // A recent read failed, so do not make this request wait too.
@@ -68,7 +77,7 @@ package actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
         }
         let at = services.now
         do {
-            let value = try await sharedRead(key)
+            let value = try await read(key)
             store(Entry(value: value, at: at, readAt: clock.now), key)
             skipReadsUntil = nil
             return Snapshot(value: value, at: at)
@@ -96,27 +105,35 @@ package actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
 
     private func sharedRead(_ key: Slot) async throws -> Value {
         if let sharedRead = pendingReads[key] { return try await sharedRead.value }
-        let (read, hasFallback, services, began) = (read, entries[key] != nil, services, services.now)
-        let task = Task {
-            try await withThrowingTaskGroup(of: Value.self) { group in
-                group.addTask { try await ReadScope.outside { try await read(key.key) } }
-                if hasFallback {
-                    group.addTask {
-                        // The services' clock decides, so that a read on a manual clock does not time out by itself.
-                        repeat {
-                            try await Task.sleep(for: Self.timeout + .milliseconds(10))
-                        } while services.now.duration(since: began) < Self.timeout
-                        throw TransactionError.noLeader
-                    }
-                }
-                defer { group.cancelAll() }
-                guard let value = try await group.next() else { throw TransactionError.noLeader }
-                return value
+        let database = services.database
+        let task = Task { @concurrent in
+            try await ReadScope.outside {
+                try await ReadScope.run(on: database) { try await self.timedRead(key) }
             }
         }
         pendingReads[key] = task
         defer { pendingReads[key] = nil }
         return try await task.value
+    }
+
+    /// Fails after ``timeout`` if there is a value to fall back on.
+    private func timedRead(_ key: Slot) async throws -> Value {
+        let (read, hasFallback, services, began) = (read, entries[key] != nil, services, services.now)
+        return try await withThrowingTaskGroup(of: Value.self) { group in
+            group.addTask { try await read(key.key) }
+            if hasFallback {
+                group.addTask {
+                    // The services' clock decides, so that a read on a manual clock does not time out by itself.
+                    repeat {
+                        try await Task.sleep(for: Self.timeout + .milliseconds(10))
+                    } while services.now.duration(since: began) < Self.timeout
+                    throw TransactionError.noLeader
+                }
+            }
+            defer { group.cancelAll() }
+            guard let value = try await group.next() else { throw TransactionError.noLeader }
+            return value
+        }
     }
 
     private func store(_ value: Entry, _ key: Slot) {

@@ -92,7 +92,7 @@ package struct PageDispatcher: Sendable {
         _ visitor: Visitor
     ) async -> Response {
         await sessions.sessions.acting(as: visitor.caller, context) {
-            guard route.readsOnce || route.admitsGuests && !request.isRead, let database = platform?.services.database
+            guard request.isRead ? route.sharesReads : route.admitsGuests, let database = platform?.services.database
             else { return await handle(route, request, context, visitor) }
             return await ReadScope.run(on: database) { await handle(route, request, context, visitor) }
         }

@@ -40,6 +40,8 @@ internal import Synchronization
 /// - **Validation errors** appear next to their fields, and the input is preserved. `call.read` throws if a field
 ///   breaks its rule; a service's rejection appears above the fields. `show` then runs again, with ``PageCall/form`` as
 ///   submitted.
+/// - **Reads** of a GET share one snapshot and its cache, so `show` may call several services for the same records. It
+///   must follow the rules of ``ReadScope``, as must the handler of a form that admits guests.
 /// - **Navigation** is drawn by the layout. A ``MenuEntry`` lists the page in a menu.
 /// - **Sign-in.** A visitor who must sign in first returns to the page, with the fields listed in `keeping`.
 /// - **Texts** for donors and guests are marked for translation: `[[…]]` in templates, `tr("…")` in Swift.
@@ -76,8 +78,8 @@ package struct PageRoute: Sendable {
     var attachments: Attachments?
     /// See ``admittingGuests()``.
     var admitsGuests = false
-    /// See ``readingOnce``.
-    private(set) var readsOnce = false
+    /// Whether a GET runs in a ``ReadScope``. See ``readingAfresh``.
+    private(set) var sharesReads: Bool
     /// The size limit of a form whose files go to the handler. See ``acceptingUpload(bytesLimit:)``.
     var uploadBytesLimit: Int?
     /// Whether the page follows the visitor's language.
@@ -102,12 +104,21 @@ package struct PageRoute: Sendable {
         return route
     }
 
-    /// The same route, whose requests each run in a ``ReadScope``. Its handlers must follow that type's rules, as must
-    /// those of forms that admit guests. The scope keeps all that they read, so it does not suit exports.
-    package var readingOnce: PageRoute {
+    /// The same route, whose GET runs outside a ``ReadScope``, so that each of its steps takes a new snapshot.
+    ///
+    /// Use it if the handler streams its response, or waits for something that does not renew the scope. Most such routes
+    /// need only their path: it names a file, or ends in one of ``streamNames``.
+    package var readingAfresh: PageRoute {
         var route = self
-        route.readsOnce = true
+        route.sharesReads = false
         return route
+    }
+
+    private static let streamNames: Set<Substring> = ["export", "feed", "file", "live"]
+
+    private static func isStream(_ path: String) -> Bool {
+        let name = path.split(separator: "/").last ?? ""
+        return name.contains(".") || path.contains("/files/") || streamNames.contains(name)
     }
 
     /// Creates a page route.
@@ -134,6 +145,7 @@ package struct PageRoute: Sendable {
         self.kept = kept
         self.show = show
         self.send = send
+        sharesReads = !Self.isStream(path)
         isTranslated = PageLanguage.isTranslated(path)
         menuEntries = MenuEntry.covering(path)
     }
@@ -154,6 +166,7 @@ package struct PageRoute: Sendable {
         kept = []
         show = nil
         self.send = send
+        sharesReads = false
         isTranslated = PageLanguage.isTranslated(path)
         menuEntries = MenuEntry.covering(path)
     }

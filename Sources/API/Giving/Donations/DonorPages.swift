@@ -23,10 +23,9 @@ struct DonorPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/me/gifts", for: .users, guests: .address, show: showAll),
-            PageRoute("/me/gifts/{donation}", for: .users, guests: .object(.donation), show: showOne).readingOnce,
-            PageRoute("/me/gifts/{donation}/receipt", for: .users, guests: .object(.donation), show: showReceipt)
-                .readingOnce,
-            PageRoute("/me/gifts/by/{attempt}", for: .users, guests: .visit, show: find).readingOnce,
+            PageRoute("/me/gifts/{donation}", for: .users, guests: .object(.donation), show: showOne),
+            PageRoute("/me/gifts/{donation}/receipt", for: .users, guests: .object(.donation), show: showReceipt),
+            PageRoute("/me/gifts/by/{attempt}", for: .users, guests: .visit, show: find),
         ]
     }
 

@@ -27,11 +27,26 @@ struct Dashboard: Sendable {
         analytics = lookup.platform.analytics
     }
 
-    /// Returns the live sections and the timestamp at which the totals were read.
-    func parts() async throws -> (
-        figures: DashboardView.Figures, sales: DashboardView.Sales, latest: DashboardView.Latest, at: Timestamp
-    ) {
-        let totals = try await platform.causes.totals(of: event.id)
+    /// The live sections, and the timestamp at which they were read.
+    struct Parts: Sendable {
+        let figures: DashboardView.Figures
+        let sales: DashboardView.Sales
+        let latest: DashboardView.Latest
+        let at: Timestamp
+    }
+
+    /// Reads the live sections from one snapshot.
+    func parts() async throws -> Parts {
+        try await ReadScope.run(on: platform.services.database) { try await parts(with: totals()) }
+    }
+
+    /// Also reads the keys that the other steps begin with, so that those can run concurrently and read none twice.
+    private func totals() async throws -> Causes.Totals {
+        ReadScope.expect(keys: [CommitmentKeys.promised(at: event.id), Backfill.offlineSums.stateKey])
+        return try await platform.causes.totals(of: event.id)
+    }
+
+    private func parts(with totals: Causes.Totals) async throws -> Parts {
         let places = try await platform.tickets.types.availability(of: event.id)
         let snapshot = try await platform.services.database.snapshot()
         let money = DashboardView.Balances(
@@ -39,12 +54,12 @@ struct Dashboard: Sendable {
             unpaid: places.types.isEmpty ? .zero(event.currency) : try await snapshot.amountDue(to: event),
             promised: Money(try await snapshot.count(at: CommitmentKeys.promised(at: event.id)), event.currency)
         )
-        let inside = places.types.isEmpty ? 0 : try await analytics.figures(of: event.id, for: user).used
-        return (
-            DashboardView.Figures(event, totals, places, money, inside: inside),
-            DashboardView.Sales(places),
-            try await latest(sales: places.capacity.sold > 0 ? latestSales() : []),
-            totals.at
+        let inside = places.types.isEmpty ? 0 : try await TicketCounts(of: event, in: snapshot).used
+        return Parts(
+            figures: DashboardView.Figures(event, totals, places, money, inside: inside),
+            sales: DashboardView.Sales(places),
+            latest: try await latest(sales: places.capacity.sold > 0 ? latestSales() : []),
+            at: totals.at
         )
     }
 
@@ -89,8 +104,10 @@ struct Dashboard: Sendable {
 
     /// Returns the full view for the initial page load.
     func view() async throws -> DashboardView {
-        let parts = try await parts()
-        let (days, today) = try await analytics.giftDays(of: event.id, for: user, zone: zone)
+        let totals = try await totals()
+        async let giftDays = analytics.giftDays(of: event.id, for: user, zone: zone)
+        let parts = try await parts(with: totals)
+        let (days, today) = try await giftDays
         let chart = DayChart(
             "Gifts per day",
             DayWindow(days, today: today, length: Self.chartDays),

@@ -15,8 +15,7 @@ struct ReservationPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/reservations/{reservation}", for: .users, guests: .object(.reservation), show: show, send: pay)
-                .readingOnce,
+            PageRoute("/reservations/{reservation}", for: .users, guests: .object(.reservation), show: show, send: pay),
             PageRoute(
                 "/reservations/{reservation}/total",
                 for: .users,

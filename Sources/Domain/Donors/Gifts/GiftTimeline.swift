@@ -15,12 +15,10 @@ struct GiftTimeline {
     /// Far more than the time between minting an entry's id and committing it.
     private static let skew = Duration.seconds(600)
     private static let probeSize = 16
-    /// A card gift has an entry of its own, and up to two for fees, which come later and in batches.
-    private static let entriesPerGift = 4
 
     private let reader: GiftReader
     private let filter: ReceivedGiftFilter
-    private let histories: [DomainKey]
+    private let histories: CauseHistories
     private let offlineLists: [DomainKey]
 
     private var snapshot: Snapshot { reader.snapshot }
@@ -29,10 +27,7 @@ struct GiftTimeline {
         self.reader = reader
         self.filter = filter
         let events = reader.causes.keys.filter { $0 == filter.event ?? $0 }.sorted()
-        let homes = filter.source == .offline ? [] : try await reader.snapshot.homes(of: events)
-        histories = zip(events, homes).flatMap { event, homes in
-            homes.all.map { LedgerKeys.entries(of: .cause(event), in: $0) }
-        }
+        histories = try await CauseHistories(of: filter.source == .offline ? [] : events, in: reader.snapshot)
         offlineLists = filter.source == .online ? [] : events.map { DonorKeys.gifts(to: $0, of: reader.organization) }
     }
 
@@ -79,7 +74,7 @@ struct GiftTimeline {
     }
 
     private func onlineGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
-        let found = try await filledPostings(page)
+        let found = try await histories.donations(page)
         let start = filter.from.map(reader.zone.startOfDay) ?? Instant(milliseconds: 0)
         let kept = found.items.prefix { $0.at.instant.advanced(by: Self.skew) >= start }
         return Page(
@@ -101,28 +96,6 @@ struct GiftTimeline {
         )
     }
 
-    /// Returns up to a page of donations. Fees fill half of a history or more, and entries are far cheaper to read than
-    /// the donations of a second, larger page.
-    private func filledPostings(_ page: PageRequest) async throws -> Page<Posting> {
-        let first = try await postings(page)
-        let missing = page.limit - first.items.count
-        guard missing > 0, let next = first.next else { return first }
-        let size = min(Self.entriesPerGift * missing, PageRequest.limits.upperBound)
-        let more = try await postings(PageRequest(limit: size, after: next))
-        return Page(
-            items: first.items + more.items.prefix(missing),
-            places: first.places + more.places.prefix(missing),
-            next: more.items.count > missing ? more.places[missing - 1] : more.next
-        )
-    }
-
-    /// Returns the donations among one page of entries.
-    private func postings(_ page: PageRequest) async throws -> Page<Posting> {
-        let found = try await snapshot.merged(histories, page).map { try Posting($0) }
-        let kept = found.items.indices.filter { found.items[$0].entry.kind == .donation }
-        return Page(items: kept.map { found.items[$0] }, places: kept.map { found.places[$0] }, next: found.next)
-    }
-
     /// Returns a cursor in the ledger that has passed no gift of the period; empty for the beginning.
     private func seek(endOf day: CalendarDate) async throws -> [UInt8] {
         guard !histories.isEmpty, try await snapshot.state(of: .giftSearch) == .readable else { return [] }
@@ -135,7 +108,9 @@ struct GiftTimeline {
         // The entries from `high` upwards are too late.
         var (low, high, probe) = (UInt64(0), UInt64.max, UInt64.max)
         while high - low > 1 {
-            let page = try await postings(PageRequest(limit: Self.probeSize, after: .newestFirst(probe)))
+            let page = try await histories.donations(
+                among: PageRequest(limit: Self.probeSize, after: .newestFirst(probe))
+            )
             let late = page.items.prefix { $0.at.instant > bound }.count
             if late > 0 {
                 high = ~page.places[late - 1].reduce(0) { $0 << 8 | UInt64($1) }

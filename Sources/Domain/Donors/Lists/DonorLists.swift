@@ -77,7 +77,7 @@ package struct DonorLists: Sendable {
         _ mode: DonorSearchMode,
         _ page: PageRequest
     ) async throws -> Page<DonorSummary> {
-        let found = try await fill(page) { try await scope.donors(matching: search, mode, $0) }
+        let found = try await fill(page) { try await scope.donors(matching: search, mode, $0, wanted: $1) }
         let unsubscribed = try await scope.unsubscribed(among: found.items.map(\.donor))
         var items = found.items
         for index in items.indices { items[index].donor.withdrawConsent(ifAmong: unsubscribed) }
@@ -86,12 +86,12 @@ package struct DonorLists: Sendable {
 
     private static func fill<Item>(
         _ page: PageRequest,
-        _ read: (PageRequest) async throws -> Page<Item>
+        _ read: (PageRequest, _ wanted: Int) async throws -> Page<Item>
     ) async throws -> Page<Item> {
         var (items, places): ([Item], [[UInt8]]) = ([], [])
         var (after, size) = (page.after, page.limit)
         for _ in 0..<maxScans + 4 {
-            let part = try await read(PageRequest(limit: size, after: after))
+            let part = try await read(PageRequest(limit: size, after: after), page.limit - items.count)
             for (item, place) in zip(part.items, part.places) {
                 if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
                 items.append(item)

@@ -33,10 +33,13 @@ extension DonorScope {
     static let afterNamesakes = [Section.otherHits.rawValue]
 
     /// Examines one page of an index or of the ledger, and returns the donors in it that match.
+    ///
+    /// - Parameter wanted: How many donors the caller still needs. The result may have more.
     func donors(
         matching search: TextSearch,
         _ mode: DonorSearchMode,
-        _ page: PageRequest
+        _ page: PageRequest,
+        wanted: Int
     ) async throws -> Page<DonorSummary> {
         let reader = DonorReader(of: organization, in: snapshot)
         let section = page.after?.first.map { Section(rawValue: $0) ?? .offline }
@@ -69,7 +72,7 @@ extension DonorScope {
         case .online: break
         }
         let scan = PageRequest(limit: page.limit, after: section == .online ? after : nil)
-        let online = try await onlineDonors(search, scan, reader)
+        let online = try await onlineDonors(search, scan, wanted: wanted, reader)
         guard online.items.isEmpty, online.next == nil else { return Section.online.page(online, then: .offline) }
         return Section.offline.page(try await offlineDonors(search, PageRequest(limit: page.limit), reader))
     }
@@ -99,20 +102,24 @@ extension DonorScope {
     private func onlineDonors(
         _ search: TextSearch,
         _ page: PageRequest,
+        wanted: Int,
         _ reader: DonorReader
     ) async throws -> Page<DonorSummary> {
-        let named = try await postings(page).keeping { $0.entry.kind == .donation && !$0.entry.isAnonymous }
+        var named = try await histories.donations(page).keeping { !$0.entry.isAnonymous }
         let ids = named.items.compactMap { posting in posting.payer.map { (DonationID(posting.entry.reference), $0) } }
+        reader.expectPayers(ids.map(\.1))
         let shares = try await reader.shares(of: snapshot.donations(ids))
-        let donors = Set(try await reader.roots(of: shares)).sorted().compactMap(reader.donor)
-        let latest = try await reader.byLatestShare(donors.filter { $0.matches(search) })
-        let listed = named.keeping { latest[$0.transfer] != nil }
-        let found = Page(
-            items: listed.items.compactMap { latest[$0.transfer] },
-            places: listed.places,
-            next: listed.next
-        )
-        return try await summaries(of: found, reader)
+        var donors = Set(try await reader.roots(of: shares)).sorted().compactMap(reader.donor)
+            .filter { $0.matches(search) }
+        if page.after != nil {
+            // Many of these donors are on earlier pages, so only the start of each history is read at first.
+            let latest = try await reader.byLatestShare(donors)
+            named = named.keeping { latest[$0.transfer] != nil }.prefix(wanted)
+            donors = named.items.compactMap { latest[$0.transfer] }
+        }
+        let rows = try await reader.summariesByLatestShare(of: donors, zone)
+        let listed = named.keeping { rows[$0.transfer] != nil }
+        return Page(items: listed.items.compactMap { rows[$0.transfer] }, places: listed.places, next: listed.next)
     }
 
     private func offlineDonors(

@@ -2,7 +2,6 @@ internal import DomainAccounts
 internal import DomainCalendar
 internal import DomainCore
 internal import DomainEvents
-internal import DomainLedger
 internal import DomainNotifications
 internal import KVStore
 
@@ -14,8 +13,7 @@ struct DonorScope: Sendable {
     let snapshot: Snapshot
     let organization: OrganizationID
     let zone: NamedTimeZone
-    /// The prefixes of the causes' ledger histories.
-    let histories: [DomainKey]
+    let histories: CauseHistories
     private let tokens: MailTokens
 
     /// - Parameter event: Limits the scope to one event.
@@ -26,21 +24,12 @@ struct DonorScope: Sendable {
             } else {
                 try await snapshot.events(of: organization).map(\.record)
             }
-        let homes = try await snapshot.homes(of: events.map(\.id))
+        histories = try await CauseHistories(of: events.map(\.id), in: snapshot)
         let zone = try await snapshot.identity(of: organization)?.profile.timeZone
         self.snapshot = snapshot
         self.organization = organization
         self.zone = NamedTimeZone(storedOrUTC: zone)
-        histories = zip(events, homes).flatMap { event, homes in
-            homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
-        }
         tokens = MailTokens(context.notifications, secrets: context.secrets)
-    }
-
-    /// Returns a page of the causes' ledger entries of all kinds, newest first.
-    func postings(_ page: PageRequest) async throws -> Page<Posting> {
-        let found = try await snapshot.merged(histories, page)
-        return Page(items: try found.items.map { try Posting($0) }, places: found.places, next: found.next)
     }
 
     /// Returns the addresses that have unsubscribed from the organization's messages.

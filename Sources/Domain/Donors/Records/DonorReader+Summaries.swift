@@ -15,19 +15,45 @@ extension DonorReader {
         func isDone(_ user: UserID) -> Bool { awaited[user]?.isEmpty ?? true }
         try await visitShares(from: donors, firstLimit: 4, until: isDone) { id, share in
             awaited[share.donation.donor]?.remove(id)
-            if latest[id].map({ place(of: share).lexicographicallyPrecedes(place(of: $0)) }) ?? true {
-                latest[id] = share
-            }
+            if isLater(share, than: latest[id]) { latest[id] = share }
         }
         return Dictionary(
             uniqueKeysWithValues: donors.compactMap { donor in latest[donor.id].map { ($0.leg.transfer, donor) } }
         )
     }
 
-    /// Sums up the gifts of some distinct donors.
-    func summaries(of donors: [Donor], _ zone: NamedTimeZone) async throws -> [DonorSummary] {
+    /// Like ``byLatestShare(_:)``, with the donors' summaries. It reads each history once, to its end.
+    func summariesByLatestShare(of donors: [Donor], _ zone: NamedTimeZone) async throws -> [TransferID: DonorSummary] {
+        var latest: [DonorID: DonorShare] = [:]
+        let rows = try await summaries(of: donors, zone) { id, share in
+            if isLater(share, than: latest[id]) { latest[id] = share }
+        }
+        return Dictionary(
+            uniqueKeysWithValues: zip(donors, rows).compactMap { donor, row in
+                latest[donor.id].map { ($0.leg.transfer, row) }
+            }
+        )
+    }
+
+    private func isLater(_ share: DonorShare, than other: DonorShare?) -> Bool {
+        guard let other else { return true }
+        guard share.donation.id == other.donation.id else { return share.donation.id > other.donation.id }
+        return place(of: share).lexicographicallyPrecedes(place(of: other))
+    }
+
+    /// Sums up the gifts of some distinct donors, in their order.
+    ///
+    /// - Parameter visit: Receives each online gift.
+    func summaries(
+        of donors: [Donor],
+        _ zone: NamedTimeZone,
+        visiting visit: (DonorID, DonorShare) -> Void = { _, _ in }
+    ) async throws -> [DonorSummary] {
         var rows = Dictionary(uniqueKeysWithValues: donors.map { ($0.id, DonorSummary($0)) })
-        try await visitShares(from: donors) { id, share in rows[id]?.add(share, zone) }
+        try await visitShares(from: donors) { id, share in
+            rows[id]?.add(share, zone)
+            visit(id, share)
+        }
         let offline = donors.flatMap(\.records).filter { $0.giftCount > 0 }
         let lists = offline.map { DonorKeys.gifts(from: $0.id, of: organization) }
         for (record, keys) in zip(offline, try await snapshot.firstKeys(under: lists, limit: 1)) {

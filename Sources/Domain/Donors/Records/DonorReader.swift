@@ -131,9 +131,16 @@ final class DonorReader {
 
     // MARK: Derived records
 
+    /// Adds the first keys that ``payers(of:)`` needs for these users to the next round trip.
+    func expectPayers(_ users: [UserID]) {
+        let unread = users.filter { !readUsers.contains($0) }
+        snapshot.expect(unread.flatMap { [.user($0), DonorKeys.record(DonorID(user: $0), of: organization)] })
+    }
+
     /// Returns the record of each share's payer, which learns what the share states.
     func payers(of shares: [DonorShare]) async throws -> [DonorID] {
         let users = shares.map(\.donation.donor)
+        expectPayers(users)
         try await loadOwners(of: users)
         try await load(users.map { DonorID(user: $0) })
         let names = shares.filter(\.donation.donor.isGuest).map { (user: $0.donation.donor, hash: $0.nameHash) }

@@ -58,8 +58,10 @@ extension Transaction {
 extension Snapshot {
     /// Returns one element for each event, in order.
     package func ticketIncome(of events: [Event]) async throws -> [TicketIncome] {
+        let offlineKeys = events.map { OfflineSaleSums.key(of: $0.id) }
+        expect(offlineKeys + [OfflineSaleSums.backfill.stateKey])
         let online = try await ticketMoney(of: events)
-        var offline = try await counters(events.map { OfflineSaleSums.key(of: $0.id) })
+        var offline = try await counters(offlineKeys)
         if try await state(of: OfflineSaleSums.backfill) != .readable {
             for (index, event) in events.enumerated() {
                 offline[index] = try await offlineTicketMoneyByDay(of: event).values.reduce(0, &+)

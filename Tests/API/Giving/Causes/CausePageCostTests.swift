@@ -22,7 +22,7 @@ import Testing
         return fewest
     }
 
-    @Test func aCauseTakesOneSnapshotAndASignedInVisitorTwoMore() async throws {
+    @Test func aCauseTakesOneSnapshotAndASignedInVisitorOneMore() async throws {
         try await CheckoutScene.run { scene in
             let (browser, path) = (Browser(scene.client.client), "/causes/\(scene.event)?amount=5")
             try await expectEqual(snapshots(of: path, browser), 1)
@@ -30,7 +30,7 @@ import Testing
                 browser.open("/sign-in").form(),
                 ["username": scene.payer.username, "password": scene.payer.password]
             )
-            try await expectEqual(snapshots(of: path, browser), 3)
+            try await expectEqual(snapshots(of: path, browser), 2)
         }
     }
 

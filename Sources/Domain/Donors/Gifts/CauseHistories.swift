@@ -1,0 +1,42 @@
+internal import DomainCore
+internal import DomainEvents
+internal import DomainLedger
+internal import KVStore
+
+/// The ledger histories of some causes in all of their homes, merged newest first.
+struct CauseHistories: Sendable {
+    /// A card gift has an entry of its own, and up to two for fees, which come later and in batches.
+    private static let entriesPerGift = 4
+
+    private let snapshot: Snapshot
+    private let lists: [DomainKey]
+
+    var isEmpty: Bool { lists.isEmpty }
+
+    init(of events: [EventID], in snapshot: Snapshot) async throws {
+        self.snapshot = snapshot
+        lists = try await zip(events, snapshot.homes(of: events)).flatMap { event, homes in
+            homes.all.map { LedgerKeys.entries(of: .cause(event), in: $0) }
+        }
+    }
+
+    /// Returns up to a page of donations. Fees fill half of a history or more, and entries are far cheaper to read than
+    /// the donations of a second, larger page.
+    func donations(_ page: PageRequest) async throws -> Page<Posting> {
+        let first = try await donations(among: page)
+        let missing = page.limit - first.items.count
+        guard missing > 0, let next = first.next else { return first }
+        let size = min(Self.entriesPerGift * missing, PageRequest.limits.upperBound)
+        let more = try await donations(among: PageRequest(limit: size, after: next))
+        return Page(
+            items: first.items + more.items.prefix(missing),
+            places: first.places + more.places.prefix(missing),
+            next: more.items.count > missing ? more.places[missing - 1] : more.next
+        )
+    }
+
+    /// Returns the donations among one page of entries.
+    func donations(among page: PageRequest) async throws -> Page<Posting> {
+        try await snapshot.merged(lists, page).map { try Posting($0) }.keeping { $0.entry.kind == .donation }
+    }
+}
