@@ -5,17 +5,16 @@ package struct Present: Sendable {
     package let snapshot: Snapshot
     package let revision: Timestamp
     /// The stored keys that were read with it, unless their values are large. Never iterated.
-    var prefetched: [[UInt8]: StoredEntry?] = [:]
+    let prefetched: [[UInt8]: StoredEntry?]
 
-    func prefetching(_ keys: [[UInt8]]) async -> Present {
+    static func prefetch(_ keys: [[UInt8]], in snapshot: Snapshot) async -> [[UInt8]: StoredEntry?] {
         // A key that cannot be read must fail only its own caller, which reads it again.
-        guard let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes) else { return self }
-        var present = self
-        present.prefetched.reserveCapacity(keys.count)
-        for (key, entry) in zip(keys, entries) where entry?.omittedBytes ?? 0 == 0 {
-            present.prefetched[key] = .some(entry)
+        guard !keys.isEmpty, let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes) else {
+            return [:]
         }
-        return present
+        var prefetched = [[UInt8]: StoredEntry?](minimumCapacity: keys.count)
+        for (key, entry) in zip(keys, entries) where entry?.omittedBytes ?? 0 == 0 { prefetched[key] = .some(entry) }
+        return prefetched
     }
 }
 
@@ -41,11 +40,7 @@ extension NamespaceView {
     /// - Parameter keys: Stored keys. Those of concurrent callers are read in one request.
     func present(prefetching keys: [[UInt8]]) async throws -> Present {
         // Below level 6, a partition would send whole values.
-        try await runtime.revisions.share(keys: database.level >= 6 ? keys : []) {
-            let snapshot = try await database.snapshot()
-            try await confirmExists()
-            return Present(snapshot: snapshot, revision: try await revision(at: snapshot.timestamp))
-        }
+        try await runtime.revisions.present(of: self, prefetching: database.level >= 6 ? keys : [])
     }
 
     /// Returns the revision of a snapshot. It is never less than that of an earlier one.

@@ -1,8 +1,12 @@
 internal import KVStore
 internal import Synchronization  // impure: locks only
 
-/// Lets the reads of a namespace that arrive during one request for its revision share the next request. The first
-/// caller of a batch makes it for the others. It begins after all of them have arrived, so they stay linearizable.
+/// Lets the reads of a namespace that arrive during one request for a timestamp share the next one. The first caller of
+/// a batch reads for the others. It begins after all of them have arrived, so they stay linearizable.
+///
+///     timestamp ──┬──▶ the revision
+///                 ├──▶ the callers' keys
+///                 └──▶ the next batch
 final class RevisionReader: Sendable {
     private typealias Caller = CheckedContinuation<Signal, Never>
 
@@ -36,7 +40,7 @@ final class RevisionReader: Sendable {
     }
 
     /// - Parameter keys: Stored keys to prefetch, together with those of the other callers in the batch.
-    func share(keys: [[UInt8]], _ read: () async throws -> Present) async throws -> Present {
+    func present(of view: NamespaceView, prefetching keys: [[UInt8]]) async throws -> Present {
         let signal = await withCheckedContinuation { (caller: Caller) in
             let immediate: Signal? = state.withLock { state in
                 guard exchange(&state.isReading, with: true) else { return .lead(others: [], keys: keys) }
@@ -51,24 +55,43 @@ final class RevisionReader: Sendable {
         }
         switch signal {
         case .finished(let result): return try result.get()
-        case .lead(let others, let keys): return try await lead(others, prefetching: keys, read).get()
+        case .lead(let others, let keys): return try await lead(others, prefetching: keys, in: view).get()
         }
     }
 
     private func lead(
         _ others: [Caller],
         prefetching keys: [[UInt8]],
-        _ read: () async throws -> Present
+        in view: NamespaceView
     ) async -> Result<Present, any Error> {
-        var result: Result<Present, any Error>
-        do { result = .success(try await ReadScope.outside(read)) } catch { result = .failure(error) }
-        let (next, nextKeys) = state.withLock { state in
+        let result: Result<Present, any Error>
+        do {
+            result = .success(try await ReadScope.outside { try await read(keys, in: view) })
+        } catch {
+            result = .failure(error)
+        }
+        for caller in others { caller.resume(returning: .finished(result)) }
+        return result
+    }
+
+    private func read(_ keys: [[UInt8]], in view: NamespaceView) async throws -> Present {
+        let snapshot = try await takeSnapshot(of: view.database)
+        try await view.confirmExists()
+        async let prefetched = Present.prefetch(keys, in: snapshot)
+        let revision = try await view.revision(at: snapshot.timestamp)
+        return Present(snapshot: snapshot, revision: revision, prefetched: await prefetched)
+    }
+
+    private func takeSnapshot(of database: Database) async throws -> Snapshot {
+        defer { startNextBatch() }
+        return try await database.snapshot()
+    }
+
+    private func startNextBatch() {
+        let (next, keys) = state.withLock { state in
             state.isReading = !state.queue.isEmpty
             return (exchange(&state.queue, with: []), exchange(&state.keys, with: []))
         }
-        next.first?.resume(returning: .lead(others: Array(next.dropFirst()), keys: nextKeys))
-        if keys.count > 1, case .success(let present) = result { result = .success(await present.prefetching(keys)) }
-        for caller in others { caller.resume(returning: .finished(result)) }
-        return result
+        next.first?.resume(returning: .lead(others: Array(next.dropFirst()), keys: keys))
     }
 }
