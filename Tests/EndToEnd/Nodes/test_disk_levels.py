@@ -1,5 +1,6 @@
 """Takes the disks of three nodes through the levels of free space, beside an application. Needs root, for tmpfs."""
 
+import contextlib
 import os
 import re
 import shutil
@@ -28,6 +29,28 @@ def cluster(own_host):
 def leave_free(node, size):
     """Resizes the disk, because filling it would take memory."""
     node.host.run(["mount", "-o", f"remount,size={shutil.disk_usage(node.data).used + size}", node.data])
+
+
+def table_bytes(node):
+    total = 0
+    for table in (node.data / "engine").glob("*.sst"):
+        with contextlib.suppress(FileNotFoundError):
+            total += table.stat().st_size
+    return total
+
+
+def flush_and_trim(cluster):
+    """A node flushes when it reaches its reserve, and then trims its log. Both would change the free space later."""
+
+    def shrink():
+        for node in cluster:
+            leave_free(node, table_bytes(node) + 250 * MEBIBYTE)
+        time.sleep(3)
+        # The log's last segment stays.
+        return all(shutil.disk_usage(node.data).used - table_bytes(node) < 80 * MEBIBYTE for node in cluster)
+
+    wait_for(shrink, "short logs")
+    shrink()
 
 
 def metric(node, name):
@@ -136,6 +159,7 @@ def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_spac
     neighbour.must("PUT", "/kv/color", b"blue")
     for number in range(200):
         app.must("PUT", f"/kv/big/{number}", os.urandom(MEBIBYTE))
+    flush_and_trim(cluster)
     # Enough for a compaction of the 200 MiB, but not for their copies as well.
     reach("reserve", 440, *cluster)
 
@@ -148,7 +172,10 @@ def test_a_deletion_whose_copies_do_not_fit_is_refused_and_batches_free_the_spac
             neighbour.ask("GET", "/kv/color", final=[503]).expect(200)
             time.sleep(0.5)
         deletion.result()
-    wait_for(lambda: all(shutil.disk_usage(node.data).free > 580 * MEBIBYTE for node in cluster), "free space", 300)
+    # Once the nodes have left their reserve, the copies of the last batches stay for the usual retention of an hour.
+    wait_for(lambda: all(metric(node, "gala_disk_level") == LEVELS.index("tight") for node in cluster), "tight", 300)
+    wait_for(lambda: all(shutil.disk_usage(node.data).free > 440 * MEBIBYTE for node in cluster), "free space")
+    cluster.operator.must("PUT", "/v1/kv/greeting", b"hello", final=[503])
 
 
 def test_a_split_ends_although_its_copy_takes_the_disks_to_their_reserve(cluster):

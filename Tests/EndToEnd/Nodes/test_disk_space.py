@@ -5,7 +5,6 @@ Meanwhile another namespace renews its lease, and no disk falls below 160 MiB. E
 mostly waits for garbage collection, so several run at once. With `--short`, a case ends as soon as its keys are gone.
 """
 
-import contextlib
 import itertools
 import os
 import random
@@ -19,7 +18,7 @@ import pytest
 from harness import Cluster, say, wait_for
 from Namespaces.application import Application
 from Nodes.procedures import mount_tmpfs
-from Nodes.test_disk_levels import AMPLE_MEBIBYTES, LEVELS, MEBIBYTE, leave_free, metric
+from Nodes.test_disk_levels import AMPLE_MEBIBYTES, LEVELS, MEBIBYTE, flush_and_trim, leave_free, metric, table_bytes
 
 # The free MiB, and whether they are in addition to the size of the tables. "none" rises through the levels that refuse.
 SPACES = {
@@ -38,14 +37,6 @@ TTL_SECONDS = 45
 STALL_SECONDS = 150
 # Concurrent loads would only make each other time out.
 LOADING = threading.Lock()
-
-
-def table_bytes(node):
-    total = 0
-    for table in (node.data / "engine").glob("*.sst"):
-        with contextlib.suppress(FileNotFoundError):
-            total += table.stat().st_size
-    return total
 
 
 class Case:
@@ -118,11 +109,7 @@ class Case:
         time.sleep(1)
 
     def shrink_disks(self, mebibytes, is_beyond_tables):
-        # A node flushes when it reaches its reserve, and then trims its log. Both would change the free space.
-        for _ in range(2):
-            for node in self.cluster:
-                leave_free(node, table_bytes(node) + 250 * MEBIBYTE)
-            time.sleep(3)
+        flush_and_trim(self.cluster)
         for node in self.cluster:
             leave_free(node, mebibytes * MEBIBYTE + (table_bytes(node) if is_beyond_tables else 0))
         time.sleep(2)
@@ -216,6 +203,9 @@ class Case:
         wait_for(lambda: self.errors or not self.app.must("GET", "/kv?limit=1&keysOnly=true")["items"], "no keys", 60)
 
     def await_space(self):
+        if self.way == "ttl":
+            # The deletion begins only then.
+            time.sleep(TTL_SECONDS)
         least, since = float("inf"), time.monotonic()
         while not self.errors and least > self.options.mebibytes * MEBIBYTE / 8:
             size = max(table_bytes(node) for node in self.cluster)
