@@ -26,6 +26,9 @@ package protocol BufferingEngine: Engine {
     /// Cheap, and never waits for the disk.
     var writeBacklog: WriteBacklog { get }
 
+    /// Whether a compaction is using disk space that it will return. May wait for the disk.
+    var isCompacting: Bool { get }
+
     /// Like ``Engine/ingest(_:)``, but blocks no writer. The file's keys and ranges must not be written meanwhile, so
     /// that its order relative to concurrent writes does not matter.
     func ingestDisjoint(_ file: any SortedFile) throws(EngineError)

@@ -35,6 +35,9 @@ struct DiskBudget {
     /// Whether a node that has refused new data may accept it again.
     var mayResume: Bool { usableBytes >= options.resumeDiskBytes }
 
+    /// Whether the largest compaction could start now.
+    var fitsCompaction: Bool { usableBytes >= options.compactionFloorBytes }
+
     /// How much may be copied into the engine's files. Until *C* has reached its limit, each byte counts twice, because
     /// the compaction rewrites the copies too.
     var copyBytes: Int {
@@ -58,7 +61,7 @@ extension StoreLoopOptions {
     var diskMarginBytes: Int { (reservedDiskBytes - spentDiskBytes) / 6 }
     /// How much a leader lets promises copy while deletes are refused: 4 MiB in all.
     var promiseCopyBytes: Int { diskMarginBytes / 4 }
-    /// The largest copy that needs space only on a quorum: 12 MiB. The batches of Gala's own tools are smaller.
+    /// The largest copy that does not wait for a follower that cannot recover: 12 MiB. Gala's own batches are smaller.
     var copyBatchBytes: Int { 3 * promiseCopyBytes }
 
     /// The part of an allowance that is set aside for unmeasured steps. The largest transaction fits into the rest.

@@ -12,6 +12,7 @@ import Testing
 
     init() throws {
         nodes = try FaultCluster { options in
+            options.diskRecoveryTicks = 2_000
             options.transactions.collection.retention = .seconds(8)
             options.transactions.collection.waitTicks = 100
             options.transactions.collection.longestWaitTicks = 100
@@ -95,14 +96,63 @@ import Testing
         expectEqual(Set(errors), [nil, .diskFull])
     }
 
-    @Test func oneShortFollowerRefusesLargeDeletionsButNotBatchesOrTheDomains() throws {
+    @Test func aFollowerThatCannotRecoverRefusesLargeDeletionsButNotBatchesOrTheDomains() throws {
         let (deletes, domain) = (try fill(24), try fill(24, in: 1))
+        try require(nodes.cluster.node(3).failing).fileBytes = 900 << 10
         leave(kibibytes: 1_000, on: [3])
         try expectEqual(nodes.commit(deletes), .diskFull)
         for start in stride(from: 0, to: 24, by: 2) {
             try expectNil(nodes.commit(Array(deletes[start..<start + 2])))
         }
         try expectNil(nodes.commit(domain))
+    }
+
+    @Test func deletesWaitForAFollowerThatIsLateWithItsCompaction() throws {
+        let (deletes, domain) = (try fill(3), try fill(1, in: 1))
+        let engine = try require(nodes.cluster.node(3).failing)
+        // The follower has no allowance left, but its compaction fits above the floor of 704 KiB.
+        engine.fileBytes = 900 << 10
+        leave(kibibytes: 900 + 740, on: [3])
+        try expectEqual(nodes.commit([deletes[0]]), .diskFull)
+        try expectNil(nodes.commit(domain))
+
+        engine.isCompacting = true
+        leave(kibibytes: 1_000, on: [3])
+        try expectEqual(nodes.commit([deletes[0]]), .diskFull)
+
+        engine.isCompacting = false
+        engine.fileBytes = 300 << 10
+        leave(kibibytes: 1_500 + 740, on: [3])
+        try expectNil(nodes.commit(deletes))
+    }
+
+    @Test func deletesStopWaitingForAFollowerThatHasNothingToFree() throws {
+        let deletes = try fill(1)
+        try require(nodes.cluster.node(3).failing).fileBytes = 900 << 10
+        leave(kibibytes: 900 + 740, on: [3])
+        try expectEqual(nodes.commit(deletes), .diskFull)
+        for _ in 0..<10 { leave(kibibytes: 900 + 740, on: [3]) }
+        try expectNil(nodes.commit(deletes))
+    }
+
+    @Test func aLateFollowerDoesNotWaitForTheRetention() throws {
+        try expectNil(nodes.commit(fill(3)))
+        try require(nodes.cluster.node(3).failing).fileBytes = 900 << 10
+        leave(kibibytes: 900 + 740, on: [3])
+        nodes.run(seconds: 4)
+        try expectEqual(nodes.rows(PartitionKeys.Space.history, near: FaultCluster.keys[0]), 0)
+    }
+
+    @Test func promisesTakeOnlyTheirMarginFromALateFollower() throws {
+        let deletes = try fill(4)
+        try require(nodes.cluster.node(3).failing).fileBytes = 900 << 10
+        let errors = try deletes.flatMap { delete in
+            leave(kibibytes: 900 + 740, on: [3])
+            var expiry = TransactionDraft(changes: [delete])
+            expiry.isExpiry = true
+            return try commit([expiry])
+        }
+        expectEqual(errors, [nil, nil, nil, .diskFull])
     }
 
     @Test func aShortFollowerThatMissesAPollStillCounts() throws {

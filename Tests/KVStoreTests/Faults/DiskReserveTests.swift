@@ -118,6 +118,22 @@ import Testing
         }
     }
 
+    @Test func aNodeWithoutAnAllowanceCompactsEvenALittleDeletedData() throws {
+        let nodes = try FaultCluster { options in
+            options.reclaimTicks = 100
+            options.reclaimBytes = 1 << 20
+        }
+        let engine = try require(nodes.cluster.node(3).failing)
+        try writeLarge(1, nodes)
+        try expectNil(nodes.commit([.init(key: large(0), .delete)]))
+        nodes.run(seconds: 3)
+        expectEmpty(engine.reclaimed)
+        engine.fileBytes = 900 << 10
+        nodes.leave((900 + 740) << 10, on: [3])
+        nodes.run(seconds: 4)
+        try expectEqual(engine.reclaimed, [PartitionKeys(nodes.partition(of: keys[0])).range])
+    }
+
     @Test(arguments: [(3, 1), (4, 0)])
     func aLongRunOfCollectedRowsIsCompactedOnce(minRows: Int, compactions: Int) throws {
         let nodes = try FaultCluster { options in

@@ -172,6 +172,8 @@ extension MemoryEngine: BufferingEngine {
         set { lock.withExclusive { backlog = newValue } }
     }
 
+    package var isCompacting: Bool { false }
+
     package func ingestDisjoint(_ file: any SortedFile) throws(EngineError) { try ingest(file) }
 }
 

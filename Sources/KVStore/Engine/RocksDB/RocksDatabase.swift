@@ -127,6 +127,9 @@ final class RocksDatabase: @unchecked Sendable {
     /// reports the others to the next flush.
     var refusedCompactions: Int { number("rocksdb.background-errors") ?? 0 }
 
+    /// A compaction counts until it has deleted its input.
+    var runningCompactions: Int { number("rocksdb.num-running-compactions") ?? 0 }
+
     /// Must precede whatever may start a compaction.
     private func limitCompactions() { gate.update(options, refusals: refusedCompactions) }
 

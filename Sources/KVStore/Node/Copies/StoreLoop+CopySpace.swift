@@ -15,7 +15,8 @@ extension StoreLoop {
         if sizes.freeBytes == nil { return nil }
         return CopySpace(
             allowedBytes: store.reserveEnd - store.versionBytes,
-            reservedBytes: transactions.copies.reservedBytes
+            reservedBytes: transactions.copies.reservedBytes,
+            canRecover: sizes.canRecover
         )
     }
 
@@ -70,11 +71,25 @@ extension StoreLoop {
         if short.isEmpty { return true }
         let hasQuorum = configuration.isQuorum { !short.contains($0.node) && !store.silentNodes.contains($0.node) }
         guard hasQuorum, !short.contains(node) else { return false }
-        // Batches leave time to pause a follower before its disk is full. The domain's callers cannot choose them, and
-        // one disk must not stop the site.
-        if step.copiedBytes <= options.copyBatchBytes || step.draft.changes.first?.key.first == KeySpace.domain {
-            return true
+        // One disk must not stop the site.
+        if step.draft.changes.first?.key.first == KeySpace.domain { return true }
+        // A follower that is only late with its compaction must keep the space for it.
+        if short.contains(where: { copySpace(of: $0)?.canRecover == true }) { return false }
+        // Any other needs an operator already. Batches leave time to pause it before its disk is full.
+        return step.copiedBytes <= options.copyBatchBytes || short.allSatisfy { store.diskLevel(of: $0) >= .spent }
+    }
+
+    /// Whether a partition refuses deletes, so that a step can be admitted only as a promise.
+    func refusesDeletes(in partition: PartitionID) -> Bool {
+        store.diskLevel >= .collecting || store.lacksSpace(for: .deletion, in: partition)
+            || awaitsRecovery(in: partition)
+    }
+
+    /// Whether a member has used up its allowance, and garbage collection may restore it.
+    func awaitsRecovery(in partition: PartitionID) -> Bool {
+        guard store.isAnyDiskShort, let members = store.replicas[partition]?.core.configuration.members else {
+            return false
         }
-        return short.allSatisfy { store.diskLevel(of: $0) >= .spent }
+        return members.compactMap { copySpace(of: $0.node) }.contains { $0.canRecover && $0.allowedBytes <= 0 }
     }
 }

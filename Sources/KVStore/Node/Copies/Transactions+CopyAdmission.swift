@@ -81,9 +81,7 @@ extension Transactions {
 
     private func decide(_ step: CopyingStep) {
         if loop.hasSpace(for: step, after: copies.reservations.measuredBytes + loop.copyBytesReservedByPeers) {
-            let isOverdraft =
-                loop.store.diskLevel >= .collecting
-                || loop.store.lacksSpace(for: .deletion, in: step.leadership.partition)
+            let isOverdraft = loop.refusesDeletes(in: step.leadership.partition)
             copies.overdrawnBytes = isOverdraft ? copies.overdrawnBytes + step.copiedBytes : 0
             reserve(step.copiedBytes, isMeasured: true, for: step.proposal, step.leadership)
             return propose(step.proposal, step.number, step.leadership)

@@ -23,7 +23,7 @@ extension StoreLoop {
 
     /// Sheds writes before the disk fills up, since a full disk cannot even persist Raft state, and resumes them once
     /// space is available.
-    func noteSpace(_ budget: DiskBudget) {
+    func noteSpace(_ budget: DiskBudget, isCompacting: Bool) {
         store.measuredDiskLevel = budget.level
         if budget.level == .full {
             shedWrites(.nothing)
@@ -36,6 +36,16 @@ extension StoreLoop {
             store.room = .little
         }
         allowCopies(budget.copyBytes)
+        noteRecovery(budget, isCompacting: isCompacting)
+    }
+
+    /// Decides ``CopySpace/canRecover``.
+    private func noteRecovery(_ budget: DiskBudget, isCompacting: Bool) {
+        if store.reserveEnd > store.versionBytes { sizes.lastAllowanceTick = ticks }
+        // A running compaction only borrows the space that was kept for it.
+        let canCompact = budget.fitsCompaction || (sizes.canRecover && isCompacting)
+        // A node may have nothing to free, and must not hold up the others' deletes for good.
+        sizes.canRecover = canCompact && ticks - sizes.lastAllowanceTick < options.diskRecoveryTicks
     }
 
     /// Sets how much may be copied until the next measurement, which does not include the copies in the memtable.

@@ -65,6 +65,8 @@ extension StoreLoop {
 
     private func takeCandidates() -> [Candidate] {
         let before = reclaiming.partitions
+        // An allowance can be smaller than the usual minimum, and only a compaction restores it.
+        let minBytes = store.diskLevel == .collecting ? options.reclaimBytes / 32 : options.reclaimBytes
         var candidates = before.filter { store.machine(of: $0.id) == nil }.map {
             Candidate(id: $0.id, obsoleteBytes: nil, newBytes: 0)
         }
@@ -75,7 +77,7 @@ extension StoreLoop {
             let partition = Reclaiming.Partition(id: id, counts: counts, reclaimedBytes: known?.reclaimedBytes ?? 0)
             let newBytes = counts.obsoleteBytes - partition.reclaimedBytes
             let isIdle = counts.records - (known?.counts.records ?? 0) < Self.idleCommits
-            if newBytes >= options.reclaimBytes, isIdle || store.shedsWrites {
+            if newBytes >= max(1, minBytes), isIdle || store.shedsWrites {
                 candidates.append(Candidate(id: id, obsoleteBytes: counts.obsoleteBytes, newBytes: newBytes))
             }
             return partition

@@ -5,6 +5,10 @@ struct ReplicaSizes {
     /// Never iterated.
     var bytes: [PartitionID: Int] = [:]
     var budget: DiskBudget?
+    /// See ``CopySpace/canRecover``.
+    var canRecover = true
+    /// The last tick at which the node was allowed to copy anything.
+    var lastAllowanceTick = 0
     var isMeasuring = false
     /// The tick at which the last flush for an ingestion ended.
     var flushedTick: Int?

@@ -353,6 +353,8 @@ public final class StoreLoop {
         var outcome = Result<Bool, StoreError>.success(false)
         var freeBytes: Int?
         var engineBytes = 0
+        var isCompacting = false
+        let mayBeShort = store.diskLevel > .ample
         let level = upgrade.due
         let write = membership?.takeWrite(logLevel: upgrade.log)
         var writeFailure: DiskError?
@@ -363,6 +365,8 @@ public final class StoreLoop {
                 if let level { try store.raiseLog(to: level) }
                 return hasMore
             }
+            // A compaction that ends between these two lines has returned its space.
+            isCompacting = mayBeShort && store.bufferingEngine?.isCompacting == true
             freeBytes = try? logDirectory.freeBytes()
             if let freeBytes, freeBytes < options.lowDiskBytes + options.compactionDiskBytes {
                 engineBytes = (try? engine.fileBytes(in: KeyRange([0x00], [0xFF]))) ?? 0
@@ -373,7 +377,7 @@ public final class StoreLoop {
             sizes.budget = freeBytes.map {
                 DiskBudget(freeBytes: min($0, NodeUsage.maxBytes), engineBytes: engineBytes, options: options)
             }
-            if let budget = sizes.budget { noteSpace(budget) }
+            if let budget = sizes.budget { noteSpace(budget, isCompacting: isCompacting) }
             if store.isEngineFull { handOver(where: quorumHasMoreSpace) }
             switch outcome {
             case .success(let hasMore): maintenanceIsDue = hasMore

@@ -28,6 +28,8 @@ public struct StoreLoopOptions: Sendable, Hashable {
     /// The most space that is kept free for the engine's compactions, in addition to ``reservedDiskBytes``. They need
     /// no more than the size of its files.
     var compactionDiskBytes = 768 << 20
+    /// How long deletes wait for a follower to regain its allowance: five minutes. Collecting takes one or two.
+    var diskRecoveryTicks = 30_000
     /// The interval at which the node looks for partitions whose deleted data is worth a compaction, in ticks.
     var reclaimTicks = 1000
     /// The number of adjacent collected rows that are compacted even in a busy partition. Skipping them takes about 4 ms.

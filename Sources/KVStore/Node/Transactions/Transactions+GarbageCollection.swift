@@ -13,7 +13,7 @@ extension Transactions {
             guard let machine = loop.store.machine(of: leadership.partition) else { continue }
             completeTimeline(leadership, machine)
             leadership.collection.note(machine.garbage, isPaced: hasSeparatePasses, options.collection)
-            if loop.store.lacksSpace(for: .data, in: leadership.partition) {
+            if needsSpace(leadership.partition) {
                 leadership.collection.versions.hurry(toWait: options.collection.fullDiskWaitTicks)
             }
             if leadership.collection.versions.isDue(at: loop.ticks) {
@@ -78,8 +78,11 @@ extension Transactions {
     /// Deleted data is freed only after the retention, for which a full cluster cannot wait.
     private func retention(of partition: PartitionID) -> Duration {
         let usual = options.collection.retention
-        return loop.store.lacksSpace(for: .data, in: partition)
-            ? min(usual, options.collection.fullDiskRetention) : usual
+        return needsSpace(partition) ? min(usual, options.collection.fullDiskRetention) : usual
+    }
+
+    private func needsSpace(_ partition: PartitionID) -> Bool {
+        loop.store.lacksSpace(for: .data, in: partition) || loop.awaitsRecovery(in: partition)
     }
 
     // MARK: Unsettled records

@@ -12,6 +12,7 @@ final class FailingEngine: Engine, @unchecked Sendable {
     var onWrite: ((WriteBatch) -> Void)?
     /// The size that it reports for any range.
     var fileBytes = 0
+    var isCompacting = false
     private(set) var reclaimed: [KeyRange] = []
     let rows = RowCounter()
 
@@ -91,4 +92,10 @@ private final class FailingSnapshot: EngineSnapshot {
         try engine.willScan(range)
         return engine.rows.counting(try base.iterator(over: range, caching: caching))
     }
+}
+
+extension FailingEngine: BufferingEngine {
+    var writeBacklog: WriteBacklog { WriteBacklog() }
+
+    func ingestDisjoint(_ file: any SortedFile) throws(EngineError) { try ingest(file) }
 }
