@@ -116,7 +116,7 @@ class Appeal:
             for guest in self.guests:
                 due = began + plan.seconds * generator.random()
                 typing = plan.typing_seconds * generator.uniform(0.32, 1)
-                group.create_task(guest.visit(due, typing, TIMEOUT_SECONDS))
+                group.create_task(guest.give(due, typing, TIMEOUT_SECONDS))
             if plan.kills:
                 group.create_task(self.kill_halfway())
         paid = {guest.email for guest in self.guests if guest.paid_at}

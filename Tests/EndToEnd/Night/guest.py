@@ -43,12 +43,15 @@ class Guest:
         self.paid_at = self.shown_count = None
         self.requests = self.updates = self.feed_bytes = self.feed_connections = 0
 
-    async def visit(self, due, typing_seconds, timeout_seconds):
+    async def give(self, due, typing_seconds, timeout_seconds):
+        await self.visit(due, timeout_seconds, lambda: self.give_on_pages(typing_seconds))
+
+    async def visit(self, due, timeout_seconds, browse):
         await asyncio.sleep(due - time.monotonic())
         self.seconds["lag"] = time.monotonic() - due
         try:
             async with asyncio.timeout(timeout_seconds):
-                await self.browse(typing_seconds)
+                await browse()
         except (Failed, TimeoutError) as error:
             text = re.sub(r"(?s).*<main[^>]*>|<[^>]*>", " ", self.page.body.decode()) if self.page else ""
             self.failure = f"{self.name} at {self.url}: {error!r}: {' '.join(text.split())[:300]}"
@@ -56,7 +59,7 @@ class Guest:
             for origin in list(self.connections):
                 self.disconnect(origin)
 
-    async def browse(self, typing_seconds):
+    async def give_on_pages(self, typing_seconds):
         await self.step("form", self.cause_url, None, lambda: b'name="own"' in self.page.body)
         form = self.form(own=f"{self.amount / 100:.2f}", interval="once", name=self.name, email=self.email)
         await self.pay(self.cause_url + "?send", form, typing_seconds, thanks=b"has arrived")

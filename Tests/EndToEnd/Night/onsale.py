@@ -27,7 +27,10 @@ class Buyer(Guest):
         self.choosing_seconds = random.Random(number).uniform(*CHOOSING_SECONDS)
         self.was_turned_away = False
 
-    async def browse(self, typing_seconds):
+    async def buy(self, due, typing_seconds, timeout_seconds):
+        await self.visit(due, timeout_seconds, lambda: self.buy_on_pages(typing_seconds))
+
+    async def buy_on_pages(self, typing_seconds):
         began = time.monotonic()
         await self.load(self.cause_url)
         self.seconds["event's page"] = time.monotonic() - began
@@ -92,7 +95,7 @@ class OnSale:
         async with asyncio.TaskGroup() as group:
             for guest in self.guests:
                 due = began + plan.seconds * generator.random()
-                group.create_task(guest.visit(due, plan.typing_seconds * generator.uniform(0.32, 1), TIMEOUT_SECONDS))
+                group.create_task(guest.buy(due, plan.typing_seconds * generator.uniform(0.32, 1), TIMEOUT_SECONDS))
             await asyncio.sleep(plan.seconds)
             after = await asyncio.to_thread(self.site.counts)
         for step in ("event's page", "hold or refusal", "card page", "thanks"):
