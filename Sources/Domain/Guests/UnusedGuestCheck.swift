@@ -5,7 +5,8 @@ internal import DomainNotifications
 internal import DomainTickets
 internal import KVStore
 
-/// Deletes a guest user who has given, reserved and received nothing, so that a typed address is not kept for ever.
+/// Deletes a guest user who has given, reserved, waited for and received nothing, so that a typed address is not kept
+/// for ever.
 struct UnusedGuestCheck: Job {
     static let kind = JobKind(98, "unused-guest")
     /// Longer than a pass lasts, so no request can still be acting for the user.
@@ -48,7 +49,10 @@ struct UnusedGuestCheck: Job {
 
     /// Tickets from others, and sign-in links, come with a notification.
     private func hasRecords(_ snapshot: Snapshot) async throws -> Bool {
-        let prefixes = [DonationKeys.history(of: user), Reservation.keys(of: user), Notification.keys(of: user)]
+        let prefixes = [
+            DonationKeys.history(of: user), Reservation.keys(of: user), TicketKeys.waitlist(of: user),
+            Notification.keys(of: user),
+        ]
         for prefix in prefixes {
             let page = try await snapshot.entries(under: prefix, PageRequest(limit: 1))
             if !page.items.isEmpty || page.next != nil { return true }

@@ -5,7 +5,7 @@ package import KVStore
 package struct PendingPlaces: Sendable {
     /// The reservations that are held or being paid, newest first.
     package let holds: [Reservation]
-    /// The entries that are still in the queue, newest first.
+    /// The entries that are still in the queue, or whose offer is among the holds, newest first.
     package let entries: [WaitlistEntry]
     /// The timestamp of the last change to any of the user's reservations at the event, including those that have ended.
     package let changedAt: Timestamp
@@ -15,8 +15,16 @@ package struct PendingPlaces: Sendable {
         let allReservations: [Stored<Reservation>] = try await snapshot.allRecords(under: Reservation.keys(of: user))
         let reservations = allReservations.filter { $0.record.event == event }
         let now = snapshot.timestamp.instant
-        holds = reservations.map(\.record).filter { [.held, .processing].contains($0.status(at: now)) }
-        entries = try await allEntries.map(\.record).filter { $0.event == event && $0.isWaiting }
+        let holds = reservations.map(\.record).filter { [.held, .processing].contains($0.status(at: now)) }
+        self.holds = holds
+        entries = try await allEntries.map(\.record).filter { entry in
+            entry.event == event && (entry.isWaiting || holds.contains { $0.id == entry.reservation })
+        }
         changedAt = reservations.map(\.version).max() ?? .zero
+    }
+
+    /// Returns whether the user chose a hold themselves and has not begun to pay, so that another choice may replace it.
+    package func isChangeable(_ hold: Reservation) -> Bool {
+        hold.status == .held && hold.staffOrder == nil && !entries.contains { $0.reservation == hold.id }
     }
 }

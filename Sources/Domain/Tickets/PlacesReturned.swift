@@ -176,12 +176,18 @@ private struct OfferRound {
     private mutating func offer(_ id: ReservationID, to queued: QueuedEntry) async throws(TransactionError) {
         guard let type = pools.types[queued.type] else { return }
         let owned = TicketKeys.places(of: queued.user, type.id).bytes
+        let guest = try await entry(queued).guest
         // The user may have reached their limit by reserving other places since joining.
-        guard try await txn.counter(owned) + pools.places(for: queued) <= type.details.placesLimitPerUser else {
+        var taken = try await txn.counter(owned)
+        if let guest, taken > 0 {
+            let counted = try await txn.reservations(countedFor: guest, of: queued.user, at: now)
+            taken = counted.reduce(0) { $0 + ($1.ownedPlaces[type.id] ?? 0) }
+        }
+        guard taken + pools.places(for: queued) <= type.details.placesLimitPerUser else {
             return try await end(queued)
         }
         let event = try await txn.requiredEvent(pools.sales.event).details
-        let reservation = Reservation(
+        var reservation = Reservation(
             id: id,
             of: queued.user,
             to: pools.sales.event,
@@ -191,9 +197,13 @@ private struct OfferRound {
             expires: endOfOffer(for: event, saleEnds: type.details.saleEnds ?? pools.sales.ends)
         )
         pools.take(queued)
+        reservation.guest = guest
         try txn.add(reservation.places, to: owned)
         try await reservations.write(reservation, in: txn)
-        try txn.schedule(PlacesOffered(reservation), at: Home(of: queued.user), due: now)
+        // A guest who must confirm free places gets the email that asks for it instead.
+        if !reservation.needsConfirmation {
+            try txn.schedule(PlacesOffered(reservation), at: Home(of: queued.user), due: now)
+        }
         try await txn.dequeue(entry(queued), offering: id)
     }
 

@@ -13,6 +13,11 @@ extension RecordView {
         return try await reservation(id, of: holder.record.user)
     }
 
+    package func waitlistEntry(_ id: WaitlistEntryID, of user: UserID) async throws(TransactionError) -> WaitlistEntry?
+    {
+        try await record(at: TicketKeys.waitlist(of: user).appendingNewestFirst(id))?.record
+    }
+
     package func storedTicket(_ id: TicketID, of event: EventID) async throws(TransactionError) -> Stored<Ticket>? {
         try await record(at: TicketKeys.ticket(id, of: event))
     }

@@ -18,6 +18,25 @@ extension Reservations {
         }
     }
 
+    /// Releases a hold in the transaction that makes its successor. The places that both have do not go to the waitlist.
+    ///
+    /// - Throws: ``DomainError``: `not-found`, `hold-expired`, `already-paid`, `payment-in-progress`; or a store error.
+    func release(_ replaced: Reservation, for successor: Reservation, in txn: Transaction) async throws {
+        guard let held = try await txn.reservation(replaced.id, of: successor.holder), held.event == successor.event
+        else { throw DomainError.notFound }
+        try held.requireHold(at: successor.made)
+        try await held.endHold(.release, at: services.now, in: txn)
+        guard try await txn.ticketSales(of: held.event).hasWaitlist else { return }
+        func takeBack(_ places: Int64, of type: TicketTypeID?) throws(TransactionError) {
+            try txn.add(-places, to: TicketKeys.places(.returned, of: held.event, type).bytes)
+            try txn.add(places, to: TicketKeys.places(.free, of: held.event, type).bytes)
+        }
+        try takeBack(min(held.places, successor.places), of: nil)
+        for item in successor.items {
+            if let places = held.placesByType[item.type] { try takeBack(min(places, item.places), of: item.type) }
+        }
+    }
+
     /// Returns a reservation if the user is its holder or an organizer of its event.
     func find(_ id: ReservationID, for user: UserID, in view: some RecordView) async throws -> Stored<Reservation> {
         let own = TicketKeys.reservation(id, of: user)

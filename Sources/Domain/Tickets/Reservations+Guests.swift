@@ -19,17 +19,20 @@ extension Reservations {
     }
 
     /// - Throws: `limit-reached`, or a store error.
-    func requireGuestLimit(_ reservation: Reservation, _ guest: GuestMark?, _ offer: Offer) async throws {
+    func requireGuestLimit(
+        _ reservation: Reservation,
+        _ guest: GuestMark?,
+        _ offer: Offer,
+        replacing replaced: Reservation? = nil
+    ) async throws {
         guard let guest else { return }
         let snapshot = try await services.database.snapshot()
-        var counted: [Reservation] = []
-        for try await stored in snapshot.all(Reservation.self, under: Reservation.keys(of: reservation.holder)) {
-            let other = stored.record
-            guard other.id != reservation.id, other.event == reservation.event, let mark = other.guest,
-                [.held, .processing, .paid].contains(other.status(at: snapshot.timestamp.instant))
-            else { continue }
-            if mark.visit == guest.visit || mark.isConfirmed && guest.isConfirmed { counted.append(other) }
-        }
+        let counted = try await snapshot.reservations(
+            countedFor: guest,
+            of: reservation.holder,
+            at: snapshot.timestamp.instant
+        )
+        .filter { $0.id != reservation.id && $0.id != replaced?.id }
         for item in reservation.items {
             let places = counted.reduce(item.places) { $0 + ($1.ownedPlaces[item.type] ?? 0) }
             if places > offer.type(item.type)?.details.placesLimitPerUser ?? 0 { throw DomainError.limitReached }
@@ -63,6 +66,20 @@ extension Reservation {
 }
 
 extension RecordView {
+    /// Returns the reservations of a guest user that count towards one visit's limits.
+    func reservations(
+        countedFor guest: GuestMark,
+        of user: UserID,
+        at now: Instant
+    ) async throws(TransactionError) -> [Reservation] {
+        try await allRecords(Reservation.self, under: Reservation.keys(of: user)).map(\.record).filter { other in
+            guard let mark = other.guest, [.held, .processing, .paid].contains(other.status(at: now)) else {
+                return false
+            }
+            return mark.visit == guest.visit || mark.isConfirmed && guest.isConfirmed
+        }
+    }
+
     /// Returns a ticket if a user holds it.
     package func ticket(_ id: TicketID, heldBy user: UserID) async throws(TransactionError) -> Ticket? {
         guard let entry = try await record(TicketIndexEntry.self, at: TicketKeys.ticket(id, of: user)) else {

@@ -33,21 +33,26 @@ public struct Reservations: Sendable {
         try await reserve(draft, as: nil, once: key, answer: answer)
     }
 
-    /// - Parameter guest: The caller's visit, if they are a guest.
+    /// - Parameters:
+    ///   - guest: The caller's visit, if they are a guest.
+    ///   - replaced: A hold of the caller at the same event. The same commit releases it, so a refusal leaves it
+    ///     unchanged. The new hold ends no later, so that changing a hold does not extend it.
     package func reserve(
         _ draft: ReservationDraft,
         as guest: GuestMark?,
+        replacing replaced: Reservation? = nil,
         once key: RequestKey,
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try draft.validate(context.settings)
         let user = key.caller
         let id = ReservationID(try await services.ids.mint(at: [Home(of: user)])[0])
-        var plan = try await self.plan(draft, id, for: user, guest, insteadOf: nil)
+        var plan = try await self.plan(draft, id, for: user, guest, replacing: replaced, insteadOf: nil)
         var isFirstPlan = true
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.reservation, id)) { txn in
             let plan = try plan.get()
+            if let replaced { try await release(replaced, for: plan.reservation, in: txn) }
             try await write(plan, in: txn)
             return .concluded(.answered(answer(plan.shown(context))))
         } explaining: { _, refusedKey in
@@ -58,7 +63,7 @@ public struct Reservations: Sendable {
             // cannot know that the limit has changed. Plan again with the current offer.
             let version = try? plan.get().offer.version
             isFirstPlan = false
-            plan = try await self.plan(draft, id, for: user, guest, insteadOf: version)
+            plan = try await self.plan(draft, id, for: user, guest, replacing: replaced, insteadOf: version)
             return version == (try? plan.get().offer.version) ? refusal : nil
         }
         // After a second plan, the commit may still be that of the first, whose outcome was unknown.
@@ -94,6 +99,7 @@ public struct Reservations: Sendable {
         _ id: ReservationID,
         for user: UserID,
         _ guest: GuestMark?,
+        replacing replaced: Reservation?,
         insteadOf stale: Timestamp?
     ) async throws -> Result<Plan, DomainError> {
         do {
@@ -103,6 +109,7 @@ public struct Reservations: Sendable {
             let step = context.payments.step(of: offer.sales.currency)
             let items = try promoCode?.discounted(wanted, step: step, at: now) ?? wanted
             let seconds = draft.holdSeconds ?? holdSeconds(of: items, for: guest)
+            let expires = now.advanced(by: .seconds(seconds))
             var reservation = Reservation(
                 id: id,
                 of: user,
@@ -110,12 +117,14 @@ public struct Reservations: Sendable {
                 items,
                 offer.sales.currency,
                 made: now,
-                expires: now.advanced(by: .seconds(seconds))
+                expires: min(expires, replaced?.expires ?? expires)
             )
             reservation.promoCode = promoCode.map { PromoCode.keyText($0.code) }
             reservation.guest = guest
             let counts = try await HoldCounts(for: reservation, offer, services.database)
-            if counts.exceedsLimitPerUser { try await requireGuestLimit(reservation, guest, offer) }
+            if counts.exceedsLimitPerUser {
+                try await requireGuestLimit(reservation, guest, offer, replacing: replaced)
+            }
             guard reservation.total.amount <= Money.greatestAmount else {
                 let limit = "must cost at most \(Money.greatestAmount) minor units in total"
                 throw DomainError.invalid("/items", "out-of-range", limit)
@@ -123,7 +132,7 @@ public struct Reservations: Sendable {
             // Free places are held as well while the organizer's questions are answered.
             guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true
             else {
-                let claims = counts.claimForClient(&reservation, level: services.database.level)
+                let claims = counts.claimForClient(&reservation, replacing: replaced, level: services.database.level)
                 return .success(
                     Plan(
                         offer: offer,

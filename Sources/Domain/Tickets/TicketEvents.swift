@@ -209,7 +209,7 @@ struct PlacesOffered: Job {
                     notice: Notices.placesOffered,
                     subject: NoticeSubject("reservation", job.reservation.rawValue),
                     facts: facts + run.snapshot.places(of: reservation),
-                    cause: .recipient
+                    cause: reservation.guest?.isConfirmed == false ? .visitor : .recipient
                 ),
                 run
             )

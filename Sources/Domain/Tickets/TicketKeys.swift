@@ -100,7 +100,9 @@ package enum TicketKeys {
         DomainKey(.promoUses, in: Bucket(of: event)).appending(event).appending(folded).appending(byte: count.rawValue)
     }
 
-    static func waitlist(of user: UserID) -> DomainKey { DomainKey(.waitlist, in: Bucket(of: user)).appending(user) }
+    package static func waitlist(of user: UserID) -> DomainKey {
+        DomainKey(.waitlist, in: Bucket(of: user)).appending(user)
+    }
 
     static func queue(of event: EventID) -> DomainKey {
         DomainKey(.waitlistQueue, in: Bucket(of: event)).appending(event)

@@ -207,5 +207,5 @@ extension Notices {
             ),
         ]
     )
-    .exempt(.recipient)
+    .exempt(.recipient, .visitor)
 }

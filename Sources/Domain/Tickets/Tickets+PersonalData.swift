@@ -13,7 +13,7 @@ extension TicketsCapability: PersonalDataProvider {
             [
                 "id": .init(entry.id), "eventId": .init(entry.event), "ticketTypeId": .init(entry.type),
                 "quantity": .integer(entry.quantity), "reservationId": .init(entry.reservation),
-                "createdAt": .init(entry.made),
+                "guestName": .init(entry.isWaiting ? entry.guest?.name : nil), "createdAt": .init(entry.made),
             ]
         },
         // Leaving and releasing take their own commits, and offer the places to others.

@@ -37,7 +37,11 @@ struct HoldCounts {
     }
 
     /// Assigns a new hold to the request's client, and returns the claims that count it.
-    func claimForClient(_ hold: inout Reservation, level: FeatureLevel) -> [PlaceClaim] {
+    func claimForClient(
+        _ hold: inout Reservation,
+        replacing replaced: Reservation?,
+        level: FeatureLevel
+    ) -> [PlaceClaim] {
         guard hold.guest?.isConfirmed == false, level >= (hold.total.amount == 0 ? .unconfirmedPlaces : .unpaidHolds)
         else { return [] }
         hold.client = client
@@ -49,9 +53,10 @@ struct HoldCounts {
             // The client's concurrent holds do not change these sums. One full order is always allowed.
             let ofType = max((free + held) / 2, limitPerUser(item))
             let ofEvent = max((freeOfEvent + heldOfEvent) / 2, limitPerUser(item)) - (heldOfEvent - held)
-            // Without enough places, the refusal is `sold-out`.
-            let isSoldOut = min(free, freeOfEvent) < item.places
-            return PlaceClaim(key: key, delta: item.places, ceiling: isSoldOut ? nil : min(ofType, ofEvent))
+            let added = item.places - (replaced?.placesByType[item.type] ?? 0)
+            // A hold may always shrink. Without enough places, the refusal is `sold-out`.
+            let isLimited = added > 0 && added <= min(free, freeOfEvent)
+            return PlaceClaim(key: key, delta: item.places, ceiling: isLimited ? min(ofType, ofEvent) : nil)
         }
     }
 

@@ -39,6 +39,19 @@ public struct Waitlist: Sendable {
         by user: UserID,
         answer: (Shown) -> RecordedResponse
     ) async throws -> IdempotentResult {
+        try await join(event, for: type, quantity: quantity, once: key, by: user, as: nil, answer: answer)
+    }
+
+    /// - Parameter guest: The caller's visit, if they are a guest. The entry and its offer belong to that visit.
+    package func join(
+        _ event: EventID,
+        for type: TicketTypeID,
+        quantity: Int64,
+        once key: RequestKey?,
+        by user: UserID,
+        as guest: GuestMark?,
+        answer: (Shown) -> RecordedResponse
+    ) async throws -> IdempotentResult {
         let id = WaitlistEntryID(try await services.ids.mint(at: [Home(of: user)])[0])
         let marker = TicketKeys.waiting(user, for: type)
         return try await requests.run(key, .init(.waitlistEntry, id)) { txn in
@@ -56,7 +69,8 @@ public struct Waitlist: Sendable {
             guard min(ofEvent, ofType) < quantity * found.details.admits else {
                 throw DomainError(.conflict, "available", "Enough places are available. Reserve them instead.")
             }
-            let entry = WaitlistEntry(id: id, user, found, quantity: quantity, made: now)
+            var entry = WaitlistEntry(id: id, user, found, quantity: quantity, made: now)
+            entry.guest = guest
             try await txn.insert(entry)
             if !sales.hasWaitlist {
                 sales.hasWaitlist = true
@@ -90,10 +104,7 @@ public struct Waitlist: Sendable {
     ///   is being paid; or ``TransactionError``.
     public func leave(_ id: WaitlistEntryID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
-            let key = TicketKeys.waitlist(of: user).appendingNewestFirst(id)
-            guard let entry = try await txn.record(WaitlistEntry.self, at: key)?.record else {
-                throw DomainError.notFound
-            }
+            guard let entry = try await txn.waitlistEntry(id, of: user) else { throw DomainError.notFound }
             if entry.hasEnded { return }
             guard let offered = entry.reservation else {
                 try await txn.dequeue(entry)
@@ -143,6 +154,7 @@ extension Transaction {
     func dequeue(_ waiting: WaitlistEntry, offering reservation: ReservationID? = nil) async throws(TransactionError) {
         var entry = waiting
         (entry.reservation, entry.hasEnded) = (reservation, reservation == nil)
+        entry.guest = waiting.guest.map { GuestMark(visit: $0.visit) }
         try await save(entry, replacing: waiting)
     }
 }

@@ -15,6 +15,8 @@ public struct WaitlistEntry: Record, Hashable {
     public internal(set) var reservation: ReservationID?
     /// Whether the entry ended without an offer, for example because the user left or the sale ended.
     public internal(set) var hasEnded = false
+    /// Set if the user is a guest user. Once the entry has left the queue, it keeps only the visit and not the name.
+    package internal(set) var guest: GuestMark?
     public var unknownFields = UnknownFields()
 
     /// The status of an entry. It is derived from the reservation, so changes to the reservation need not update the
@@ -63,6 +65,7 @@ public struct WaitlistEntry: Record, Hashable {
         made = try reader.instant(6)
         reservation = try reader.id(ifPresent: 7)
         hasEnded = try reader.flag(ifPresent: 8) ?? false
+        guest = try reader.record(ifPresent: 9)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -74,6 +77,7 @@ public struct WaitlistEntry: Record, Hashable {
         writer.instant(6, made)
         writer.id(7, reservation)
         writer.flag(8, hasEnded ? true : nil)
+        writer.record(9, guest)
     }
 }
 

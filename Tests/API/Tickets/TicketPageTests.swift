@@ -20,11 +20,6 @@ import Testing
             expectContains(held.text, "$24.00")
             try await expectEqual(browser.send(form).address, held.address)
             try await expectEqual(scene.places().held, 2)
-            let more = try await browser.send(form, ["places1": "3"])
-            #expect(more.address != held.address)
-            expect(
-                try await browser.send(more.form(more.address + "/release")).text.contains("The tickets were released")
-            )
 
             let pay = try held.form()
             for _ in 0..<3 {

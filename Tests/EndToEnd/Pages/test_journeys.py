@@ -151,7 +151,7 @@ def test_a_hold_that_is_over_says_so(scene):
 def test_a_code_makes_tickets_cheaper(scene):
     """A promo code counts; a wrong one is named beside its field, and the choice is kept."""
     s = scene.sample
-    with scene.visitor(s.ada) as visitor:
+    with scene.visitor(Person(scene.cluster, "thrifty", "Thea")) as visitor:
         visitor.go(f"/events/{s.table}")
         visitor.page.get_by_label(re.compile("Place at the table")).select_option("1")
         visitor.page.get_by_text("I have a promo code").click()

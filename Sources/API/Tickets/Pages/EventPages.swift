@@ -49,7 +49,13 @@ struct EventPages: PlatformPageGroup {
             return PageContent(template: "event", view: view, title: view.name, about: about, form: form)
                 .previewing(state.event, at: view.path, site: platform.site)
         }
-        guard own.isEmpty, !isOrganizer else { return PageReply(kind: .content(content(call.form))) }
+        guard own.isEmpty, !isOrganizer, !call.form.isPrefilled else {
+            var form = own.suggestingGuest(in: call.form)
+            if call.request.isRead, !call.form.isPrefilled, let hold = own.changeable {
+                PlaceChoice.suggest(hold, state.places.types.map(\.type), in: &form)
+            }
+            return PageReply(kind: .content(content(form)))
+        }
         return await states.page(of: state, for: call, sessions, content: content)
     }
 
@@ -89,11 +95,16 @@ struct EventPages: PlatformPageGroup {
         let choice = try call.read { form in PlaceChoice.read(&form, types.map(\.record)) }
         let key = try call.key(for: .createReservation, choosing: choice.json(event))
         let draft = ReservationDraft(event: event, items: choice.items, promoCode: choice.code)
+        let replaced = try await OwnPlaces(at: event, call, sessions, platform).changeable
         do {
             let answer = try await call.runIdempotent {
                 try await promoCodeLimit.check(draft, by: call.context)
-                return try await platform.tickets.reservations.reserve(draft, as: call.context.guestMark, once: key) {
-                    shown in
+                return try await platform.tickets.reservations.reserve(
+                    draft,
+                    as: call.context.guestMark,
+                    replacing: replaced,
+                    once: key
+                ) { shown in
                     let location = "/v1/reservations/\(shown.reservation.id)"
                     return ReservationSchemas.reservation.recorded(shown, location: location)
                 }

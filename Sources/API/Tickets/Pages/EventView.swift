@@ -14,8 +14,6 @@ struct EventView: Sendable {
     let zone: String?
     let location: String?
     let isCancelled: Bool
-    /// The number of places left across all ticket types; nil if unlimited.
-    let left: String?
     let types: [PlaceView]
     /// The reason no tickets can be selected; nil if some can.
     let closed: String?
@@ -57,23 +55,27 @@ struct EventView: Sendable {
         zone = TimeText.zone(details.timeZone)
         location = details.location
         isCancelled = event.status == .cancelled
-        left = places.capacity.available.map { places in
-            let count = CountText.capital(CountText.number(places))
-            return tr(places, "\(count) ticket left", "\(count) tickets left")
-        }
-        types = places.types.enumerated().map {
-            PlaceView($1, at: $0, in: state, form, isOnly: places.types.count == 1)
+        // A type cannot be deleted, so an organizer withdraws it by setting its quantity to 0.
+        let offered = places.types.enumerated().filter { $0.element.type.details.quantity != 0 }
+        types = offered.map {
+            PlaceView($1, at: $0, in: state, form, changing: own.changeable, isOnly: offered.count == 1)
         }
         let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
         closed = isOpen ? nil : Self.closed(event, places, now)
-        hasPrices = places.types.contains { $0.type.details.price > 0 }
-        action = hasPrices ? tr("Hold these tickets") : tr("Register")
-        hint =
-            hasPrices
-            ? tr("We will hold them for a few minutes while you pay.")
-            : tr("Registration is free. You will get your ticket immediately.")
-        rules = Self.rules(places.types.map(\.type), in: details.timeZone, now)
-        holdings = own.holds.map { Holding($0) } + own.entries.map { Holding($0, places) }
+        hasPrices = offered.contains { $0.element.type.details.price > 0 }
+        if own.changeable == nil {
+            action = hasPrices ? tr("Hold these tickets") : tr("Register")
+            hint =
+                hasPrices
+                ? tr("We will hold them for a few minutes while you pay.")
+                : tr("Registration is free. You will get your ticket immediately.")
+        } else {
+            action = tr("Change my tickets")
+            hint = tr("Your new choice replaces the tickets that are held for you.")
+        }
+        rules = Self.rules(offered.map(\.element.type), in: details.timeZone, now)
+        holdings =
+            own.holds.map { Holding($0) } + own.entries.filter { $0.reservation == nil }.map { Holding($0, places) }
         presentation = EventPresentation(event, site: platform.site, scene: picture)
         admitsGuests = !isSignedIn && (hasPrices ? platform.acceptsCards : platform.guests.hasMail)
         organizer = state.organizer
@@ -160,7 +162,7 @@ struct PlaceView: Sendable {
     let options: [Option]
     let canBeChosen: Bool
     let error: String?
-    /// The URL of the waitlist; nil unless the type is on sale and sold out.
+    /// The URL of the waitlist; nil unless the type is on sale, and fewer are left than one person may buy.
     let waitlist: String?
     /// The part of the price that a buyer can deduct, if the organization's receipts state one.
     let deductible: String?
@@ -170,15 +172,22 @@ struct PlaceView: Sendable {
         let isChosen: Bool
     }
 
-    init(_ places: Availability.OfType, at index: Int, in page: EventState, _ form: Form, isOnly: Bool) {
+    init(
+        _ places: Availability.OfType,
+        at index: Int,
+        in page: EventState,
+        _ form: Form,
+        changing hold: Reservation?,
+        isOnly: Bool
+    ) {
         let (event, details, now) = (page.event, places.type.details, page.timestamp.instant)
         let valueReceived = page.statesDeductibleParts && details.price > 0 ? details.valueReceived : nil
         deductible = valueReceived.map { MoneyText.short(Money(max(0, details.price - $0), event.currency)) }
         name = details.name
         price = MoneyText.price(places.type.price)
         field = PlaceChoice.name(at: index)
-        let left = places.places.available
-        let maxPlaces = min(details.placesPerUser, left ?? .max, ReservationDraft.placesLimit / details.admits)
+        let left = page.places.available(of: places, releasing: hold)
+        let maxPlaces = min(details.maxPerOrder, left ?? .max)
         let field = field
         let typed = form.text(field).flatMap { Int64($0) }
         let chosen = min(typed ?? (isOnly ? 1 : 0), max(0, maxPlaces))
@@ -187,7 +196,8 @@ struct PlaceView: Sendable {
         canBeChosen = !options.isEmpty
         error = form.faults.first { $0.name == field }?.detail
         let isSoldOut = places.isOnSale && maxPlaces <= 0
-        waitlist = isSoldOut ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
+        let isScarce = places.isOnSale && maxPlaces < details.maxPerOrder
+        waitlist = isScarce ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
         if isSoldOut {
             state = tr("Sold out. More tickets may become available.")
         } else if let starts = details.saleStarts, now < starts {
@@ -201,4 +211,21 @@ struct PlaceView: Sendable {
             )
         }
     }
+}
+
+extension Availability {
+    /// Returns how many of a type a visitor can choose in place of their hold, or nil if there is no limit.
+    fileprivate func available(of offered: OfType, releasing hold: Reservation?) -> Int64? {
+        let (type, places) = (offered.type, offered.places)
+        guard let hold else { return places.available }
+        let taken = places.sold + places.held + places.blocked + places.returned - hold.quantity(of: type.id)
+        let ofType = places.size.map { $0 - taken }
+        let ofEvent = capacity.available.map { ($0 + hold.places) / type.details.admits }
+        return [ofType, ofEvent].compactMap(\.self).min()
+    }
+}
+
+extension TicketTypeDetails {
+    /// The most places or tables of this type that one reservation or waitlist entry can have.
+    var maxPerOrder: Int64 { min(placesPerUser, ReservationDraft.placesLimit / admits) }
 }

@@ -28,7 +28,7 @@ struct EventWaitlistPages: OrganizerPageGroup {
         let times = EventTimeFormatter(event, platform.services.now)
         let rows = page.items.map(\.entry).map { entry in
             View.Row(
-                who: names[entry.user] ?? "Someone",
+                who: entry.guest?.name ?? names[entry.user] ?? "Someone",
                 since: times.text(entry.made),
                 quantity: entry.quantity,
                 type: types.first { $0.id == entry.type }?.details.name ?? "Ticket"

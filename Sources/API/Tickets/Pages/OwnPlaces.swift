@@ -1,51 +1,48 @@
 internal import APIFrame
-internal import APIKit
 internal import APIPlatform
 internal import KVStore
 
 /// The places at one event that a visitor holds or is waiting for, with their account or as a guest.
-///
-/// Anybody can type a guest's address, so a guest's records count only if one of the visitor's passes opens them. For a
-/// visitor without an account or a pass, nothing is read.
 struct OwnPlaces: Sendable {
-    /// The reservations that are held or being paid, newest first.
+    /// The reservations that are held or being paid.
     private(set) var holds: [Reservation] = []
-    /// The entries that are still in the queue.
+    /// The entries that are still in the queue, or whose offer is held.
     private(set) var entries: [WaitlistEntry] = []
+    /// The hold that the visitor's next choice of tickets replaces. A guest must make it with the same address.
+    private(set) var changeable: Reservation?
     /// A count of free places that is older than this may lack the visitor's own hold or release.
     private(set) var changedAt = Timestamp.zero
+    /// What a guest has last typed into a form in this browser.
+    private var typed: (name: String, email: String)?
 
     var isEmpty: Bool { holds.isEmpty && entries.isEmpty }
 
     init(at event: EventID, _ call: PageCall, _ sessions: PageSessions, _ platform: Platform) async throws {
-        let account = call.isSignedIn ? call.optionalUser : nil
-        var passes = sessions.guestPasses(in: call.request)
-        if account == nil, passes.isEmpty { return }
-        let snapshot = try await platform.services.database.snapshot().remembering()
-        snapshot.expect(passes.flatMap(\.validityKeys))
-        if let account {
-            let pending = try await PendingPlaces(of: account, at: event, in: snapshot)
-            holds = pending.holds
-            entries = pending.entries
-            changedAt = pending.changedAt
-            passes += try await snapshot.guestPasses(of: account)
+        let holders = try await PlaceHolder.all(of: call, sessions, platform)
+        if holders.isEmpty { return }
+        let snapshot = try await platform.services.database.snapshot()
+        let lastVisit = holders.lazy.compactMap(\.visit).first
+        let buyer = call.optionalUser ?? lastVisit?.user
+        for holder in holders {
+            let pending = try await PendingPlaces(of: holder.user, at: event, in: snapshot)
+            for hold in pending.holds where try await holder.opens(hold, in: snapshot) {
+                holds.append(hold)
+                if changeable == nil, holder.user == buyer, pending.isChangeable(hold) { changeable = hold }
+            }
+            entries += pending.entries.filter { holder.opens($0) }
+            changedAt = max(changedAt, pending.changedAt)
         }
-        var valid: [UserID: [GuestPass]] = [:]
-        for pass in passes where try await snapshot.isValid(pass) { valid[pass.user, default: []].append(pass) }
-        for (guest, passes) in valid {
-            try await add(PendingPlaces(of: guest, at: event, in: snapshot), openedBy: passes, snapshot)
+        if !call.isSignedIn, let lastVisit, let user = try await snapshot.user(lastVisit.user) {
+            // The folded address does not reveal how an earlier visitor spelled it.
+            typed = (lastVisit.mark.name, user.address.text)
         }
-        holds.sort { $0.id > $1.id }
     }
 
-    private mutating func add(_ pending: PendingPlaces, openedBy passes: [GuestPass], _ snapshot: Snapshot) async throws
-    {
-        changedAt = max(changedAt, pending.changedAt)
-        for hold in pending.holds {
-            for pass in passes where try await snapshot.opens(pass, GuestObject(.reservation, hold.id.rawValue)) {
-                holds.append(hold)
-                break
-            }
-        }
+    /// Returns a form with the name and the address that a guest has typed before. Its page must not be shared.
+    func suggestingGuest(in form: Form) -> Form {
+        var form = form
+        form.suggest(typed?.name, for: "name")
+        form.suggest(typed?.email, for: "email")
+        return form
     }
 }

@@ -28,6 +28,12 @@ struct PlaceChoice: Sendable {
         return Self(items: items, code: form.optional("code", tr("Code"), .text(1...40))?.composed)
     }
 
+    /// Preselects the places and the promo code of a hold.
+    static func suggest(_ hold: Reservation, _ types: [TicketType], in form: inout Form) {
+        for (index, type) in types.enumerated() { form.suggest("\(hold.quantity(of: type.id))", for: name(at: index)) }
+        form.suggest(hold.promoCode, for: "code")
+    }
+
     /// Returns the body of the equivalent API request.
     func json(_ event: EventID) -> JSONInput {
         let items = items.map { item in
@@ -49,4 +55,8 @@ struct PlaceChoice: Sendable {
         }
         return "/events/\(event)?" + fields.joined(separator: "&") + "#tickets"
     }
+}
+
+extension Reservation {
+    func quantity(of type: TicketTypeID) -> Int64 { items.first { $0.type == type }?.quantity ?? 0 }
 }

@@ -1,17 +1,26 @@
 internal import APIFrame
+internal import APIGiving
 internal import APIKit
 internal import APIPlatform
 internal import HTTPTypes
 internal import Hummingbird
+internal import KVStore
 
-/// Joining and leaving the waitlist of a sold-out ticket type.
-struct WaitlistPages: SimplePageGroup {
-    let platform: Platform
+/// Joining and leaving the waitlist of a ticket type of which too few are left, with an account or as a guest.
+struct WaitlistPages: PlatformPageGroup {
+    private let platform: Platform
+    private let sessions: PageSessions
+
+    init(_ services: PageServices, _ platform: Platform) {
+        self.platform = platform
+        sessions = services.sessions
+    }
 
     var routes: [PageRoute] {
         [
-            PageRoute("/events/{event}/waitlist", for: .users, keeping: ["type", "places"], show: show, send: join),
-            PageRoute(sendingTo: "/waitlist/{entry}/leave", leave),
+            PageRoute("/events/{event}/waitlist", sending: .users, keeping: ["type", "places"], show: show, send: join)
+                .admittingGuests(),
+            PageRoute(sendingTo: "/waitlist/{entry}/leave", guests: .filtered, leave),
         ]
     }
 
@@ -22,6 +31,10 @@ struct WaitlistPages: SimplePageGroup {
         let price: String
         let question: String
         let options: [PlaceView.Option]
+        /// Whether the form asks for a guest's name and address. Guests need an email for the offer, and a card to pay.
+        let admitsGuests: Bool
+        /// Changes the hint of the partial `guest-fields`.
+        let isWaitlist = true
     }
 
     private struct Waiting: Sendable {
@@ -32,33 +45,43 @@ struct WaitlistPages: SimplePageGroup {
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (id, user): (EventID, UserID) = (try call.id("event"), try call.user())
-        let event = try await platform.events.event(id, visibleTo: call.actor()).record
+        let id: EventID = try call.id("event")
+        let event = try await platform.events.event(id, visibleTo: try? call.actor()).record
         let type = try await type(of: id, call)
-        let own = try await ListCursor { try await platform.tickets.waitlist.list(of: user, $0) }.collect()
-        if let shown = own.first(where: { $0.entry.type == type.id && [.waiting, .offered].contains($0.status) }) {
-            if let reservation = shown.entry.reservation { return .redirect("/reservations/\(reservation)") }
-            let count = CountText.number(shown.entry.quantity)
-            let tickets = tr(shown.entry.quantity, "\(count) ticket", "\(count) tickets")
-            let tables = tr(shown.entry.quantity, "\(count) table", "\(count) tables")
-            let waiting = Waiting(
-                event: id.description,
-                entry: shown.entry.id.description,
-                places: type.details.admits > 1 ? tables : tickets,
-                name: type.details.name
-            )
-            return .page("waiting", waiting, title: tr("You are on the waitlist"))
+        try await PageScope.host([event], platform)
+        let own = try await OwnPlaces(at: id, call, sessions, platform)
+        if let entry = own.entries.first(where: { $0.type == type.id }) { return Self.page(of: entry, type) }
+        // Whoever wants no more than are left can reserve them.
+        let offered = try await platform.tickets.types.availability(of: id).types.first { $0.type.id == type.id }
+        guard let left = offered?.places.available, left < type.details.maxPerOrder else {
+            return .redirect("/events/\(id)#tickets")
         }
-        let chosen = call.form.text("places").flatMap { Int64($0) } ?? 1
+        let chosen = call.form.text("places").flatMap { Int64($0) }
         let view = View(
             event: id.description,
             name: event.details.name,
             type: type.details.name,
             price: MoneyText.price(type.price),
             question: Self.question(for: type),
-            options: (1...type.details.placesPerUser).map { .init(count: $0, isChosen: $0 == chosen) }
+            options: (left + 1...type.details.maxPerOrder).map { .init(count: $0, isChosen: $0 == chosen) },
+            admitsGuests: !call.isSignedIn && platform.guests.hasMail
+                && (type.details.price == 0 || platform.acceptsCards)
         )
-        return .page("waitlist", view, title: tr("Join the waitlist"))
+        return .page("waitlist", view, title: tr("Join the waitlist"), form: own.suggestingGuest(in: call.form))
+    }
+
+    private static func page(of entry: WaitlistEntry, _ type: TicketType) -> PageReply {
+        if let offer = entry.reservation { return .redirect("/reservations/\(offer)") }
+        let count = CountText.number(entry.quantity)
+        let tickets = tr(entry.quantity, "\(count) ticket", "\(count) tickets")
+        let tables = tr(entry.quantity, "\(count) table", "\(count) tables")
+        let waiting = Waiting(
+            event: entry.event.description,
+            entry: entry.id.description,
+            places: type.details.admits > 1 ? tables : tickets,
+            name: type.details.name
+        )
+        return .page("waiting", waiting, title: tr("You are on the waitlist"))
     }
 
     private static func question(for type: TicketType) -> String {
@@ -87,7 +110,8 @@ struct WaitlistPages: SimplePageGroup {
                     for: type.id,
                     quantity: count,
                     once: key,
-                    by: call.user()
+                    by: call.user(),
+                    as: call.context.guestMark
                 ) { shown in
                     WaitlistRoutes.entry.recorded(shown, location: "/v1/users/me/waitlist")
                 }
@@ -96,23 +120,43 @@ struct WaitlistPages: SimplePageGroup {
             // Places have become available in the meantime.
             return .redirect("/events/\(event)#tickets")
         } catch let error as DomainError where error.matches(WaitlistRoutes.waiting) {
-            return .redirect("/events/\(event)/waitlist?type=\(type.id)")
+            let own = try await OwnPlaces(at: event, call, sessions, platform)
+            if !own.entries.contains(where: { $0.type == type.id }) { return Self.joinedElsewhere(event) }
         }
         return .redirect("/events/\(event)/waitlist?type=\(type.id)")
     }
 
+    /// An address has one entry for each type, which a guest of another visit can neither see nor change.
+    private static func joinedElsewhere(_ event: EventID) -> PageReply {
+        ResultView(
+            .waiting,
+            tr("This email address is already on the waitlist"),
+            tr(
+                "We will email you as soon as tickets are available. To see the entry or to leave, get a link by email."
+            ),
+            [.init("/guest", tr("Get a new link")), .init("/events/\(event)", tr("Back to the event"), isQuiet: true)]
+        ).page(status: .conflict)
+    }
+
+    private func entry(_ call: PageCall) async throws -> WaitlistEntry {
+        let snapshot = try await platform.services.database.snapshot()
+        for holder in try await PlaceHolder.all(of: call, sessions, platform) {
+            if let entry = try await snapshot.waitlistEntry(call.id("entry"), of: holder.user), holder.opens(entry) {
+                return entry
+            }
+        }
+        throw Problem.notFound()
+    }
+
     @Sendable private func leave(_ call: PageCall) async throws -> PageReply {
-        let (id, user): (WaitlistEntryID, UserID) = (try call.id("entry"), try call.user())
-        let waitlist = platform.tickets.waitlist
+        let found = try await entry(call)
         do {
-            try await call.repeating { try await waitlist.leave(id, by: user) }
+            try await call.repeating { try await platform.tickets.waitlist.leave(found.id, by: found.user) }
         } catch let error as DomainError where error.matches(ProblemKind.paymentInProgress) {
             // The reservation's page shows the status of the payment.
-            let own = try await ListCursor { try await waitlist.list(of: user, $0) }.collect()
-            guard let offer = own.first(where: { $0.entry.id == id })?.entry.reservation else { throw error }
+            guard let offer = try await entry(call).reservation else { throw error }
             return .redirect("/reservations/\(offer)")
         }
-        let event = call.form.text("event").flatMap { EventID($0) }
-        return .redirect(event.map { "/events/\($0)" } ?? "/me")
+        return .redirect("/events/\(found.event)")
     }
 }

@@ -98,6 +98,7 @@ import Testing
         "/tickets/{ticket}/give-back": .object(.ticket),
         "/tickets/{ticket}/pass-on": .object(.ticket),
         "/tickets/{ticket}/ticket.pdf": .object(.ticket),
+        "/waitlist/{entry}/leave": .filtered,
     ]
 
     @Test func onlyTheListedRoutesAdmitGuests() async throws {
@@ -111,6 +112,9 @@ import Testing
         let pages = try await Pages.routes(TestServer().service.pageServices)
         let open = pages.compactMap { page in page.guestAccess.map { (page.path, $0) } }
         expectEqual(Dictionary(uniqueKeysWithValues: open), Self.pages)
-        expectEqual(pages.filter(\.admitsGuests).map(\.path).sorted(), ["/causes/{event}", "/events/{event}"])
+        expectEqual(
+            pages.filter(\.admitsGuests).map(\.path).sorted(),
+            ["/causes/{event}", "/events/{event}", "/events/{event}/waitlist"]
+        )
     }
 }

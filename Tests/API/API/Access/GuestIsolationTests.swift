@@ -136,7 +136,8 @@ import Testing
                 switch GuestAccessTests.pages[pattern] {
                 case .filtered:
                     expectNotContains(answer.text, "/me/recurring/\(ids["gift"] ?? "")/", "\(method) \(uri)")
-                    #expect(answer.status == (method == .get ? 200 : 404), "\(method) \(uri)")
+                    let hasPage = try await request(.get, uri, nil).status != 405
+                    expectEqual(answer.status, method == .post ? 404 : hasPage ? 200 : 405, "\(method) \(uri)")
                 case .visit: break
                 case nil, .object, .address:
                     try await expectEqual(request(method, uri, nil).status, answer.status, "\(method) \(uri)")

@@ -144,7 +144,11 @@ import Testing
             try await scene.guest(guest)
             let address = "/events/\(scene.event)"
             _ = try await guest.send(guest.send(guest.open(address).form(), ["places1": "1"]).form())
-            for _ in 0..<7 { _ = try await guest.send(guest.open(address).form(), ["places1": "1"]) }
+            for number in 0..<7 {
+                let holder = Browser(scene.client.client)
+                try await holder.signUp("holder\(number)")
+                _ = try await holder.send(holder.open(address).form(), ["places1": "1"])
+            }
             try await expectEqual(scene.places().held, 7)
             let browser = Browser(scene.client.client)
             let gate = ["username": "organizer", "password": scene.organizer.password]

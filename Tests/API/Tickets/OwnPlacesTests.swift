@@ -1,0 +1,291 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import ModelStore
+import PaymentSandbox
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APITestSupport
+
+/// Runs the same cases on an event's page with accounts and with guests.
+@Suite struct OwnPlacesTests {
+    enum Identity: CaseIterable {
+        case account
+        case guest
+    }
+
+    /// A visitor in a browser of their own.
+    struct Person: Sendable {
+        let browser: Browser
+        let address: String
+        /// What they type into a form besides their choice.
+        let details: [String: String]
+
+        func send(_ page: Browser.Window, _ choice: [String: String]) async throws -> Browser.Window {
+            try await browser.send(page.form(), choice.merging(details) { first, _ in first })
+        }
+    }
+
+    /// A concert with eight places, of which one person may have six.
+    struct Concert: Sendable {
+        let scene: GuestScene
+        let identity: Identity
+        let path: String
+        let seat: String
+
+        var waitlist: String { "\(path)/waitlist?type=\(seat)" }
+
+        init(_ scene: GuestScene, _ identity: Identity, price: Int = 1_200) async throws {
+            let token = scene.organizer.accessToken
+            let event = #"{"name": "Concert", "currency": "USD", "capacity": 8}"#
+            let type = #"{"name": "Seat", "price": \#(price), "quantity": 8, "maxPerUser": 6}"#
+            self.scene = scene
+            self.identity = identity
+            path = "/events/" + (try await scene.make("/v1/events", event, token))
+            seat = try await scene.make("/v1\(path)/ticket-types", type, token)
+        }
+
+        func person(_ name: String) async throws -> Person {
+            let (browser, address) = (Browser(scene.client.client), "\(name)@example.org")
+            if identity == .account { try await browser.signUp(name, name: name) }
+            let details = identity == .guest ? ["name": name, "email": address] : [:]
+            return Person(browser: browser, address: address, details: details)
+        }
+
+        func hold(_ seats: Int, for person: Person) async throws -> Browser.Window {
+            try await person.send(person.browser.open(path), ["places1": "\(seats)"])
+        }
+
+        func wait(for seats: Int, _ person: Person) async throws -> Browser.Window {
+            try await person.send(person.browser.open(waitlist), ["places": "\(seats)"])
+        }
+
+        /// Takes seats for the organizer, and returns the reservation's path in the API.
+        @discardableResult func take(_ seats: Int) async throws -> String {
+            let id = path.dropFirst("/events/".count)
+            let body = #"{"eventId": "\#(id)", "items": [{"ticketTypeId": "\#(seat)", "quantity": \#(seats)}]}"#
+            return "/v1/reservations/" + (try await scene.make("/v1/reservations", body, scene.organizer.accessToken))
+        }
+
+        func addType(_ type: String) async throws {
+            _ = try await scene.make("/v1\(path)/ticket-types", type, scene.organizer.accessToken)
+        }
+
+        func held() async throws -> Int64 {
+            let id = try require(EventID(String(path.dropFirst("/events/".count))))
+            return try await scene.server.platform.tickets.types.availability(of: id).capacity.held
+        }
+
+        func pay(_ hold: Browser.Window, _ person: Person) async throws -> Browser.Window {
+            _ = try await person.browser.send(hold.form(), ["source": "card"])
+            return try await scene.payByCard(person.browser)
+        }
+
+        func pass(seconds: Int) async throws {
+            scene.server.backend.advance(by: .seconds(seconds))
+            try await scene.runJobs()
+        }
+    }
+
+    enum Case: CaseIterable {
+        case findingAndChanging, goingBack, renewing, scarcity
+        case waiting, takingAnOffer, leavingAnOffer
+    }
+
+    @Test(arguments: Case.allCases, Identity.allCases)
+    func accountsAndGuestsCanDoTheSame(_ tested: Case, _ identity: Identity) async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, identity)
+            let vera = try await concert.person("vera")
+            switch tested {
+            case .findingAndChanging: try await findAndChangeTheLastSeats(concert, vera)
+            case .goingBack: try await goBackAndChooseAgain(concert, vera)
+            case .renewing: try await renew(concert, vera)
+            case .scarcity: try await seeWhatIsForSale(concert, vera)
+            case .waiting: try await waitAndLeave(concert, vera)
+            case .takingAnOffer: try await takeAnOffer(concert, vera)
+            case .leavingAnOffer: try await leaveAnOffer(concert, vera)
+            }
+        }
+    }
+
+    // MARK: Holds
+
+    private func findAndChangeTheLastSeats(_ concert: Concert, _ vera: Person) async throws {
+        try await concert.take(4)
+        try await concert.addType(#"{"name": "Child", "price": 600}"#)
+        let first = try await concert.hold(4, for: vera)
+        let page = try await vera.browser.open(concert.path)
+        expectContains(page.text, "Four tickets held for you")
+        expectContains(page.html, first.address)
+        try expectEqual(page.form().fields["places1"], "4")
+
+        let refused = try await vera.browser.send(page.form(), ["places2": "1"])
+        expectContains(refused.text, "There are not enough tickets left")
+        expectContains(refused.html, first.address)
+
+        let changed = try await vera.browser.send(refused.form(), ["places1": "2", "places2": "1"])
+        expectContains(changed.text, "Three tickets are held for you")
+        try await expectEqual(concert.held(), 7)
+        try await expectContains(vera.browser.open(first.address).text, "The tickets were released")
+        try await expectContains(concert.pay(changed, vera).text, "You have three tickets")
+        expectEqual(concert.scene.world.charges(at: concert.scene.now).map(\.amount), [3_000])
+    }
+
+    /// The back button shows the form from before the hold.
+    private func goBackAndChooseAgain(_ concert: Concert, _ vera: Person) async throws {
+        let page = try await vera.browser.open(concert.path)
+        _ = try await vera.send(page, ["places1": "6"])
+        let changed = try await vera.send(page, ["places1": "5"])
+        expectContains(changed.text, "Five tickets are held for you")
+        try await expectEqual(vera.send(page, ["places1": "5"]).address, changed.address)
+        try await expectEqual(concert.held(), 5)
+
+        // A hold whose payment has begun is not replaced.
+        _ = try await vera.browser.send(changed.form(), ["source": "card"])
+        _ = try await vera.send(page, ["places1": "1"])
+        try await expectEqual(concert.held(), 6)
+    }
+
+    /// A change does not extend a hold.
+    private func renew(_ concert: Concert, _ vera: Person) async throws {
+        _ = try await concert.hold(2, for: vera)
+        try await concert.pass(seconds: 400)
+        let changed = try await concert.hold(3, for: vera)
+        try await concert.pass(seconds: 300)
+        let expired = try await vera.browser.open(changed.address)
+        expectContains(expired.text, "Your tickets are no longer held")
+        let again = try require(expired.html.firstMatch(of: #/href="(/events/[0-9]+\?places[^"#]*)/#)?.1)
+        let renewed = try await vera.browser.send(vera.browser.open(String(again)).form())
+        expectContains(renewed.text, "Three tickets are held for you")
+        try await expectEqual(concert.held(), 3)
+    }
+
+    private func seeWhatIsForSale(_ concert: Concert, _ vera: Person) async throws {
+        try await concert.addType(#"{"name": "Surplus", "price": 600, "quantity": 0}"#)
+        let plenty = try await vera.browser.open(concert.path)
+        for text in ["Surplus", "tickets left", "Join the waitlist"] { expectNotContains(plenty.text, text) }
+        try expectEqual(plenty.form().fields["places1"], "1")
+        try await concert.take(6)
+        let scarce = try await vera.browser.open(concert.path)
+        expectContains(scarce.text, "2 left")
+        expectContains(scarce.html, concert.waitlist)
+    }
+
+    // MARK: The waitlist
+
+    private func waitAndLeave(_ concert: Concert, _ vera: Person) async throws {
+        try await concert.take(6)
+        try await expectEqual(vera.browser.open(concert.waitlist).form().fields["places"], "3")
+        let waiting = try await concert.wait(for: 4, vera)
+        expectContains(waiting.text, "You are on the waitlist For four tickets: Seat")
+        try await expectContains(vera.browser.open(concert.path).text, "You are on the waitlist for four tickets")
+
+        let leave = try Self.leaveForm(of: waiting)
+        let other = try await concert.person("walter")
+        let own = try await concert.wait(for: 3, other)
+        try await expectEqual(other.browser.send(Self.leaveForm(of: own).sent(to: leave.action)).status, 404)
+        for _ in 0..<2 {
+            let left = try await vera.browser.send(leave)
+            expectEqual(left.address, concert.path)
+            expectNotContains(left.text, "You are on the waitlist")
+        }
+    }
+
+    /// The seats that a changed hold keeps are not offered, although they would suit the first in the queue.
+    private func takeAnOffer(_ concert: Concert, _ vera: Person) async throws {
+        let (holder, first) = (try await concert.person("hanna"), try await concert.person("frida"))
+        try await concert.take(4)
+        _ = try await concert.hold(4, for: holder)
+        _ = try await concert.wait(for: 4, first)
+        _ = try await concert.wait(for: 1, vera)
+        try await expectContains(concert.hold(3, for: holder).text, "Three tickets are held for you")
+        expect(try await concert.scene.mails(to: vera.address).contains { $0.contains("Gala-Notice: places-offered") })
+
+        let page = try await vera.browser.open(concert.path)
+        expectContains(page.text, "One ticket held for you")
+        for text in ["You are on the waitlist", "Change my tickets"] { expectNotContains(page.text, text) }
+        try await expectContains(concert.pay(vera.browser.open(concert.waitlist), vera).text, "You have one ticket")
+        try await expectContains(first.browser.open(concert.path).text, "You are on the waitlist for four tickets")
+    }
+
+    private func leaveAnOffer(_ concert: Concert, _ vera: Person) async throws {
+        let (holder, next) = (try await concert.person("hanna"), try await concert.person("nelly"))
+        try await concert.take(6)
+        let held = try await concert.hold(2, for: holder)
+        let waiting = try await concert.wait(for: 2, vera)
+        _ = try await concert.wait(for: 2, next)
+        _ = try await holder.browser.send(held.form(held.address + "/release"))
+        try await concert.scene.runJobs()
+        try await expectContains(vera.browser.open(concert.path).text, "Two tickets held for you")
+
+        try await expectNotContains(vera.browser.send(Self.leaveForm(of: waiting)).text, "held for you")
+        try await concert.scene.runJobs()
+        try await expectContains(next.browser.open(concert.path).text, "Two tickets held for you")
+    }
+
+    private static func leaveForm(of page: Browser.Window) throws -> Browser.WebForm {
+        try page.form(String(require(page.html.firstMatch(of: #/action="(/waitlist/[0-9]+/leave)"/#)?.1)))
+    }
+
+    // MARK: Only for guests
+
+    @Test func typingAGuestsAddressNeitherOpensNorBlocksTheirEntry() async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .guest)
+            let (vera, stranger) = (try await concert.person("vera"), try await concert.person("vera"))
+            let taken = try await concert.take(2)
+            _ = try await concert.hold(6, for: stranger)
+            let waiting = try await concert.wait(for: 2, vera)
+            let refused = try await concert.wait(for: 1, stranger)
+            expectContains(refused.text, "This email address is already on the waitlist")
+            try await expectNotContains(stranger.browser.open(concert.path).text, "You are on the waitlist")
+            try await expectEqual(stranger.browser.send(Self.leaveForm(of: waiting)).status, 404)
+
+            let owner = Browser(scene.client.client)
+            _ = try await owner.send(owner.open("/guest/sign-in?token=\(scene.signInLink())").form())
+            try await expectContains(owner.open(concert.path).text, "You are on the waitlist for two tickets")
+
+            // The stranger's six seats do not count towards the limit of the offer.
+            _ = try await scene.send(.delete, taken, scene.organizer.accessToken)
+            try await scene.runJobs()
+            try await expectContains(vera.browser.open(concert.path).text, "Two tickets held for you")
+            try await expectNotContains(stranger.browser.open(concert.path).text, "Two tickets held for you")
+        }
+    }
+
+    @Test func aGuestWhoHasWaitedForWeeksConfirmsAFreeOfferByEmail() async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .guest, price: 0)
+            try await concert.take(6)
+            _ = try await concert.wait(for: 3, concert.person("vera"))
+            try await concert.pass(seconds: 15 * 86_400)
+            let token = scene.organizer.accessToken
+            try await scene.patch("/v1\(concert.path)", #"{"capacity": 9}"#, token)
+            try await scene.patch("/v1\(concert.path)/ticket-types/\(concert.seat)", #"{"quantity": 9}"#, token)
+
+            let links = try await scene.links("/guest/open")
+            expectEqual(links.count, 1)
+            let browser = Browser(scene.client.client)
+            let offer = try await browser.open("/guest/open?token=\(require(links.first))")
+            try await expectContains(browser.send(offer.form()).text, "You have three tickets")
+        }
+    }
+
+    @Test func erasingAGuestRemovesTheNameFromTheirEntry() async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .guest)
+            try await concert.take(6)
+            let browser = Browser(scene.client.client)
+            let typed = ["places": "3", "name": "Vera Verity", "email": GuestScene.address]
+            _ = try await browser.send(browser.open(concert.waitlist).form(), typed)
+            let token = try await scene.token(of: scene.signInLink())
+            try await expectContains(scene.send(.get, "/v1/guests/me/export", token).text, "Vera Verity")
+            try await expectComparison(scene.send(.delete, "/v1/guests/me", token).status, <, 300)
+            try await scene.runJobs()
+            try await expectEqual(scene.tables(containing: "Vera Verity"), [])
+        }
+    }
+}
