@@ -7,7 +7,7 @@ import urllib.parse
 from harness import wait_for
 
 from .sample import Person, moment
-from .steps import GOOD, enter_card, find, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
+from .steps import GOOD, PHONE, enter_card, find, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
 
 WAYS = {"script": {}, "plain": {"script": False}, "keys": {"keyboard": True}}
 TYPED = ["Your name", "Email", "Card number"]
@@ -90,6 +90,40 @@ def test_a_guest_buys_tickets_and_adds_a_gift(scene):
     with payer(scene, None, []) as guest:
         open_mailed(guest, address, "/guest/open", "tickets")
         guest.page.locator(".qr").nth(2).wait_for()
+
+
+def test_a_guest_changes_the_last_seats_and_another_gets_one_from_the_waitlist(scene):
+    """The seat that the first guest gives up is offered to the second, who opens the offer in another browser."""
+    organizer, address = Person(scene.cluster, "recital-host", "Rita"), "waiting@example.org"
+    recital = organizer.post("/v1/events", {"name": "Recital", "currency": "USD", "startsAt": moment(2, 18)})["id"]
+    organizer.post(f"/v1/events/{recital}/ticket-types", {"name": "Seat", "price": 2_500, "quantity": 4})
+    with payer(scene, None, [7_500]) as buyer, scene.visitor(width=PHONE) as waiter:
+        buyer.go(f"/events/{recital}")
+        introduce(buyer, "early@example.org")
+        buyer.select(re.compile("Seat"), "4")
+        buyer.press("Hold these tickets")
+        wait_for_heading(buyer, "Four tickets are held for you")
+
+        waiter.go(f"/events/{recital}")
+        waiter.sees("Sold out")
+        waiter.follow("Join the waitlist")
+        scene.inspect(waiter, "guest-waitlist")
+        introduce(waiter, address)
+        waiter.press("Join the waitlist")
+        waiter.follow("Back to the event")
+        waiter.sees("You are on the waitlist for one ticket")
+
+        buyer.follow("Back to the event")
+        buyer.sees("Four tickets held for you")
+        scene.inspect(buyer, "guest-changing-hold")
+        buyer.select(re.compile("Seat"), "3")
+        buyer.press("Change my tickets")
+        pay(buyer, r"^Pay \$75")
+        wait_for_heading(buyer, "You have three tickets")
+    with payer(scene, None, [2_500]) as waiter:
+        open_mailed(waiter, address, "/guest/open", "available")
+        pay(waiter, r"^Pay \$25")
+        wait_for_heading(waiter, "You have one ticket")
 
 
 def test_a_stranger_gives_in_three_pages(scene):
