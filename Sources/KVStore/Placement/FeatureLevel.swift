@@ -15,6 +15,7 @@
 /// | 5 | namespaces, API keys, feeds of every write, reverse scans |
 /// | 6 | reads without values, the index by time, counted puts, closed leases, large values |
 /// | 7 | changes of sizes, usage ledgers, due times in the marks of TTLs |
+/// | 8 | guests on waitlists |
 ///
 /// Levels 1 to 7 are released, so their formats are fixed. A new format belongs to level 8.
 public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByIntegerLiteral, CustomStringConvertible {
@@ -24,7 +25,7 @@ public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByInteger
     /// The level of the first release, and of any node that advertises no levels.
     public static let first: FeatureLevel = 1
     /// The newest level that this program supports.
-    public static let newest: FeatureLevel = 7
+    public static let newest: FeatureLevel = 8
     /// The level from which a primary commits without preparing, prepared parts are packed, and cleanup is batched.
     static let primaryCommits: FeatureLevel = 4
     /// The level of the key-value service, and of the requests between nodes that it needs.
