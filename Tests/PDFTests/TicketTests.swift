@@ -67,7 +67,7 @@ import Testing
 
     @Test func anInvalidTicketHasNoCode() throws {
         for (code, reason) in [
-            (TicketDocument.Code.used, "was used"), (.refunded, "was refunded"), (.cancelled, "was cancelled"),
+            (TicketDocument.Code.used, "was used"), (.cancelled, "was cancelled"),
             (.suspended, "is disputed"),
         ] {
             try Reader.read(TicketDocument.document([Self.ticket(code)], in: .english).print().bytes) { reader in

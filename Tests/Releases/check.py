@@ -28,6 +28,7 @@ from promises import (
     order_books,
     payers,
     reimports,
+    sales,
     site,
     split_series,
     surface,
@@ -151,6 +152,11 @@ def check_payers(folder, player):
     return report(folder, "payers", breaks), compared
 
 
+def check_sales(folder, player):
+    breaks, compared = yield from sales.breaks(player)
+    return report(folder, "sales", breaks), compared
+
+
 def check_closed(folder, player):
     breaks, compared = yield from closed.breaks(folder, player)
     return report(folder, "closed", breaks), compared
@@ -223,6 +229,7 @@ SHARED = {
     "books": (check_books, "start.json"),
     "imports": (check_imports, "start.json"),
     "orders": (check_orders, closed.FILE),
+    "sales": (check_sales, "start.json"),
     "closed": (check_closed, closed.FILE),
     "series": (check_series, "start.json"),
     "jobs": (check_jobs, "start.json"),
@@ -251,6 +258,8 @@ def applies(folder, name):
         return folder.path.name == split_series.RELEASE
     if name == "payers":
         return folder.path.name == payers.RELEASE
+    if name == "sales":
+        return folder.path.name == sales.RELEASE
     if name == "imports":
         return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.

@@ -18,21 +18,24 @@ struct RefundPlan: Sendable {
     private var isExternal = false
     /// See ``RefundOrder/isOwed``.
     var isOwed = false
+    /// The chargeback that the amount allows for.
+    private(set) var chargeback = SaleChargeback.nothing
 
     /// The reservation has changed, so the amount to refund differs from the planned withdrawal.
     struct Outdated: Error {}
 
-    /// Plans a refund of tickets.
+    /// Plans a refund of tickets, of money, or of both.
     ///
-    /// - Parameter amount: The amount to refund, or nil for the tickets' price, capped at the amount not yet refunded.
+    /// - Parameter amount: The amount to refund, or nil for ``SaleBalance/defaultRefund(forPrice:)``.
     init(
         _ reservation: Stored<Reservation>,
+        _ balance: SaleBalance,
         ending tickets: [Stored<Ticket>],
         amount: Int64? = nil,
         reason: String? = nil
     ) throws(DomainError) {
-        let left = reservation.record.total.amount - reservation.record.refunded.amount
-        let amount = amount ?? min(left, tickets.reduce(0) { $0 + $1.record.price.amount })
+        let left = balance.left
+        let amount = amount ?? balance.defaultRefund(forPrice: tickets.reduce(0) { $0 + $1.record.price.amount })
         guard amount <= left else {
             throw DomainError(
                 .conflict,
@@ -45,6 +48,7 @@ struct RefundPlan: Sendable {
         self.amount = amount
         self.reason = reason
         isByBank = false
+        chargeback = balance.chargeback
     }
 
     /// Plans the invalidation of tickets after a final chargeback.

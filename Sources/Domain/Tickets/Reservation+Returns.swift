@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonations
 package import DomainPayments
 package import KVStore
 
@@ -12,6 +13,23 @@ extension Snapshot {
             refunded: reservation.refunded.amount,
             in: self
         )
+    }
+
+    /// Returns the refunds of money of some reservations, in order.
+    package func refunds(of reservations: [Reservation]) async throws(TransactionError) -> [Refund] {
+        let ids = reservations.flatMap { reservation in
+            reservation.refunds.filter { $0.amount > 0 }.map { (id: $0.id, payer: reservation.holder) }
+        }
+        return try await refunds(ids).map(\.record)
+    }
+
+    /// Returns what the event still has of the gift that a buyer added, or nil if that is nothing.
+    package func keptGift(of reservation: Reservation) async throws(TransactionError) -> Money? {
+        guard let id = reservation.addedDonation, let gift = try await donation(id, of: reservation.holder)?.record,
+            gift.status == .succeeded
+        else { return nil }
+        let kept = gift.total.amount - gift.refunded - gift.disputed
+        return kept > 0 ? Money(kept, gift.currency) : nil
     }
 
     /// Returns what an event has refunded or lost of each of its reservations.

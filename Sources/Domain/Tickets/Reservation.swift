@@ -71,7 +71,7 @@ public struct Reservation: Record, Hashable {
         case released = 5
         /// The event was cancelled.
         case cancelled = 6
-        /// All tickets were refunded.
+        /// All tickets have ended.
         case refunded = 7
 
         /// The name used in the API.

@@ -3,7 +3,8 @@ package import DomainPayments
 package import KVStore
 
 extension ReservationPurpose: RefundablePurpose {
-    /// The gateway does not know which tickets a refund is for. They stay valid until nothing of the price is left.
+    /// The gateway does not know which tickets a refund is for. They stay valid until nothing of the price is left, and
+    /// the organizers are asked to decide. If a part is also charged back, ``chargebackReduced(_:)`` follows.
     package func refundedExternally(
         _ order: inout RefundOrder
     ) async throws -> @Sendable (Refund, Transaction) async throws -> Void {
@@ -20,6 +21,11 @@ extension ReservationPurpose: RefundablePurpose {
         let ending = tickets.filter { [.valid, .used, .suspended].contains($0.record.status) }
         let plan = RefundPlan(refundedExternally: stored, ending: ending, amount: order.total.amount)
         let now = services.now
-        return { refund, txn in _ = try await plan.write(as: refund.id, at: now, in: txn) }
+        let balance = try await snapshot.saleBalance(of: reservation).refunding(order.total.amount)
+        return { refund, txn in
+            _ = try await plan.write(as: refund.id, at: now, in: txn)
+            guard balance.left > 0 else { return }
+            try await txn.reportAdvance(balance.advance, of: reservation, revision: refund.id, at: now)
+        }
     }
 }

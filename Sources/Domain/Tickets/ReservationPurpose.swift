@@ -90,7 +90,7 @@ public struct ReservationPurpose: PaymentPurpose {
         return [RefundOrder.Share(reservation.event, .sales, amount: left)]
     }
 
-    private static func reservation(
+    static func reservation(
         of payment: Payment,
         in view: some RecordView
     ) async throws(TransactionError) -> Stored<Reservation> {
@@ -103,35 +103,13 @@ public struct ReservationPurpose: PaymentPurpose {
 
     // MARK: Disputes
 
-    /// Suspends the tickets during a dispute. If it is won they are restored. If it is lost they are cancelled and
-    /// unused places are freed.
+    /// Suspends the tickets during a dispute that leaves nothing of their price. If it is lost, they are cancelled and
+    /// unused places are freed. While some of the price is left, they are valid.
     public func disputed(
         _ payment: Payment,
         _ news: DisputeUpdate
     ) async throws -> @Sendable (Transaction) async throws -> Void {
-        let snapshot = try await services.database.snapshot()
-        let stored = try await Self.reservation(of: payment, in: snapshot)
-        let reservation = stored.record
-        guard reservation.payment == payment.id, reservation.isSold else { return { _ in } }
-        let tickets: [Stored<Ticket>] = try await snapshot.records(
-            at: reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
-        )
-        let now = services.now
-        guard news != .lost else {
-            let ending = tickets.filter { $0.record.status == .suspended }
-            guard !ending.isEmpty else { return { try reservation.scheduleReceipt(at: now, in: $0) } }
-            let id = RefundID(try await services.ids.mint(at: [Home(of: reservation.event)])[0])
-            let plan = RefundPlan(takenBackFrom: stored, ending: ending)
-            return { txn in
-                _ = try await plan.write(as: id, at: now, in: txn)
-                try await reservation.resumeCancellation(at: now, in: txn)
-            }
-        }
-        return { txn in
-            for ticket in tickets { try await ticket.change(by: news, in: txn) }
-            try reservation.scheduleReceipt(at: now, in: txn)
-            if news == .won { try await reservation.resumeCancellation(at: now, in: txn) }
-        }
+        try await followChargebacks(of: payment, isLoss: news == .lost)
     }
 }
 
@@ -139,42 +117,5 @@ extension ReservationPurpose: CreditingPurpose {
     package func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
         let reservation = try await Self.reservation(of: payment, in: view).record
         return reservation.payment == payment.id ? reservation.credits : []
-    }
-}
-
-extension ReservationPurpose: OwingPurpose {
-    package func chargebackReduced(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
-        let reservation = try await Self.reservation(of: payment, in: services.database.snapshot()).record
-        guard reservation.payment == payment.id, reservation.isSold else { return { _ in } }
-        let now = services.now
-        return { txn in
-            try reservation.scheduleReceipt(at: now, in: txn)
-            try await reservation.resumeCancellation(at: now, in: txn)
-        }
-    }
-}
-
-extension Reservation {
-    /// If the event was cancelled, has the payer refunded what a dispute has left or returned.
-    fileprivate func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
-        guard try await txn.ticketSales(of: event).status == .cancelled else { return }
-        let job = ReservationCancelled(ReservationHolder(self), at: event)
-        // The same job may be waiting already.
-        txn.cancel(job, at: Home(of: holder), due: now)
-        try txn.schedule(job, at: Home(of: holder), due: now)
-    }
-}
-
-extension Stored where Value == Ticket {
-    fileprivate func change(by news: DisputeUpdate, in txn: Transaction) async throws(TransactionError) {
-        var ticket = record
-        switch (news, ticket.status) {
-        case (.begun, .valid), (.begun, .used): ticket.status = .suspended
-        case (.won, .suspended): ticket.status = ticket.use == nil ? .valid : .used
-        default: return
-        }
-        let key = TicketKeys.ticket(ticket.id, of: ticket.event)
-        txn.check(key.bytes, .hasVersion(version))
-        try await txn.save(ticket, replacing: record)
     }
 }

@@ -5,9 +5,10 @@ internal import KVStore
 
 /// A request to refund a reservation.
 public struct RefundDraft: Hashable, Sendable {
-    /// The tickets to refund, or nil for all remaining ones.
+    /// The tickets to end. If nil, all remaining ones end, unless there is an ``amount``.
     public var tickets: [TicketID]?
-    /// An amount in minor units to refund while the tickets stay valid, or nil to refund the tickets at their price.
+    /// The amount to refund in minor units, which may be 0 if tickets are named. If nil, it is the tickets' price, less
+    /// any money that has gone back without ending a ticket.
     public var amount: Int64?
     public var reason: String?
     /// Whether to refund to the buyer's wallet even though a card paid.
@@ -27,8 +28,8 @@ public struct RefundDraft: Hashable, Sendable {
 
     fileprivate func validate() throws(DomainError) {
         var faults = ValidationErrorCollector()
-        if tickets != nil, amount != nil {
-            faults.add("/amount", "either-or", "must not be combined with ticketIds")
+        if let amount, amount < (tickets == nil ? 1 : 0) {
+            faults.add("/amount", "out-of-range", "must be at least 1, or 0 together with ticketIds")
         }
         if let tickets, Set(tickets).count < tickets.count || tickets.isEmpty {
             faults.add("/ticketIds", "duplicate", "must name at least one ticket, and each once")
@@ -66,8 +67,8 @@ extension Reservations {
 
     /// Refunds money to its source and invalidates tickets.
     ///
-    /// Buyers may return tickets that were neither used nor transferred, until the deadline of their terms. Organizers
-    /// may refund anything at any time.
+    /// Buyers may return tickets that were neither used nor transferred, until the deadline of their terms. A free
+    /// ticket has no deadline. Organizers may end any ticket and refund any amount at any time.
     ///
     /// - Parameter answer: Builds the response. A card refund may still be processing.
     /// - Returns: The outcome. Refusals: `not-refundable`, `not-paid`, `refund-too-large`, `disputed`, or
@@ -127,6 +128,7 @@ extension Reservations {
         var isFirst = true
         var funded = order([RefundOrder.Share(known.event, .sales, amount: amount)], paidBy: known.payment)
         funded.isOwed = plan.isOwed
+        funded.follow(plan.chargeback)
         return try await context.refunds.give(funded, once: key) { refund, txn in
             // The first attempt uses the plan just made. A retry plans again, because the conflicting write may have
             // changed it.
@@ -181,7 +183,7 @@ extension Reservations {
         let snapshot = try await services.database.snapshot()
         let reservation = try await find(id, for: user, in: snapshot)
         do throws(DomainError) {
-            try reservation.record.requireRefundable()
+            try reservation.record.requireRefundable(by: draft)
         } catch {
             return .failure(error)
         }
@@ -193,6 +195,7 @@ extension Reservations {
         let all: [Stored<Ticket>] = try await snapshot.records(
             at: held.tickets.map { TicketKeys.ticket($0, of: held.event) }
         )
+        let balance = try await snapshot.saleBalance(of: held)
         let now = snapshot.timestamp.instant
         do throws(DomainError) {
             if draft.amount != nil, !isOrganizer { throw .forbidden }
@@ -202,11 +205,16 @@ extension Reservations {
                 throw .notRefundable("These tickets are paid to the organizer directly. Contact the organizer.")
             }
             if !isOrganizer { try Self.check(ending.map(\.record), of: held.holder, offer, at: now) }
-            var plan = try RefundPlan(reservation, ending: ending, amount: draft.amount, reason: draft.reason)
+            // Until the bank decides, no money can go back, and nobody knows how much a ticket's holder is due.
+            let isFree = draft.amount.map { $0 == 0 } ?? ending.allSatisfy { $0.record.price.amount == 0 }
+            if balance.chargeback.isOpen, !isFree { throw .disputed }
+            var plan = try RefundPlan(reservation, balance, ending: ending, amount: draft.amount, reason: draft.reason)
             // A deadline that was extended after a payout would otherwise let organizer and buyer both have the money.
             plan.isOwed =
                 !isOrganizer
-                && ending.allSatisfy { offer.type($0.record.type)?.wasSoldAsRefundable($0.record, at: now) == true }
+                && ending.filter { $0.record.price.amount > 0 }.allSatisfy {
+                    offer.type($0.record.type)?.wasSoldAsRefundable($0.record, at: now) == true
+                }
             return .success(plan)
         } catch {
             return .failure(error)
@@ -218,7 +226,7 @@ extension Reservations {
         _ draft: RefundDraft,
         _ all: [Stored<Ticket>]
     ) throws(DomainError) -> [Stored<Ticket>] {
-        if draft.amount != nil { return [] }
+        if draft.amount != nil, draft.tickets == nil { return [] }
         let left = all.filter { $0.record.status == .valid || $0.record.status == .used }
         guard let wanted = draft.tickets else {
             if left.isEmpty, all.contains(where: { $0.record.status == .suspended }) { throw .disputed }
@@ -250,7 +258,7 @@ extension Reservations {
             guard ticket.status == .valid, ticket.holder == buyer else {
                 throw .notRefundable("Ticket \(ticket.id) was used or transferred. Contact the organizer.")
             }
-            guard offer.type(ticket.type)?.terms(of: ticket).isRefundable(at: now) == true else {
+            guard offer.type(ticket.type)?.allowsReturn(of: ticket, at: now) == true else {
                 throw .notRefundable("Ticket \(ticket.id) can no longer be returned. Contact the organizer.")
             }
         }
@@ -270,9 +278,11 @@ extension Reservation {
         throw .invalid("/ticketIds", "incomplete", "must be all tickets of " + (isOneUnit ? "the order" : "a table"))
     }
 
-    fileprivate func requireRefundable() throws(DomainError) {
+    fileprivate func requireRefundable(by draft: RefundDraft) throws(DomainError) {
         switch status {
         case .paid: return
+        // Its tickets have ended without all of their price.
+        case .refunded where draft.amount != nil && refunded.amount < total.amount: return
         case .refunded: throw .notRefundable("The reservation is already fully refunded.")
         case .held, .processing, .expired, .released, .cancelled:
             throw DomainError(.conflict, "not-paid", "The reservation has not been paid.")

@@ -65,31 +65,20 @@ struct ReservationCancelled: FanOutPart {
 }
 
 extension TicketContext {
-    /// Returns the payment of a reservation whose tickets have ended, if a part of it is charged back.
-    private func chargedBackPayment(of reservation: Reservation, _ snapshot: Snapshot) async throws -> Payment? {
-        guard let id = reservation.payment, reservation.status == .refunded else { return nil }
-        let payment = try await snapshot.payment(id, of: reservation.holder)
-        return payment.flatMap { $0.record.disputed > 0 ? $0.record : nil }
-    }
-
     /// Refunds the remainder of a reservation to its payment source.
     fileprivate func refund(_ stored: Stored<Reservation>, _ run: JobRun) async throws -> JobChanges {
         let reservation = stored.record
         let tickets: [Stored<Ticket>] = try await run.snapshot.records(
             at: reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
         )
-        // The payment is disputed. This job is scheduled again when the dispute ends.
-        if tickets.contains(where: { $0.record.status == .suspended }) {
-            return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) }
-        }
-        let payment = try await chargedBackPayment(of: reservation, run.snapshot)
-        var chargedBack: Int64 = 0
-        if let payment { chargedBack = try await run.snapshot.unrefundedChargeback(of: payment) }
-        let left = max(0, reservation.total.amount - reservation.refunded.amount - chargedBack)
-        // A lost dispute ends all tickets, even if it concerned only a part of the price.
+        let balance = try await run.snapshot.saleBalance(of: reservation)
+        // This job is scheduled again when the dispute ends.
+        if balance.chargeback.isOpen { return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) } }
+        let left = balance.left
+        // Tickets may have ended without all of their price.
         guard reservation.status == .paid || left > 0 && services.database.level >= .realMoney else { return { _ in } }
         let ending = tickets.filter { $0.record.status == .valid || $0.record.status == .used }
-        let plan = try RefundPlan(stored, ending: ending, amount: left)
+        let plan = try RefundPlan(stored, balance, ending: ending, amount: left)
         guard left > 0 else {
             let id = RefundID(try await services.ids.mint(at: [Home(of: reservation.event)])[0])
             return { txn in _ = try await plan.write(as: id, at: run.now, in: txn) }
@@ -103,8 +92,7 @@ extension TicketContext {
         )
         // Buyers are repaid even if the money was paid out. The event then has a debt.
         order.isOwed = true
-        // A card takes no refund after a chargeback.
-        (order.knownChargeback, order.isForWallet) = (payment?.disputed ?? 0, payment != nil)
+        order.follow(balance.chargeback)
         return try await refunds.give(order) { refund, txn in
             _ = try await plan.write(as: refund.id, at: run.now, in: txn)
         }

@@ -53,7 +53,7 @@ public struct Ticket: Record, Hashable {
         case valid = 1
         /// The ticket has been scanned for admission.
         case used = 2
-        /// The ticket was refunded.
+        /// The ticket was returned or ended by an organizer, with or without a refund.
         case refunded = 3
         /// The event was cancelled, or the payment was charged back.
         case cancelled = 4

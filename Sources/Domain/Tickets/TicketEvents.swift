@@ -58,7 +58,8 @@ struct TicketsRefunded: Job {
             let buyerVariant: [NoticeArgument] = hasPaidOffline ? [.variant(Notice.paidOffline)] : variant
             let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
-            if !refund.isByBank {
+            let hasNews = !refund.tickets.isEmpty || variant.isEmpty || !reservation.holder.isGuest
+            if !refund.isByBank, hasNews {
                 notices.append(
                     try await notifier.notify(
                         .init(

@@ -156,7 +156,7 @@ extension Notice {
         )
     }
 
-    /// Adds the text for a passed-on ticket that ended without a refund: it was free, or its payment was charged back.
+    /// Adds the text for a passed-on ticket that ended without a refund: it was free, or no money was refunded.
     var withUnrefundedVariant: Notice {
         adding(
             variant: Self.noMoney,
@@ -189,6 +189,8 @@ extension Notice {
     ) async throws(TransactionError) -> [NoticeArgument] {
         guard refund.amount > 0 else { return [.variant(noMoney)] }
         let money = try await snapshot.refund(refund.id, of: reservation.holder)
-        return money?.record.target == .wallet ? [.variant(toWallet)] : []
+        guard money?.record.target == .wallet else { return [] }
+        // A guest has no wallet. Another notification says that the money is still owed.
+        return [.variant(reservation.holder.isGuest ? noMoney : toWallet)]
     }
 }

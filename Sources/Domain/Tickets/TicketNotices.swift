@@ -102,7 +102,7 @@ extension Notices {
             ),
         ]
     )
-    .exempt(.recipient, .cardPayment, .walletPayment).withRefundVariants
+    .exempt(.recipient, .cardPayment, .walletPayment).withRefundVariants.withOrganizerVariant
 
     static let ticketsCancelled = Notice(
         35,

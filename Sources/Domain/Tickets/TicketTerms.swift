@@ -57,6 +57,11 @@ extension TicketType {
     /// Returns the best terms that have applied since a ticket of this type was reserved.
     package func terms(of ticket: Ticket) -> TicketTerms { terms(since: ticket.termsRevision) }
 
+    /// Returns whether the buyer may still return a ticket. A free one has no deadline.
+    package func allowsReturn(of ticket: Ticket, at now: Instant) -> Bool {
+        ticket.price.amount == 0 || terms(of: ticket).isRefundable(at: now)
+    }
+
     /// Returns whether the terms that a ticket was sold with, without later extensions, let its buyer return it.
     func wasSoldAsRefundable(_ ticket: Ticket, at now: Instant) -> Bool {
         let sold = earlierTerms.first { $0.revision >= ticket.termsRevision } ?? terms(since: termsRevision)

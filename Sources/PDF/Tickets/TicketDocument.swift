@@ -5,8 +5,7 @@ public struct TicketDocument: Sendable {
         case valid(SquarePattern)
         /// The ticket has been used for admission.
         case used
-        case refunded
-        /// The event was cancelled or the payment was reversed.
+        /// The ticket has ended, with or without a refund.
         case cancelled
         /// The payment is disputed.
         case suspended
@@ -123,7 +122,6 @@ public struct TicketDocument: Sendable {
                 .paragraph(number, TextStyle(13, isBold: true), .centre),
             ]
         case .used: reason = strings.used
-        case .refunded: reason = strings.refunded
         case .cancelled: reason = strings.cancelled
         case .suspended: reason = strings.suspended
         }

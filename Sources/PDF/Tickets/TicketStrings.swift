@@ -10,7 +10,6 @@ struct TicketStrings {
     let timeIn: String
     let advice: String
     let used: String
-    let refunded: String
     let cancelled: String
     let suspended: String
 
@@ -37,7 +36,6 @@ struct TicketStrings {
             pictures of it.
             """,
         used: "This ticket was used.",
-        refunded: "This ticket was refunded. It is no longer valid.",
         cancelled: "This ticket was cancelled. It is no longer valid.",
         suspended: "The payment is disputed. Until that is settled, this ticket is not valid."
     )
@@ -56,7 +54,6 @@ struct TicketStrings {
             ihn zuerst zeigt. Geben Sie deshalb keine Bilder davon weiter.
             """,
         used: "Dieses Ticket wurde benutzt.",
-        refunded: "Dieses Ticket wurde erstattet. Es gilt nicht mehr.",
         cancelled: "Dieses Ticket wurde storniert. Es gilt nicht mehr.",
         suspended: "Die Zahlung ist strittig. Bis das geklärt ist, gilt dieses Ticket nicht."
     )
@@ -75,7 +72,6 @@ struct TicketStrings {
             lo muestre. Por eso, no comparta imágenes de él.
             """,
         used: "Esta entrada ya se ha usado.",
-        refunded: "Esta entrada se ha reembolsado. Ya no es válida.",
         cancelled: "Esta entrada se ha cancelado. Ya no es válida.",
         suspended: "El pago está en disputa. Hasta que se resuelva, esta entrada no es válida."
     )
@@ -94,7 +90,6 @@ struct TicketStrings {
             qui le montre. N'en partagez donc pas d'image.
             """,
         used: "Ce billet a été utilisé.",
-        refunded: "Ce billet a été remboursé. Il n'est plus valable.",
         cancelled: "Ce billet a été annulé. Il n'est plus valable.",
         suspended: "Le paiement est contesté. Jusqu'à ce que ce soit réglé, ce billet n'est pas valable."
     )

@@ -45,11 +45,22 @@ extension Browser {
             try await expectReload(of: page, in: all) {
                 try await api.post("/v1\(page)/refunds", as: api.mia, #"{"amount": 500}"#)
             }
-            try await alan.open(page).shows("$5.00 was refunded", "Net paid $10.00", "You earn $8.50")
+            try await alan.open(page).shows("A refund of $5.00 was granted", "Net paid $10.00", "You earn $8.50")
             try await rita.open("/me/orders").shows("$10.00 Partly refunded")
             try await expectReload(of: page, in: all) { try await api.post("/v1\(page)/refunds", as: api.mia, "{}") }
             try await alan.open(page).shows("You earn $0.00")
             try await rita.open("/me/orders").shows("$0.00 Refunded")
+        }
+    }
+
+    @Test func aRefundThatWaitsForTheGatewayReadsAsOwed() async throws {
+        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+            let (page, rita) = (try await api.billPage(), try await api.browser("rita"))
+            let payment = #"{"source": {"type": "card", "token": "tok_refund_late"}}"#
+            try await api.post("/v1\(page)/payment", as: api.rita, payment)
+            try await api.post("/v1\(page)/refunds", as: api.mia, "{}")
+            try await rita.open(page).shows("Still owed")
+            try await rita.open("/me/orders").shows("Refund still owed")
         }
     }
 
@@ -58,7 +69,7 @@ extension Browser {
             let (page, alan) = (try await api.billPage(), try await api.browser("alan"))
             try await alan.take("cash-received", on: page).shows("A rating of 1 or 2 goes to the managers")
             try await api.post("/v1\(page)/refunds", as: api.mia, #"{"amount": 500}"#)
-            try await alan.open(page).shows("$5.00 was refunded. You return it in cash.")
+            try await alan.open(page).shows("A refund of $5.00 was granted. You return it in cash.")
             try await api.browser("rita").open(page).shows("Name of alan returns it in cash.")
         }
     }

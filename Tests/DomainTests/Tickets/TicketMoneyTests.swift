@@ -102,13 +102,28 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    @Test func aPartialReturnDoesNotRestoreTickets() async throws {
+    @Test func aPartialReturnRestoresTheTickets() async throws {
         let sale = try await sale()
         let dispute = try await platform.chargeBack()
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").brief, "cancelled: disputed")
         platform.world.lose(dispute: dispute, returning: 30)
         try await platform.hear(dispute)
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").brief, "cancelled: disputed")
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").brief, "valid")
         try await expectEqual(platform.funds(of: sale.event), 30)
+        try await expectEqual(platform.breaches(), [])
+    }
+
+    @Test(arguments: [true, false])
+    func ticketsEndWhenARefundAndALostDisputeHaveLeftNothing(isRefundReportedFirst: Bool) async throws {
+        let sale = try await sale()
+        let refund = try await platform.refundInDashboard(50)
+        let dispute = try await platform.dispute(150)
+        platform.world.lose(dispute: dispute)
+        let reports = isRefundReportedFirst ? [refund, dispute] : [dispute, refund]
+        try await platform.hear(reports[0])
+        try await expectEqual(platform.status(of: sale.bought), .paid)
+        try await platform.hear(reports[1])
+        try await expectEqual(platform.status(of: sale.bought), .refunded)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -165,7 +180,7 @@ import Testing
         let second = try await platform.chargeBack(100)
         platform.world.lose(dispute: second)
         try await platform.hear(second)
-        try await expectEqual(platform.wallet(), 30)
+        try await expectEqual(platform.wallet(), 0)
         try await platform.hear(first)
         try await expectEqual([platform.wallet(), platform.funds(of: sale.event)], [100, 0])
         try await expectEqual(platform.breaches(), [])

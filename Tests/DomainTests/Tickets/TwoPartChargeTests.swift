@@ -137,6 +137,26 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
+    @Test(arguments: [true, false])
+    func aReturnThatEqualsOnlyOnePartIsBookedThere(isDispute: Bool) async throws {
+        let cases: [(gift: Int64, returned: Int64, booked: [Int64], status: Reservation.Status)] = [
+            (5_000, 15_000, [15_000, 0], .refunded), (5_000, 5_000, [0, 5_000], .paid),
+            (15_000, 15_000, [7_500, 7_500], .paid),
+        ]
+        for (gift, returned, booked, status) in cases {
+            let sale = try await Self()
+            let platform = sale.platform
+            try await sale.setGift(gift)
+            try await sale.pay()
+            let id = try await isDispute ? platform.dispute(returned) : platform.refundInDashboard(returned)
+            if isDispute { platform.world.lose(dispute: id) }
+            try await platform.hear(id)
+            try await expectEqual(sale.both { $0.refunded + $0.disputed }, booked)
+            try await expectEqual(sale.reservation().status, status)
+            try await expectEqual(platform.breaches(), [])
+        }
+    }
+
     @Test func aDisputeAndItsFeeAreDividedEvenIfOneFundIsEmpty() async throws {
         try await pay()
         try await platform.payOut(4_950, of: event)

@@ -4,11 +4,14 @@ The release ends all tickets after a dispute of a part, and divides a refund of 
 releases decide both differently, but must keep what was booked. So only the amounts of these sales are recorded.
 """
 from .actor import Actor, at_gateway
+from .contents import play_all
 from .debts import RECONCILIATION
 from .payments import card
+from .story import Story
 from .tickets import RESERVE, order
 from .treasury import OWNED
 
+RELEASE = "22e23611"
 DINNER = "/v1/events/${saved.dinner}"
 SEAT_PRICE = 2500
 # These follow from the state of the tickets.
@@ -129,3 +132,36 @@ def resume(story):
     Actor(story, "abe")("an offer is paid", f"POST {reservation('abeOffer')}/payment", BY_CARD, "pay-offer")
     Actor(story, "vic")("the other is released", "DELETE " + reservation("vicOffer"))
     await_offer(Actor(story, "eli"))
+
+
+def continue_sales(story):
+    """Keeps each result in a variable, because the release has recorded none to compare it with."""
+    tess, dora = Actor(story, "tess"), Actor(story, "dora")
+
+    def refund(name, body, result, **more):
+        tess("a refund", f"POST {reservation(name)}/refunds", body, result, **more)
+
+    refund("lostPart", {"amount": 3 * SEAT_PRICE + 1}, "tooMuch", refused=True, keep={"tooMuch": "/code"})
+    refund("lostPart", {"amount": 3 * SEAT_PRICE}, "rest", keep={"rest": "/amount"})
+    refund("refundedPrice", {}, "divided", keep={"divided": "/amount"})
+    close_dispute(story, "openPart", "lost")
+    dora.waits("the suspended tickets are valid again", reservation("openPart"), {"/tickets/0/status": "valid"},
+               keep={"first": "/tickets/0/id"})
+    refund("openPart", {"ticketIds": ["${first}"]}, "disputed", keep={"disputed": "/amount"})
+    refund("openPart", {}, "undisputed", keep={"undisputed": "/amount"})
+    Actor(story, "root")("the accounts add up", "POST /v1/verify", keep={"holds": "/holds"})
+
+
+def breaks(player):
+    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
+    yield
+    story = Story()
+    continue_sales(story)
+    play_all(player, story)
+    # The release has booked 4,167 of the refund of 5,000 to the tickets, and the rest to the gift.
+    wanted = {"tooMuch": "refund-too-large", "rest": 3 * SEAT_PRICE, "divided": 833, "disputed": 0,
+              "undisputed": SEAT_PRICE, "holds": True}
+    found = {name: player.variables[name] for name in wanted}
+    wrong = [(name, "result", f"{found[name]} instead of {value}") for name, value in wanted.items()
+             if str(found[name]) != str(value)]
+    return wrong, "the refunds of three stored sales"

@@ -74,6 +74,16 @@ struct TicketBuyer: Sendable {
         cluster.fail("places are held, there is money, and they cannot be paid")
     }
 
+    /// Buys several tickets with a card that pays at once, often together with a gift.
+    func buyByCard(_ name: String) async throws {
+        let quantity = Int64(2 + cluster.draw(3))
+        guard case .answered(let answer) = try await reserve(sale.types[0], quantity, seconds: 3, name) else { return }
+        let id = Sold(answer).reservation
+        if cluster.draw(2) == 0 { try await addGift(to: id) }
+        let cards: [SandboxCard] = [.ok, .ok, .refundLate, .refundFails]
+        _ = try await pay(id, name, from: cards[cluster.draw(cards.count)].rawValue)
+    }
+
     /// A cancelled event sells nothing, even on nodes that have cached its sale.
     func expectNoSale() async throws {
         for attempt in 1...6 {
@@ -98,7 +108,9 @@ struct TicketBuyer: Sendable {
             }
         default:
             if cluster.draw(4) == 0 { try await cluster.sleep(.milliseconds(Int64(cluster.draw(3_000)))) }
-            guard let sold = try await pay(id, name, from: anySource()) else { return }
+            let card = anySource()
+            if card != nil, cluster.draw(3) == 0 { try await addGift(to: id) }
+            guard let sold = try await pay(id, name, from: card) else { return }
             if cluster.draw(2) == 0 { try await refund(sold, name) }
         }
     }
@@ -107,6 +119,16 @@ struct TicketBuyer: Sendable {
     private func anySource() -> String? {
         let cards = SandboxCard.allCases.filter { $0 != .wrongMode && $0 != .authenticationRequired }
         return cluster.draw(2) == 0 ? nil : cards[cluster.draw(cards.count)].rawValue
+    }
+
+    /// The gift may equal the tickets' price, which makes a return of that amount ambiguous.
+    private func addGift(to id: ReservationID) async throws {
+        let (user, amount) = (user, cluster.draw(3) == 0 ? 2 * TicketWorkload.price : 5)
+        _ = try await client.call("the gift with \(id)") { node in
+            let gifts = node.registry[AddedGifts.self]
+            // The hold may have ended, or the upgrade may be unfinished.
+            do { try await gifts.set(amount, inSamePayment: true, for: id, by: user) } catch is DomainError {}
+        }
     }
 
     private func release(_ id: ReservationID) async throws {
@@ -139,6 +161,7 @@ struct TicketBuyer: Sendable {
             }
             cluster.count(card == nil ? "sales" : "sales by card")
             client.journal.sold(sold.codes)
+            client.journal.paid(id)
             return sold
         case .refused(let error): cluster.count(error.code)
         case nil: break

@@ -12,6 +12,8 @@ final class TicketJournal: Sendable {
         var givenBack: [String: Duration] = [:]
         /// Codes of tickets that were sold.
         var codes: [String] = []
+        /// Reservations that buyers have paid for.
+        var purchases: [ReservationID] = []
         var wrong: String?
     }
 
@@ -20,6 +22,7 @@ final class TicketJournal: Sendable {
     /// The first violation.
     var wrong: String? { state.withLockedValue { $0.wrong } }
     var codes: [String] { state.withLockedValue { $0.codes } }
+    var purchases: [ReservationID] { state.withLockedValue { $0.purchases } }
 
     func note(_ key: String, _ conclusion: RequestResult) {
         state.withLockedValue { state in
@@ -30,6 +33,8 @@ final class TicketJournal: Sendable {
     }
 
     func sold(_ codes: [String]) { state.withLockedValue { $0.codes += codes } }
+
+    func paid(_ reservation: ReservationID) { state.withLockedValue { $0.purchases.append(reservation) } }
 
     func gaveBack(_ codes: [String], at moment: Duration) {
         state.withLockedValue { state in

@@ -7,15 +7,16 @@ package import Simulation
 
 /// Many buyers compete for few places on a simulated cluster, while nodes crash, stall and are partitioned.
 ///
-/// - Opening: creates an event with two ticket types, and funds every wallet.
+/// - Opening: funds every wallet, and creates a small event and a dinner without a limit, each with two ticket types.
 /// - Faults: users reserve, pay by wallet or card, let holds expire, return tickets and join the waitlist. Doors scan.
-///   Staff add unpaid orders and collect their money. A verifier checks current and historical snapshots.
-/// - Closing: sells a last place, and cancels the event in half of the runs. Then no hold outlives its deadline, each
-///   wallet matches its tickets, the gateway matches the ledger, and all invariants hold.
+///   Staff add unpaid orders and collect their money. ``TicketChanges`` adds disputes, refunds and moves of the event.
+///   A verifier checks current and historical snapshots.
+/// - Closing: sells a last place, and cancels the events in half of the runs. Then no hold outlives its deadline, each
+///   wallet matches its tickets, the gateway matches the ledger, and ``TicketMoneyAudit`` and all invariants hold.
 package final class TicketWorkload: ServiceWorkload {
     /// Within the limit on unsettled top-ups; see ``MoneyNode/limits``.
     private static let funds: Int64 = 300
-    private static let price: Int64 = 7
+    static let price: Int64 = 7
     private static let settings = TicketSettings(holdSeconds: 3, paymentSeconds: 2, offerSeconds: 4)
     /// How long places and money may stay held after the last fault. The job of a crashed node is due again after a
     /// minute.
@@ -60,10 +61,14 @@ package final class TicketWorkload: ServiceWorkload {
 
     package func work(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         let client = TicketClient(cluster: cluster, journal: journal)
-        guard let sale = try await open(client) else { return }
+        guard try await fund(client),
+            let sale = try await open("Run for the well", capacity: capacity, placesPerUser: 5, client),
+            let dinner = try await open("Dinner", capacity: nil, placesPerUser: 100, client)
+        else { return }
         cluster.opened()
         cards.startFaults()
         let staff = TicketStaff(client: client, sale: sale)
+        let changes = TicketChanges(client: client, dinner: dinner, cards: cards)
         let orders = try await withThrowingTaskGroup(of: Void.self) { group in
             for user in users {
                 let buyer = TicketBuyer(user: user, client: client, sale: sale)
@@ -73,6 +78,7 @@ package final class TicketWorkload: ServiceWorkload {
                 let door = TicketDoor(gate: gate, client: client)
                 group.addTask { try await door.run() }
             }
+            group.addTask { try await changes.run() }
             group.addTask { try await self.cards.callBack(cluster) }
             group.addTask { try await self.verifyRepeatedly(cluster) }
             let orders = try await staff.run()
@@ -80,14 +86,17 @@ package final class TicketWorkload: ServiceWorkload {
             return orders
         }
         cards.stopFaults()
-        try await close(client, sale) { try await staff.authenticate(orders, cards) }
+        try await close(client, sale, dinner) {
+            changes.decideDisputes()
+            try await staff.authenticate(orders, cards)
+        }
         try await staff.audit(orders)
     }
 
     // MARK: Opening
 
-    /// Creates the sale. A cluster of the first release must be upgraded first, which happens during the fault phase.
-    private func open(_ client: TicketClient) async throws -> TicketSale? {
+    /// Funds the wallets. A cluster of the first release must be upgraded first, which happens during the fault phase.
+    private func fund(_ client: TicketClient) async throws -> Bool {
         try await waitForLevel(client)
         for user in users + [lastUser] {
             var funded = try await topUp(user, key: "opening", client)
@@ -98,12 +107,20 @@ package final class TicketWorkload: ServiceWorkload {
             // Without funds, the run would sell nothing and prove nothing.
             guard case .answered = funded else {
                 client.cluster.fail("user \(user) gets no money: \(funded.map { "\($0)" } ?? "no response")")
-                return nil
+                return false
             }
         }
-        let capacity = capacity
-        let event = try await id(client, "the event") { node, key in
-            var details = EventDetails(name: "Run for the well")
+        return true
+    }
+
+    private func open(
+        _ name: String,
+        capacity: Int64?,
+        placesPerUser: Int64,
+        _ client: TicketClient
+    ) async throws -> TicketSale? {
+        let event = try await id(client, name) { node, key in
+            var details = EventDetails(name: name)
             details.capacity = capacity
             let draft = Events.Draft(owner: Self.organizer, currency: PaymentNode.currency, details: details)
             return try await node.events.make(draft, once: key) { event in
@@ -113,11 +130,11 @@ package final class TicketWorkload: ServiceWorkload {
         guard let event = event.map({ EventID($0) }) else { return nil }
         var types: [TicketTypeID] = []
         for price in [Self.price, 0] {
-            let type = try await id(client, "ticket type \(price)") { node, key in
+            let type = try await id(client, "ticket type \(price) of \(name)") { node, key in
                 func details(_ event: Event) -> TicketTypeDetails {
                     var details = TicketTypeDetails(name: "Runner", price: price)
                     details.refundableUntil = .latest
-                    details.placesPerUser = 5
+                    details.placesPerUser = placesPerUser
                     return details
                 }
                 return try await node.tickets.types.make(of: event, by: Self.organizer, once: key, details) { type in
@@ -179,21 +196,28 @@ package final class TicketWorkload: ServiceWorkload {
 
     // MARK: Closing
 
-    private func close(_ client: TicketClient, _ sale: TicketSale, sponsors: () async throws -> Void) async throws {
+    private func close(
+        _ client: TicketClient,
+        _ sale: TicketSale,
+        _ dinner: TicketSale,
+        banks: () async throws -> Void
+    ) async throws {
         let cluster = client.cluster
         for user in users + [lastUser] { try await waitForMoney(of: user, client) }
         try await TicketBuyer(user: lastUser, client: client, sale: sale).buyAfterFaults()
         if isCancelled {
-            let key = RequestKey(caller: Self.organizer, route: "POST /cancel", key: "cancel", fingerprint: [])
-            _ = try await client.sendUntilKnown("the event is cancelled") { node in
-                try await node.events.bring(sale.event, to: .cancelled, by: Self.organizer, once: key) { _ in
-                    RecordedResponse(status: 200, content: [])
-                }.conclusion
+            for event in [sale.event, dinner.event] {
+                let key = RequestKey(caller: Self.organizer, route: "POST /cancel", key: "\(event)", fingerprint: [])
+                _ = try await client.sendUntilKnown("event \(event) is cancelled") { node in
+                    try await node.events.bring(event, to: .cancelled, by: Self.organizer, once: key) { _ in
+                        RecordedResponse(status: 200, content: [])
+                    }.conclusion
+                }
             }
             cluster.count("events cancelled")
             try await TicketBuyer(user: lastUser, client: client, sale: sale).expectNoSale()
         }
-        try await waitUntilSettled(client, sale, sponsors)
+        try await waitUntilSettled(client, sale, banks)
         for user in users + [lastUser] { try await audit(user, client) }
         if let report = try await client.call("the last verification", { try await Verification($0.database).run() }) {
             judge(report, cluster)
@@ -236,16 +260,17 @@ package final class TicketWorkload: ServiceWorkload {
         }
     }
 
-    /// Waits until no place is held or kept for the waitlist, and a cancelled event has no paid reservation.
+    /// Waits until no place is held or kept for the waitlist, a cancelled event has no paid reservation, and the
+    /// money is right.
     private func waitUntilSettled(
         _ client: TicketClient,
         _ sale: TicketSale,
-        _ sponsors: () async throws -> Void
+        _ banks: () async throws -> Void
     ) async throws {
         let cluster = client.cluster
-        let (began, users, isCancelled) = (cluster.elapsed, users + [lastUser], isCancelled)
+        let (began, users, isCancelled) = (cluster.elapsed, users + [lastUser, TicketChanges.patron], isCancelled)
         while true {
-            try await sponsors()
+            try await banks()
             try await cards.deliver(cluster)
             let open = try await client.call("what is held") { node in
                 let places = try await node.tickets.types.availability(of: sale.event).capacity
@@ -255,12 +280,18 @@ package final class TicketWorkload: ServiceWorkload {
                     paid += own.count { $0.status == .paid }
                 }
                 let report = try await Verification(node.database).run()
-                let money = report.counts.holds == 0 ? try await self.cards.audit(node) : "money is held"
+                var money = report.counts.holds == 0 ? try await self.cards.audit(node) : "money is held"
+                if money.isEmpty {
+                    let audit = TicketMoneyAudit(sandbox: self.cards.sandbox, node: node)
+                    money = try await audit.violation(among: users) ?? ""
+                }
                 return "\(places.held) held, \(places.returned) returned, \(paid) paid"
                     + (money.isEmpty ? "" : ", \(money)")
             }
             guard let open, open != "0 held, 0 returned, 0 paid" else { return }
-            guard cluster.elapsed - began <= Self.bound else { return cluster.fail("places are not released: \(open)") }
+            guard cluster.elapsed - began <= Self.bound else {
+                return cluster.fail("the sale does not settle: \(open)")
+            }
             try await cluster.sleep(.seconds(2))
         }
     }

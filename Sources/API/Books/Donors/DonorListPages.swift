@@ -268,7 +268,8 @@ struct ReceivedGiftRow: Sendable {
         if gift.isVoid { return "\(given), \(gift.voidReason)" }
         let parts = gift.returns.map {
             let verb = $0.kind == .refund ? "refunded" : "charged back"
-            return "\(MoneyText.short(Money($0.amount, gift.money.currency))) \(verb) on \(DonorsText.day($0.date))"
+            let state = $0.isOwed ? "still owed as a refund since" : "\(verb) on"
+            return "\(MoneyText.short(Money($0.amount, gift.money.currency))) \(state) \(DonorsText.day($0.date))"
         }
         return parts.isEmpty ? nil : (["\(given) given"] + parts).joined(separator: ", ")
     }

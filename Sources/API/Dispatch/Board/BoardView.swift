@@ -42,7 +42,8 @@ struct BoardView: Sendable {
             for: actor,
             PageRequest(limit: Self.finishedOrders)
         )
-        let finished = recent.items.filter(\.order.status.isFinal).map { DispatchRow($0, now: text.now) }
+        let ended = recent.items.filter(\.order.status.isFinal)
+        let finished = try await DispatchRow.rows(of: ended, now: text.now, platform)
         isCalm = urgent.isEmpty
         isComplete = board.isComplete
         sections = [

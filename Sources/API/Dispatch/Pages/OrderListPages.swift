@@ -51,7 +51,7 @@ struct OrderListPages: DispatchPageGroup {
             view.rows = open.map { DispatchRow($0, now: now) }
         }
         let page = try await platform.orders.list(list, of: actor, call.page(limit: Self.pageSize))
-        view.rows += page.items.map { DispatchRow($0, now: now) }
+        view.rows += try await DispatchRow.rows(of: page.items, now: now, platform)
         view.more = call.next(page, keeping: "\(path)?list=\(list?.name ?? "recent")")
         return .page("orders", view, title: tr("Your orders"))
     }

@@ -75,8 +75,8 @@ struct OrderPages: DispatchPageGroup {
         for try await item in refunds {
             var row = DispatchRow(item.creditNote, now: now)
             row.detail = item.refund.reason ?? row.detail
-            if item.refund.status == .processing {
-                (row.state, row.tone) = (tr("On its way"), "wait")
+            if try await database.snapshot().isOwed(item.refund) {
+                (row.state, row.tone) = (tr("Still owed"), "wait")
                 documents.hasPendingRefund = true
             }
             documents.rows.append(row)

@@ -1,6 +1,7 @@
 internal import APIFrame
 internal import APIPlatform
 internal import DomainDispatch
+internal import KVStore
 
 /// Describes the state of an order to one of its readers.
 struct OrderStatusText: Sendable {
@@ -109,7 +110,7 @@ struct OrderStatusText: Sendable {
         let billing = view.order.billing
         let refunded = MoneyText.exact(billing.credited.money)
         var sentences: [String] = []
-        if billing.refunded > 0 { sentences.append(tr("\(refunded) was refunded.")) }
+        if billing.refunded > 0 { sentences.append(tr("A refund of \(refunded) was granted.")) }
         if billing.refunded > 0, billing.payment?.method == .cash { sentences.append(cashReturn(view)) }
         if billing.disputed > 0 {
             sentences.append(tr("The bank charged back \(MoneyText.exact(billing.chargedBack.money))."))
@@ -177,6 +178,27 @@ struct OrderStatusText: Sendable {
 }
 
 extension DispatchRow {
+    /// Returns the rows of orders that may be closed. An order does not record whether its refunds have arrived.
+    static func rows(of views: [OrderView], now: Instant, _ platform: Platform) async throws -> [DispatchRow] {
+        var rows: [DispatchRow] = []
+        for view in views {
+            var row = DispatchRow(view, now: now)
+            let order = view.order
+            if order.billing.refunded > 0, let payment = order.billing.payment?.id {
+                let returns = try await PaymentReturns(
+                    of: .init(.order, order.id),
+                    paidBy: payment,
+                    payer: order.requester,
+                    refunded: order.billing.refunded,
+                    in: platform.services.database.snapshot()
+                )
+                if returns.owed > 0 { (row.state, row.tone) = (tr("Refund still owed"), "wait") }
+            }
+            rows.append(row)
+        }
+        return rows
+    }
+
     init(_ view: OrderView, now: Instant) {
         let order = view.order
         let detail =

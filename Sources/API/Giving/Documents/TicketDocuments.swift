@@ -52,8 +52,7 @@ extension TicketDocument {
             let code = QRCode(facts.code)
             return .valid(SquarePattern(code.modules, rowLength: code.width))
         case .used: return .used
-        case .refunded: return facts.ticket.price.amount > 0 ? .refunded : .cancelled
-        case .cancelled: return .cancelled
+        case .refunded, .cancelled: return .cancelled
         case .suspended: return .suspended
         }
     }

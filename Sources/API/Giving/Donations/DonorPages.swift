@@ -246,14 +246,22 @@ package struct GiftRow: Sendable {
     let isDeclined: Bool
     let receipt: String?
     let refunded: String?
+    let owed: String?
     let chargedBack: String?
 
     package static func rows(_ page: Page<Stored<Donation>>, _ platform: Platform) async throws -> [GiftRow] {
         let events = try await platform.events.events(page.items.flatMap { $0.record.legs.map(\.event) })
         let now = platform.services.now
-        let chargebacks = try await platform.services.database.snapshot().chargebacks(of: page.items.map(\.record))
+        let snapshot = try await platform.services.database.snapshot()
+        let chargebacks = try await snapshot.chargebacks(of: page.items.map(\.record))
+        var owedRefunds: [DonationID: Int64] = [:]
+        for donation in page.items.map(\.record) where donation.refunded > 0 && donation.payment != nil {
+            owedRefunds[donation.id] = try await snapshot.returns(of: donation).owed
+        }
         return page.items.map { stored in
             let donation = stored.record
+            let owed = owedRefunds[donation.id] ?? 0
+            let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, donation.currency)) : nil }
             return GiftRow(
                 address: "/me/gifts/\(donation.id)",
                 names: donation.legs.map { events[$0.event]?.record.details.name ?? "Event \($0.event)" }
@@ -265,7 +273,8 @@ package struct GiftRow: Sendable {
                 isConfirming: donation.status == .processing,
                 isDeclined: donation.status == .declined,
                 receipt: donation.status == .succeeded ? "/me/gifts/\(donation.id)/receipt" : nil,
-                refunded: donation.refunded > 0 ? MoneyText.exact(Money(donation.refunded, donation.currency)) : nil,
+                refunded: text(donation.refunded - owed),
+                owed: text(owed),
                 chargedBack: chargebacks[donation.id].map { MoneyText.exact(Money($0, donation.currency)) }
             )
         }

@@ -41,7 +41,7 @@ struct GiftPages: OrganizerPageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let page = try await platform.gifts(to: event, .donor).page(
+        let page = try await platform.gifts(to: event, [.donor, .returns]).page(
             ReceivedGiftFilter(),
             call.page(limit: Self.pageSize)
         )
@@ -91,7 +91,8 @@ struct GiftPages: OrganizerPageGroup {
     /// Returns the gift named in the path. Throws 404 if it was not made to `event`.
     private func gift(_ call: PageCall, to event: Event) async throws -> ReceivedGift {
         let id: TransferID = try call.id("transaction")
-        guard let found = try await platform.gifts(to: event, []).gift(id.rawValue), found.source == .online else {
+        guard let found = try await platform.gifts(to: event, .returns).gift(id.rawValue), found.source == .online
+        else {
             throw Problem.notFound()
         }
         return found

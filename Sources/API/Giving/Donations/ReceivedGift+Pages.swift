@@ -27,10 +27,12 @@ extension ReceivedGift {
 
     package var methodText: String { method == "other" ? "offline" : method }
 
-    /// Why the organization has kept less than was given.
+    /// Why the organization has kept less than was given. It needs ``GiftDetails/returns``.
     package var returnsText: String? {
         if isVoid { return "\(MoneyText.exact(money)), \(voidReason)" }
-        return KeptAmount(money, ReturnedShare(refunded: refunded, chargedBack: chargedBack)).note
+        var returned = ReturnedShare(refunded: refunded, chargedBack: chargedBack)
+        returned.owed = returns.filter(\.isOwed).reduce(0) { $0 + $1.amount }
+        return KeptAmount(money, returned).note
     }
 
     /// The time of an online gift, or the day and method of an offline one.

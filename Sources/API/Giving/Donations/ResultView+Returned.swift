@@ -13,6 +13,7 @@ extension ResultView {
         let headline =
             switch donation.refunded {
             case 0: tr("Your bank reversed the payment")
+            case _ where money.returns.owed > 0: tr("Your refund has not reached you yet")
             case donation.total.amount: tr("Your gift was refunded")
             default: tr("Part of your gift was refunded")
             }

@@ -55,14 +55,6 @@ package struct MoneyPages: OrganizerPageGroup {
         let canBeCancelled: Bool
     }
 
-    fileprivate struct RefundRow: Sendable {
-        let what: String
-        let when: String
-        let amount: String
-        let state: String
-        let tone: String
-    }
-
     private struct View: Sendable {
         let sign: String
         let debt: String?
@@ -114,7 +106,7 @@ package struct MoneyPages: OrganizerPageGroup {
             deposits: isPaidDirectly ? "/organizations/\(event.organizationID)/books/payouts" : nil,
             banked: isPaidDirectly ? nil : text(outlook.banked),
             payouts: payouts.items.map { PayoutRow($0, clock) },
-            refunds: refunds.items.map { RefundRow($0, clock) },
+            refunds: try await RefundRow.rows(refunds.items, clock, in: platform.services.database.snapshot()),
             morePayouts: call.next(payouts, ofList: "payouts"),
             moreRefunds: call.next(refunds, ofList: "refunds")
         )
@@ -203,22 +195,6 @@ extension MoneyPages.PayoutRow {
             }
         reason = payout.reason ?? payout.bankReference.map { "Bank reference: " + $0 }
         canBeCancelled = payout.status == .requested
-    }
-}
-
-extension MoneyPages.RefundRow {
-    fileprivate init(_ seen: Refunds.Seen, _ clock: EventTimeFormatter) {
-        what = seen.refund.reason ?? (seen.refund.isExternal ? "Refund made at the payment provider" : "Refund")
-        when = clock.text(seen.refund.begun)
-        amount = MoneyText.exact(seen.money)
-        (state, tone) =
-            switch (seen.refund.status, seen.refund.target) {
-            case (.processing, _): ("On its way to the payer", "wait")
-            case (.succeeded, .card) where seen.refund.isWithheld: ("Offset against a chargeback or another refund", "")
-            case (.succeeded, .card): ("Refunded to the payment method", "good")
-            case (.succeeded, .wallet): ("Refunded to the wallet", "good")
-            case (.succeeded, .cash): ("Refunded in cash", "good")
-            }
     }
 }
 

@@ -5,7 +5,8 @@ internal import KVStore
 /// What became of a payment, in sentences for the payer.
 package struct MoneyStatement: Sendable {
     /// Empty if nothing went back.
-    package let sentences: [String]
+    package private(set) var sentences: [String]
+    package let returns: PaymentReturns
 
     init(_ donation: Donation, _ platform: Platform) async throws {
         let returns = try await platform.services.database.snapshot().returns(of: donation)
@@ -13,8 +14,12 @@ package struct MoneyStatement: Sendable {
     }
 
     package init(_ reservation: Reservation, _ platform: Platform) async throws {
-        let returns = try await platform.services.database.snapshot().returns(of: reservation)
-        self.init(returns, of: reservation.total, to: reservation.holder)
+        let snapshot = try await platform.services.database.snapshot()
+        self.init(try await snapshot.returns(of: reservation), of: reservation.total, to: reservation.holder)
+        guard !sentences.isEmpty, reservation.addedGift != nil else { return }
+        sentences[0] = tr("You paid \(MoneyText.exact(reservation.total)) for the tickets.")
+        guard let gift = try await snapshot.keptGift(of: reservation) else { return }
+        sentences.append(tr("Your gift of \(MoneyText.exact(gift)) stays with the organizer."))
     }
 
     private init(_ returns: PaymentReturns, of paid: Money, to payer: UserID) {
@@ -24,14 +29,19 @@ package struct MoneyStatement: Sendable {
         }
         add(returns.toCard) { tr("\($0) went back to your payment method.") }
         add(returns.onWayToCard) { tr("\($0) is on its way back to your payment method.") }
-        add(returns.toWallet) {
-            payer.isGuest
-                ? tr("We could not refund \($0) to your payment method, so it is paid to you in another way.")
-                : tr("\($0) went back to your wallet.")
-        }
+        add(returns.toWallet) { Self.sentence(forWallet: $0, of: payer) }
+        if returns.owed > returns.onWayToCard { sentences.append(tr("We still owe you money from this refund.")) }
         add(returns.chargedBack) { tr("Your bank has reversed \($0).") }
         add(returns.reclaimed) { tr("\($0) reached you twice, so it was taken from your wallet.") }
         self.sentences = sentences.isEmpty ? [] : [tr("You paid \(MoneyText.exact(paid)).")] + sentences
+        self.returns = returns
+    }
+
+    /// Describes an amount that was refunded to a wallet. A guest has none, and is paid by an admin.
+    package static func sentence(forWallet amount: String, of payer: UserID) -> String {
+        payer.isGuest
+            ? tr("We could not refund \(amount) to your payment method, so it is paid to you in another way.")
+            : tr("\(amount) went back to your wallet.")
     }
 
     /// Returns a text followed by the sentences.
@@ -47,7 +57,10 @@ package struct KeptAmount: Sendable {
     package init(_ paid: Money, _ returned: ReturnedShare?) {
         let returned = returned ?? .nothing
         money = Money(max(0, paid.amount - returned.total), paid.currency)
-        let parts = [(paid.amount, "paid"), (returned.refunded, "refunded"), (returned.chargedBack, "charged back")]
+        let parts = [
+            (paid.amount, "paid"), (returned.refunded - returned.owed, "refunded"),
+            (returned.owed, "still owed as a refund"), (returned.chargedBack, "charged back"),
+        ]
         let texts = parts.filter { $0.0 > 0 }.map { MoneyText.exact(Money($0, paid.currency)) + " " + $1 }
         note = returned.total > 0 ? texts.joined(separator: ", ") : nil
     }

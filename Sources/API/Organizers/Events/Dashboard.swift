@@ -65,7 +65,7 @@ struct Dashboard: Sendable {
 
     private func latest(sales: [Sale]) async throws -> DashboardView.Latest {
         let clock = EventTimeFormatter(zone: zone, now: platform.services.now)
-        let reader = try await platform.gifts(to: event, .donor)
+        let reader = try await platform.gifts(to: event, [.donor, .returns])
         let gifts = try await ListCursor(pageSize: Self.latestCount) { try await reader.page(ReceivedGiftFilter(), $0) }
             .collect(limit: Self.latestCount) { !$0.isVoid }
         let names = try await lookup.names(sales.map(\.reservation.namedHolder))
@@ -99,7 +99,8 @@ struct Dashboard: Sendable {
         let reservations = ListCursor(pageSize: 50) {
             try await platform.staffOrders.sales(.all, of: event.id, for: user, $0)
         }
-        return try await reservations.collect(limit: Self.latestCount) { $0.reservation.status == .paid }.items
+        let sales = try await reservations.collect(limit: Self.latestCount) { $0.reservation.status == .paid }.items
+        return try await platform.services.database.snapshot().addingOwedRefunds(to: sales)
     }
 
     /// Returns the full view for the initial page load.

@@ -64,7 +64,6 @@ struct GuestListParty: Sendable {
             switch ticket.status {
             case .valid: ("Expected", "")
             case .used: ("In" + (ticket.use.map { " since " + context.clock.text($0.at) } ?? ""), "good")
-            case .refunded where ticket.price.amount > 0: ("Refunded", "bad")
             case .refunded, .cancelled: ("Cancelled", "bad")
             case .suspended: ("Payment disputed", "wait")
             }

@@ -21,15 +21,17 @@ extension ResultView {
             let left = Money(reservation.total.amount - reservation.refunded.amount, reservation.currency)
             if reservation.total.amount == 0 {
                 lead = tr("You have not been charged.")
-            } else if shown.status == .paid, !isSuspended, left.amount > 0 {
+            } else if shown.status == .paid, money.returns.chargedBack == 0, left.amount > 0 {
                 lead = tr("Your total refund is \(MoneyText.exact(reservation.total)).")
             }
         } else if isSuspended {
             headline = tr("Your payment is disputed")
             lead = tr("The tickets are not valid until the dispute is decided.")
         } else if shown.status == .refunded {
+            let isRefunded = reservation.refunded.amount > 0 && reservation.refunded == reservation.total
             headline =
-                reservation.refunded.amount > 0 ? tr("These tickets were refunded") : tr("These tickets were cancelled")
+                isRefunded && money.returns.owed == 0
+                ? tr("These tickets were refunded") : tr("These tickets were cancelled")
         } else {
             return nil
         }

@@ -49,7 +49,8 @@ struct SalePages: OrganizerPageGroup {
             .sales(selection, of: event.id, for: call.user(), call.page(limit: Self.pageSize))
         let names = try await lookup.names(page.items.map(\.reservation.namedHolder))
         let clock = EventTimeFormatter(event, platform.services.now)
-        let rows = page.items.map { sale in
+        let snapshot = try await platform.services.database.snapshot()
+        let rows = try await snapshot.addingOwedRefunds(to: page.items).map { sale in
             let (reservation, kept) = (sale.reservation, KeptAmount(sale))
             let (state, tone) = sale.label(at: platform.services.now)
             return Row(
@@ -63,7 +64,7 @@ struct SalePages: OrganizerPageGroup {
                 tone: tone
             )
         }
-        let due = try await platform.services.database.snapshot().amountDue(to: event)
+        let due = try await snapshot.amountDue(to: event)
         let view = All(
             sales: rows,
             more: call.next(page).map { selection == .unpaid ? $0 + "&unpaid=yes" : $0 },
@@ -98,13 +99,20 @@ struct SalePages: OrganizerPageGroup {
         let tone: String
         let when: String
         let total: String
-        let refunded: String?
+        let refunds: [RefundRow]
         let chargedBack: String?
         let tickets: [TicketRow]
         let canRefund: Bool
+        let hasLiveTickets: Bool
+        /// The money that has gone back without ending a ticket.
+        let advance: String?
+        let isDisputed: Bool
+        /// Whether a chargeback keeps further refunds from going to the card.
+        let refundsToWallet: Bool
         /// Whether the refund was rejected, or a link has chosen its ticket.
         let opensRefund: Bool
-        let hasMoney: Bool
+        /// The largest amount that can be refunded; nil if there is none.
+        let refundable: String?
         let sign: String
         let id: String
         let isPaidOffline: Bool
@@ -121,6 +129,7 @@ struct SalePages: OrganizerPageGroup {
         let isExpiredOrder: Bool
         /// Whether staff have added it, and the guest has yet to pay.
         let awaitsPayment: Bool
+        let isHeld: Bool
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
@@ -128,7 +137,9 @@ struct SalePages: OrganizerPageGroup {
         let shown = try await sale(call, of: event.id)
         let reservation = shown.reservation
         let catalog = try await EventCatalog([event.id], platform)
-        let sale = try await platform.staffOrders.sale(reservation.id, for: call.user())
+        let found = try await platform.staffOrders.sale(reservation.id, for: call.user())
+        let snapshot = try await platform.services.database.snapshot().remembering()
+        let sale = try await snapshot.addingOwedRefunds(to: [found])[0]
         let entries = try await platform.tickets.guests.entries(reservation.tickets, of: event.id, for: call.user())
         let guests = Dictionary(entries.map { ($0.ticket.id, $0.name) }) { first, _ in first }
         let prices = reservation.pricesOfTickets
@@ -141,13 +152,19 @@ struct SalePages: OrganizerPageGroup {
                 type: catalog.name(ticket.type) + (unit.count > 1 ? " (\(unit.count) tickets)" : ""),
                 guests: names.isEmpty ? nil : names.joined(separator: ", "),
                 price: price.amount == 0 ? "free" : MoneyText.exact(price),
-                state: ticket.status == .valid ? nil : CountText.capital(ticket.status.name),
+                state: ticket.status.label,
                 canBeChosen: ticket.status == .valid || ticket.status == .used,
                 isChosen: call.form.isTicked("ticket\(unit[0].id)")
             )
         }
-        let snapshot = try await platform.services.database.snapshot()
-        let (returned, clock) = (sale.returns, EventTimeFormatter(event, platform.services.now))
+        let balance = try await snapshot.saleBalance(of: reservation)
+        let refunds = try await snapshot.refunds(of: [reservation]).map { Refunds.Seen($0) }
+        let isDisputed = balance.chargeback.isOpen
+        let hasLiveTickets = tickets.contains(where: \.canBeChosen)
+        let isRefundable = reservation.isPricedSale && balance.left > 0 && !isDisputed
+        let isHeld = shown.status == .held || shown.status == .processing
+        let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
+        let clock = EventTimeFormatter(event, platform.services.now)
         let (state, tone) = sale.label(at: platform.services.now)
         let surplus = try await snapshot.surplusPayments(of: reservation, event.organizationID)
         let dueBack = Money(
@@ -161,12 +178,16 @@ struct SalePages: OrganizerPageGroup {
             tone: tone,
             when: clock.text(reservation.made),
             total: MoneyText.exact(reservation.isPricedOffline ? reservation.netPrice : sale.price),
-            refunded: returned.refunded > 0 ? MoneyText.exact(reservation.refunded) : nil,
-            chargedBack: returned.chargedBack > 0 ? MoneyText.exact(Money(returned.chargedBack, event.currency)) : nil,
+            refunds: try await RefundRow.rows(refunds, clock, in: snapshot),
+            chargedBack: text(sale.returns.chargedBack),
             tickets: tickets,
-            canRefund: shown.status == .paid && returned.chargedBack == 0,
+            canRefund: hasLiveTickets || isRefundable,
+            hasLiveTickets: hasLiveTickets,
+            advance: hasLiveTickets && !isDisputed ? text(balance.advance) : nil,
+            isDisputed: isDisputed,
+            refundsToWallet: isRefundable && balance.chargeback.total > 0,
             opensRefund: !call.request.isRead || call.form.isPrefilled,
-            hasMoney: reservation.total.amount > reservation.refunded.amount,
+            refundable: isRefundable ? text(balance.left) : nil,
             sign: MoneyText.sign(event.currency),
             id: reservation.id.description,
             isPaidOffline: reservation.paidOffline != nil,
@@ -182,7 +203,8 @@ struct SalePages: OrganizerPageGroup {
             invoice: try await snapshot.latestInvoice(of: reservation.id, from: event.organizationID)?.name,
             offersInvoice: shown.status == .paid && sale.price.amount > 0,
             isExpiredOrder: reservation.staffOrder != nil && shown.status == .expired,
-            awaitsPayment: reservation.staffOrder != nil && (shown.status == .held || shown.status == .processing)
+            awaitsPayment: reservation.staffOrder != nil && isHeld,
+            isHeld: isHeld
         )
         return .page("event-sale", view, title: "A reservation")
     }
@@ -201,14 +223,14 @@ struct SalePages: OrganizerPageGroup {
             .flatMap { unit in unit.contains(where: \.isLive) ? unit.filter(\.isLive) : unit }.map(\.id)
         let (amount, reason) = try call.read { form in
             (
-                form.amount("amount", "Money only", in: event.currency),
+                form.amount("amount", "Amount to refund", in: event.currency, allowingZero: true),
                 form.optional("reason", "Reason", .text(1...500, lines: true))
             )
         }
-        guard chosen.isEmpty != (amount == nil) else {
-            throw FormRejection(form: call.form.withNotice("Please choose tickets, or type an amount, not both"))
+        guard !chosen.isEmpty || (amount ?? 0) > 0 else {
+            throw FormRejection(form: call.form.withNotice("Please choose tickets, type an amount, or both"))
         }
-        let draft = RefundDraft(tickets: amount == nil ? chosen : nil, amount: amount, reason: reason)
+        let draft = RefundDraft(tickets: chosen.isEmpty ? nil : chosen, amount: amount, reason: reason)
         let body = JSONInput.array(
             chosen.map { .string($0.description) }
                 + [amount.map { .integer($0) } ?? .null, reason.map { .string($0) } ?? .null]
@@ -220,6 +242,10 @@ struct SalePages: OrganizerPageGroup {
         } catch let error as DomainError where error.matches(.insufficientFunds) {
             let words = "The event no longer has this money: it was paid out or refunded"
             throw FormRejection(form: call.form.renewed().withNotice(words), status: 409)
+        } catch let error as DomainError where error.matches(.refundTooLarge) {
+            var form = call.form.renewed()
+            form.refuse("amount", "Amount to refund", error.detail)
+            throw FormRejection(form: form, status: 409)
         } catch TransactionError.unknown {
             return ConfirmingView(refundOf: call).reply
         }
@@ -249,14 +275,28 @@ extension Sale {
     fileprivate func label(at now: Instant) -> (state: String, tone: String) {
         let status = reservation.status(at: now)
         guard status == .paid || status == .refunded else { return status.words }
+        if returns.owed > 0 { return ("Refund still owed", "bad") }
         if reservation.refunds.contains(where: \.isByBank) { return ("Charged back", "bad") }
-        if returns.chargedBack > 0 { return ("Disputed", "bad") }
+        if returns.chargedBack > 0 { return (keepsMoney ? "Partly charged back" : "Disputed", "bad") }
         if reservation.isUnpaid { return reservation.isOverdue(at: now) ? ("Overdue", "bad") : ("Unpaid", "wait") }
         if reservation.isPricedOffline, status == .paid {
             return paid.amount > 0 ? ("Paid offline", "good") : ("Void", "")
         }
         if reservation.total.amount == 0 { return status == .paid ? ("Registered", "good") : ("Cancelled", "") }
-        return status == .paid && returns.refunded > 0 ? ("Partly refunded", "good") : status.words
+        if returns.refunded == 0 { return status == .paid ? status.words : ("Cancelled without a refund", "") }
+        return status == .paid || keepsMoney ? ("Partly refunded", "good") : status.words
+    }
+}
+
+extension Ticket.Status {
+    /// The label of a ticket that admits nobody. It says nothing about money, which may have been kept or be owed.
+    fileprivate var label: String? {
+        switch self {
+        case .valid: nil
+        case .used: "Used"
+        case .refunded, .cancelled: "Cancelled"
+        case .suspended: "Suspended"
+        }
     }
 }
 

@@ -19,6 +19,7 @@ struct TicketListView: Sendable {
         self.othersTitle = othersTitle
         let now = platform.services.now
         var questions: [EventID: TicketQuestions] = [:]
+        let pricedOffline = try await Self.ordersPricedOffline(among: tickets.map(\.ticket), catalog, platform)
         for shown in tickets {
             let ticket = shown.ticket
             guard let event = catalog.events[ticket.event] else { continue }
@@ -33,10 +34,23 @@ struct TicketListView: Sendable {
             if questions[event.id] == nil, platform.services.database.level >= .realMoney {
                 questions[event.id] = try await platform.tickets.attendees.questions(of: event.id)
             }
-            passes.append(
-                PassView(ticket, code: code, event, catalog.types[ticket.type], questions[event.id], now: now)
-            )
+            var pass = PassView(ticket, code: code, event, catalog.types[ticket.type], questions[event.id], now: now)
+            if pricedOffline.contains(ticket.reservation) { pass.canGiveBack = false }
+            passes.append(pass)
         }
+    }
+
+    /// The tickets of such an order look free, but only an organizer can end them.
+    private static func ordersPricedOffline(
+        among tickets: [Ticket],
+        _ catalog: EventCatalog,
+        _ platform: Platform
+    ) async throws -> Set<ReservationID> {
+        let unpriced = tickets.filter { $0.price.amount == 0 && catalog.types[$0.type]?.details.price != 0 }
+        guard !unpriced.isEmpty else { return [] }
+        let orders = try await platform.services.database.snapshot()
+            .reservations(withIDs: unpriced.map { (id: $0.reservation, holder: $0.buyer) })
+        return Set(orders.compactMap(\.self).filter(\.isPricedOffline).map(\.id))
     }
 }
 
@@ -57,7 +71,7 @@ struct PassView: Sendable {
     /// The page on which a host names the guests of the ticket's table.
     let table: String?
     let canPassOn: Bool
-    let canGiveBack: Bool
+    var canGiveBack: Bool
 
     /// - Parameter questions: Nil while the cluster cannot store names.
     init(
@@ -81,7 +95,7 @@ struct PassView: Sendable {
         canChange = questions != nil
         table = ticket.isWithHost ? "/reservations/\(ticket.reservation)/guests" : nil
         canPassOn = ticket.isWithHost || type?.terms(of: ticket).isTransferable ?? false
-        canGiveBack = ticket.holder == ticket.buyer && type?.terms(of: ticket).isRefundable(at: now) ?? false
+        canGiveBack = ticket.holder == ticket.buyer && type?.allowsReturn(of: ticket, at: now) ?? false
     }
 }
 
@@ -96,7 +110,6 @@ extension VisibleTicket {
         case .valid where code == nil, .used where code == nil: tr("Transferred")
         case .valid: tr("Over")
         case .used: tr("Used")
-        case .refunded where ticket.price.amount > 0: tr("Refunded")
         case .refunded, .cancelled: tr("Cancelled")
         case .suspended: tr("On hold: the payment is disputed")
         }

@@ -1,4 +1,5 @@
 internal import APIFrame
+internal import APIGiving
 internal import APIKit
 internal import APIPlatform
 internal import HTTPTypes
@@ -141,6 +142,7 @@ struct TicketPages: SimplePageGroup {
         let back: String
         /// The amount that giving it back would refund; nil if there is none.
         var refund: String?
+        var isRefundedAlready = false
         let isTable: Bool
     }
 
@@ -214,18 +216,21 @@ struct TicketPages: SimplePageGroup {
     @Sendable private func showGivingBack(_ call: PageCall) async throws -> PageReply {
         let found = try await one(call)
         var view = found.view
-        view.refund = try await refundable(found.ticket).map { MoneyText.exact($0) }
+        if let refund = try await refundable(found.ticket) {
+            view.refund = refund.amount > 0 ? MoneyText.exact(refund) : nil
+            view.isRefundedAlready = refund.amount == 0
+        }
         return .page("give-back", view, title: tr("Return a ticket"))
     }
 
-    /// Returns the price, or less if an organizer has refunded money before. Nil if the holder would get nothing.
+    /// Returns the price, less any money that has gone back before. Nil for a ticket that has no price to return.
     private func refundable(_ ticket: Ticket) async throws -> Money? {
         guard ticket.status == .valid, ticket.holder == ticket.buyer, ticket.price.amount > 0 else { return nil }
         let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: ticket.buyer)
             .reservation
         let price = try await returnedTogether(with: ticket).reduce(0) { $0 + $1.price.amount }
-        let amount = min(price, sold.total.amount - sold.refunded.amount)
-        return amount > 0 ? Money(amount, sold.currency) : nil
+        let balance = try await platform.services.database.snapshot().saleBalance(of: sold)
+        return balance.chargeback.isOpen ? nil : Money(balance.defaultRefund(forPrice: price), sold.currency)
     }
 
     /// A table is returned as a whole.
@@ -249,17 +254,24 @@ struct TicketPages: SimplePageGroup {
             let lead = tr("Check again in a moment. The ticket will only be returned once.")
             return ConfirmingView(tr("We are processing your return"), lead, call).reply
         }
-        // Less than the price is left if an organizer has refunded money before.
-        let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: call.user()).reservation
-        let amount = sold.refunds.first { $0.tickets.contains(ticket.id) }?.amount ?? 0
-        let refunded = MoneyText.exact(Money(amount, sold.currency))
-        let money = amount > 0 ? tr("\(refunded) will be refunded to the original payment method.") + " " : ""
+        let money = try await refundText(for: ticket, call).map { $0 + " " } ?? ""
         return ResultView(
             .lit,
             tr("The ticket has been returned"),
             money + tr("It is now available to someone else."),
             next(after: ticket, call)
         ).page()
+    }
+
+    /// Says where the money for a returned ticket goes. Nil if there is none.
+    private func refundText(for ticket: Ticket, _ call: PageCall) async throws -> String? {
+        let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: call.user()).reservation
+        guard let id = sold.refunds.first(where: { $0.tickets.contains(ticket.id) })?.id,
+            let refund = try await platform.services.database.snapshot().refund(id, of: sold.holder)?.record
+        else { return nil }
+        let amount = MoneyText.exact(refund.money)
+        if refund.target == .wallet { return MoneyStatement.sentence(forWallet: amount, of: sold.holder) }
+        return tr("\(amount) will be refunded to the original payment method.")
     }
 }
 

@@ -114,11 +114,11 @@ package struct ReservationRoutes: PlatformRouteGroup {
     private var refund: Route {
         Route(
             .refundReservation,
-            "Refunds tickets or an amount. Refunded tickets become invalid.",
+            "Ends tickets, refunds an amount, or does both.",
             details: """
-                Buyers can refund tickets that were neither used nor transferred, until the ticket type's \
-                `refundableUntil`. Organizers of the event can refund any ticket, or an `amount` that leaves the \
-                tickets valid. Free tickets are returned the same way. The money returns to its source. A card refund \
+                Buyers can return tickets that were neither used nor transferred, until the ticket type's \
+                `refundableUntil`. Free tickets have no deadline. Organizers of the event can end any ticket, and choose \
+                the `amount`. The money returns to its source, or to the wallet after a lost dispute. A card refund \
                 is `processing` until the payment gateway decides.
                 """,
             for: .users(foreign: 404),

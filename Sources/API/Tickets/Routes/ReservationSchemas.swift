@@ -105,10 +105,14 @@ package enum ReservationSchemas {
         let tickets = body.optional(
             "ticketIds",
             .list(of: .id(TicketID.self), 1...Int(ReservationDraft.placesLimit)),
-            "Defaults to all remaining tickets."
+            "The tickets that end. Defaults to all remaining ones, or to none if there is an `amount`."
         )
-        let amount = body.alternative("amount", .amount, "Minor units. The tickets stay valid. For organizers.")
-        body.check(tickets == nil || amount == nil, at: "amount", code: "either-or", "cannot be used with ticketIds")
+        let amount = body.alternative(
+            "amount",
+            IntegerRule(range: 0...Money.greatestAmount, unit: "minor units"),
+            "For organizers. It may be 0 with `ticketIds`. Defaults to the tickets' price, less any money that has gone "
+                + "back without ending a ticket."
+        )
         let destination = body.optional(
             "to",
             .choice(RefundDestination.self),

@@ -16,7 +16,7 @@ package struct GiftDetails: OptionSet, Sendable {
     package static let donor = GiftDetails(rawValue: 1)
     /// The gateway's fee and id, and the whole charge.
     package static let payment = GiftDetails(rawValue: 2)
-    /// The dates of refunds and chargebacks. Their sums are always read.
+    /// The dates and states of refunds and chargebacks. Their sums are always read.
     package static let returns = GiftDetails(rawValue: 4)
     package static let receipt = GiftDetails(rawValue: 8)
     package static let publicName = GiftDetails(rawValue: 16)
@@ -116,7 +116,8 @@ extension GiftReader {
                 GiftReturn(
                     kind: $0.refund == nil ? .chargeback : .refund,
                     date: zone.date(at: $0.at),
-                    amount: $0.amount
+                    amount: $0.amount,
+                    isOwed: $0.isOwed
                 )
             }
         }

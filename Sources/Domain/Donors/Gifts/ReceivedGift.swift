@@ -142,6 +142,8 @@ package struct GiftReturn: Hashable, Sendable {
     /// In the organization's time zone.
     package let date: CalendarDate
     package let amount: Int64
+    /// Whether it is a refund that has not reached the donor.
+    package var isOwed = false
 }
 
 extension Posting {

@@ -44,7 +44,9 @@ struct DisputeRecheck: Job {
                     try txn.schedule(next, at: run.home, due: run.now)
                 }
             }
-            return { _ in }
+            // The shares are final. Together with the refund, they may have left nothing of a purchase.
+            guard let purpose = try payments.purpose(of: payment) as? any OwingPurpose else { return { _ in } }
+            return try await purpose.chargebackReduced(payment)
         }
     }
 }

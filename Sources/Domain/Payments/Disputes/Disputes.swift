@@ -1,5 +1,5 @@
 public import DomainCore
-package import KVStore
+internal import KVStore
 
 /// Books chargebacks and their reversals, by the amounts that the gateway has moved.
 ///
@@ -108,16 +108,12 @@ public struct Disputes: Sendable {
 }
 
 extension Snapshot {
-    /// Returns the part of a sale's chargebacks that neither an earlier refund nor an added gift has paid for.
-    package func unrefundedChargeback(of payment: Payment) async throws(TransactionError) -> Int64 {
-        try await disputes(of: payment).flatMap(\.shares).filter { $0.isRecipient ? $0.purse == .sales : $0.isLoss }
-            .reduce(0) { $0 + $1.amount }
-    }
-
     func dispute(_ id: String, of payment: Payment) async throws(TransactionError) -> Dispute? {
         try await record(at: DisputeKeys.dispute(id, of: payment.id, payment.payer))?.record
     }
+}
 
+extension RecordView {
     func disputes(of payment: Payment) async throws(TransactionError) -> [Dispute] {
         try await allRecords(Dispute.self, under: DisputeKeys.disputes(of: payment.id, payment.payer)).map(\.record)
     }

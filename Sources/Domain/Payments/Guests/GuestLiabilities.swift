@@ -65,7 +65,10 @@ package struct GuestLiabilities: Sendable {
                 Transfer(id: id, from: .wallet(guest), to: bank, money, .refund, reference: admin.rawValue),
                 in: txn
             )
-            if money.amount == owed { txn.delete(Self.listing(account)) }
+            if money.amount == owed {
+                txn.delete(Self.listing(account))
+                try await txn.resolve(.refundOwed, subject: guest.description)
+            }
             return answer(id)
         }
     }

@@ -8,7 +8,7 @@ extension FeatureLevel {
 }
 
 /// Everybody who types an address shares its guest user's account. Each amount in it belongs to one payment.
-extension Transaction {
+extension RecordView {
     /// Returns what is still owed for a guest's payment.
     ///
     /// An admin's repayment names no payment. It counts against every earlier refund, so that a doubt costs the
@@ -32,7 +32,9 @@ extension Transaction {
         let taken = payment.reclaimed - (payment.repayment.writtenOff ?? 0)
         return min(balance, max(0, owed - taken))
     }
+}
 
+extension Transaction {
     /// Whoever paid need not own the address, so the address must not carry a debt.
     func writeOff(_ amount: Int64, ofGuest account: DebtAccount, as id: TransferID) async throws(TransactionError) {
         let (now, key) = (try await now(), DebtKeys.writeOffs(of: account))

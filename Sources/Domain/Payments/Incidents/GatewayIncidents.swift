@@ -88,6 +88,15 @@ extension Incident.Kind {
         lifetime: .seconds(2 * 3_600)
     )
 
+    static let refundOwed = Self(
+        "refund-owed",
+        .warning,
+        title: "A refund is still owed to a guest",
+        remedy:
+            "Open Owed to guests in the console. Write to the guest, pay them by bank transfer, and record it there.",
+        lifetime: .seconds(7 * 86_400)
+    )
+
     package static let dispute = Self(
         "dispute",
         .warning,

@@ -28,6 +28,8 @@ package struct DatedReturn: Hashable, Sendable {
     package let refund: RefundID?
     package let amount: Int64
     package let at: Instant
+    /// Whether it is a refund that has not reached the payer.
+    package var isOwed = false
 }
 
 /// A settled donation or reservation, as its own record describes it.
@@ -66,11 +68,13 @@ extension Snapshot {
                 payer: paid.payer,
                 sum: paid.refunded
             )
+            var owed: Set<RefundID> = []
+            for refund in refunds where try await isOwed(refund) { owed.insert(refund.id) }
             var disputes: [Dispute] = []
             if let payment, payment.disputed != 0 { disputes = try await self.disputes(of: payment) }
             let parts = payment?.money(of: paid.credits) ?? paid.credits.map { _ in PartMoney() }
             for (credit, var part) in zip(paid.credits, parts) {
-                part.returns = refunds.reversed().compactMap { $0.returned(of: credit) }
+                part.returns = refunds.reversed().compactMap { $0.returned(of: credit, isOwed: owed.contains($0.id)) }
                 if let payment { part.returns += disputes.compactMap { $0.returned(of: credit, payment) } }
                 for share in disputes.flatMap(\.shares) where share.isLoss && share.isOf(credit.event, credit.fund) {
                     part.absorbed += share.amount
@@ -102,8 +106,9 @@ extension Payment {
 }
 
 extension Refund {
-    fileprivate func returned(of credit: PaymentCredit) -> DatedReturn? {
-        shares.first { $0.event == credit.event }.map { DatedReturn(refund: id, amount: $0.amount, at: begun) }
+    fileprivate func returned(of credit: PaymentCredit, isOwed: Bool) -> DatedReturn? {
+        guard let share = shares.first(where: { $0.event == credit.event }) else { return nil }
+        return DatedReturn(refund: id, amount: share.amount, at: begun, isOwed: isOwed)
     }
 }
 

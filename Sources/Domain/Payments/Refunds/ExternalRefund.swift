@@ -70,6 +70,6 @@ package protocol RefundablePurpose: PaymentPurpose {
 
 /// A purpose that may owe its payer the money that a chargeback returns to the recipients.
 package protocol OwingPurpose: PaymentPurpose {
-    /// Prepares the writes for a return or correction after which a part of the payment is still charged back.
+    /// Prepares the writes for a return, correction or refund after which a part of the payment is still charged back.
     func chargebackReduced(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void
 }

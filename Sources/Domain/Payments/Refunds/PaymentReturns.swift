@@ -12,6 +12,8 @@ package struct PaymentReturns: Hashable, Sendable {
     package private(set) var chargedBack: Int64 = 0
     /// See ``Repayment/reclaimed``.
     package private(set) var reclaimed: Int64 = 0
+    /// The sum of the refunds that have not reached the payer. See ``KVStore/Snapshot/isOwed(_:)``.
+    package private(set) var owed: Int64 = 0
 
     /// Reads the returns of a donation or reservation.
     ///
@@ -33,6 +35,7 @@ package struct PaymentReturns: Hashable, Sendable {
         }
         for refund in try await snapshot.refunds(of: purpose, paidBy: payment, payer: payer, sum: refunded) {
             add(refund)
+            if !refund.isResend, try await snapshot.isOwed(refund) { owed += refund.money.amount }
         }
     }
 
@@ -54,6 +57,8 @@ package struct ReturnedShare: Hashable, Sendable {
     /// Includes refunds in progress, as the event's balance does.
     package let refunded: Int64
     package let chargedBack: Int64
+    /// The part of ``refunded`` that has not reached the payer. Only pages look this up.
+    package var owed: Int64 = 0
 
     package static let nothing = ReturnedShare(refunded: 0, chargedBack: 0)
 

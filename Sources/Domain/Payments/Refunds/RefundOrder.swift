@@ -31,7 +31,7 @@ public struct RefundOrder: Hashable, Sendable {
     /// Whether the payer has a right to the money, so that an event which lacks it goes into debt.
     package var isOwed = false
     /// If it returns what a final chargeback has left of the payment, the amount charged back when it was planned.
-    package var knownChargeback: Int64 = 0
+    var knownChargeback: Int64 = 0
     /// Whether the gateway has already made the refund. See ``ExternalRefund``.
     var isExternal = false
 

@@ -2,7 +2,8 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Notifies a payer that a refund announced for their card has gone to their wallet.
+/// Notifies a payer that a refund announced for their card has gone to their wallet. A guest has none, so the admins
+/// are notified too.
 struct RefundRedirected: Job {
     static let kind = JobKind(74, "refund-redirected")
 
@@ -42,8 +43,23 @@ struct RefundRedirected: Job {
                 ],
                 cause: .cardPayment
             )
-            return try await notifier.notify(message, run)
+            let notify = try await notifier.notify(message, run)
+            return { txn in
+                try await notify(txn)
+                guard job.payer.isGuest, txn.level >= .incidents else { return }
+                let detail = "A guest's card could not take a refund of \(job.money.text(in: .english))."
+                try await txn.raise(Incident(.refundOwed, subject: job.payer.description, detail, at: run.now))
+            }
         }
+    }
+}
+
+extension Transaction {
+    /// Call this in the transaction that credits a payer's wallet with a refund that their card cannot take.
+    func announceRedirection(of refund: Refund, at now: Instant) throws(TransactionError) {
+        listIfGuest(refund.payer, refund.money.currency)
+        guard level >= .realMoney else { return }
+        try schedule(RefundRedirected(refund), at: Home(of: refund.payer), due: now)
     }
 }
 

@@ -86,8 +86,7 @@ struct RefundResend: Job {
         try Refunds.move(transfer, for: refund, in: txn)
         // The payer was notified of the original refund.
         try await Refunds.write(refund, isNotified: false, in: txn)
-        if target == .wallet { txn.listIfGuest(known.payer, refund.money.currency) }
-        if target == .wallet { try txn.schedule(RefundRedirected(refund), at: Home(of: known.payer), due: now) }
+        if target == .wallet { try txn.announceRedirection(of: refund, at: now) }
         var payment = known
         payment.repayment.withheld = 0
         payment.repayment.resends += 1

@@ -230,10 +230,15 @@ extension Refunds {
 extension [RefundOrder.Share] {
     /// Splits an amount over these shares in proportion to their amounts, and omits those that get nothing. The parts add
     /// up to `limit`, or to the shares' sum if that is less.
+    ///
+    /// A charge for tickets and a gift is not split if the amount equals exactly one of its two shares.
     func apportioning(upTo limit: Int64) -> [RefundOrder.Share] {
         let shares = filter { $0.amount > 0 }
         let amount = Swift.min(limit, shares.reduce(0) { $0 + $1.amount })
         guard amount > 0 else { return [] }
+        let matches = shares.filter { $0.amount == amount }
+        let hasBothFunds = Set(shares.map(\.purse)).count > 1
+        if hasBothFunds, matches.count == 1 { return matches }
         return zip(shares, LargestRemainder.divide(amount, by: shares.map(\.amount))).compactMap { share, part in
             part > 0 ? RefundOrder.Share(share.event, share.purse, amount: part, from: share.origin) : nil
         }

@@ -160,9 +160,7 @@ extension Refunds {
             isAnonymous: refund.purpose.kind == .donation
         )
         try Ledger.post(transfer, in: txn)
-        txn.listIfGuest(refund.payer, refund.money.currency)
-        guard services.database.level >= .realMoney else { return }
-        try txn.schedule(RefundRedirected(refund), at: Home(of: refund.payer), due: services.now)
+        try txn.announceRedirection(of: refund, at: services.now)
     }
 
     /// Handles a callback about a refund.

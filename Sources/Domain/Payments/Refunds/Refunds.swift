@@ -154,6 +154,7 @@ public struct Refunds: Sendable {
             )
             if refund.status == .processing { try txn.add(1, to: EventFunds.openRefunds(of: share.event).bytes) }
         }
+        if refund.target == .wallet, refund.payer.isGuest { try txn.announceRedirection(of: refund, at: now) }
         // Ticket refunds send their own notification, which also covers the tickets.
         try await Self.write(refund, isNotified: order.purpose.kind != .reservation, in: txn)
         return refund

@@ -78,7 +78,8 @@ private struct TicketInvitations: InvitationSource {
                 return
             }
             let id = RefundID(try await services.ids.mint(at: [Home(of: ticket.event)])[0])
-            _ = try await RefundPlan(sale, ending: [stored]).write(as: id, at: services.now, in: txn)
+            let plan = try RefundPlan(sale, try await txn.saleBalance(of: sale.record), ending: [stored])
+            _ = try await plan.write(as: id, at: services.now, in: txn)
         }
     }
 

@@ -78,7 +78,7 @@ package enum TicketMail {
         if mail.isOne(of: [Notices.paymentRequested]) {
             guard let order = try await reservation(in: mail), order.isHeld || order.isUnpaid else { return nil }
             if let name = order.statedName { content.greeting = .named(name) }
-        } else if mail.isOne(of: [Notices.orderOverdue]) {
+        } else if mail.isOne(of: [Notices.orderOverdue]) || mail.text("variant") == Notice.toOrganizer {
             content.paragraphs = ["\(site)/reservations/\(mail.subject.id)"]
             return content
         }
@@ -88,6 +88,11 @@ package enum TicketMail {
         content.organization = stored.record.organizationID
         if mail.isOne(of: [Notices.ticketReceived]) {
             content.arguments["giver"] = try await giver(in: mail).map(DirectionalText.isolated) ?? words.somebody
+        }
+        if mail.isOne(of: [Notices.ticketsCancelled]), let sale = try await reservation(in: mail),
+            let gift = try await mail.snapshot.keptGift(of: sale)
+        {
+            content.paragraphs.append(keptGiftText(gift, in: mail.language))
         }
         let carriers = [
             Notices.tickets, Notices.ticketTransferred, Notices.ticketReceived, Notices.ticketSent, Notices.eventMoved,
@@ -123,6 +128,17 @@ package enum TicketMail {
             ]
         }
         return content
+    }
+
+    private static func keptGiftText(_ gift: Money, in language: Language) -> String {
+        let amount = gift.formatted(in: language)
+        return language.choose(
+            en: "Your gift of \(amount) stays with the organizer. Contact them if you want it back.",
+            de:
+                "Ihre Spende von \(amount) bleibt beim Organisator. Wenden Sie sich an ihn, wenn Sie sie zurückmöchten.",
+            es: "Su donación de \(amount) se queda con el organizador. Escríbale si desea recuperarla.",
+            fr: "Votre don de \(amount) reste acquis à l'organisateur. Contactez-le si vous souhaitez le récupérer."
+        )
     }
 
     /// A buyer answers before paying. A guest whom somebody else has named may not have been asked yet.

@@ -9,7 +9,7 @@ package struct Sale: Sendable {
     /// Oldest first, including void and returned ones.
     package let offlinePayments: [OfflineSale]
     /// What has gone back of a payment by card or wallet.
-    package let returns: ReturnedShare
+    package fileprivate(set) var returns: ReturnedShare
 
     package var price: Money { reservation.price }
 
@@ -52,9 +52,16 @@ package struct Sale: Sendable {
 
     /// The places and tables that the remaining money has bought. One without a stated value is worth its full price.
     ///
-    /// A lost dispute ends all tickets, even used ones, but does not turn the rest of their price into a gift.
+    /// A ticket that has ended still counts until its price has gone back, so that this money does not become a gift.
     package var valuedPlaces: [(type: TicketTypeID, count: Int64, value: Int64)] {
-        let places = reservation.placesLeft(after: reservation.refunds.filter { !($0.isByBank && keepsMoney) })
+        var unspent = returns.total
+        let repaid = reservation.refunds.filter { refund in
+            let price = reservation.onlinePrice(of: refund.tickets)
+            guard price <= unspent else { return false }
+            unspent -= price
+            return true
+        }
+        let places = reservation.placesLeft(after: repaid)
         return reservation.items.compactMap { item in
             places[item.type].map { (item.type, $0 / item.admits, item.valueReceived ?? item.price) }
         }
@@ -134,6 +141,20 @@ extension Snapshot {
 
     package func sales(_ reservations: [Reservation], of event: Event) async throws(TransactionError) -> [Sale] {
         try await sales(reservations, of: event.id, by: event.organizationID)
+    }
+
+    /// Returns the sales with ``ReturnedShare/owed``.
+    package func addingOwedRefunds(to sales: [Sale]) async throws(TransactionError) -> [Sale] {
+        var owed: [UInt64: Int64] = [:]
+        for refund in try await refunds(of: sales.map(\.reservation).filter { $0.payment != nil })
+        where try await isOwed(refund) {
+            owed[refund.purpose.id, default: 0] += refund.money.amount
+        }
+        return sales.map { sale in
+            var sale = sale
+            sale.returns.owed = owed[sale.reservation.id.rawValue] ?? 0
+            return sale
+        }
     }
 
     /// Returns what an event's unpaid orders still owe. It reads those orders, and no other sale.

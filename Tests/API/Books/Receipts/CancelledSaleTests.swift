@@ -73,6 +73,18 @@ import Testing
         }
     }
 
+    @Test func endingTicketsWithoutARefundDoesNotRaiseTheDeduction() async throws {
+        try await PaymentScene.run(in: "US") { scene in
+            try await scene.buy(Self.table, PaymentScene.card, as: scene.user)
+            try await expectEqual(scene.deductions(), ["valid 180000"])
+            let id = try require(try await scene.world.get(scene.event + "/sales").json["items"][0]["id"].string)
+            let tickets = try await scene.world.get("/v1/reservations/\(id)").json["tickets"].array ?? []
+            let ids = tickets.compactMap { $0["id"].string }
+            try await scene.post("/v1/reservations/\(id)/refunds", #"{"ticketIds": \#(ids), "amount": 0}"#)
+            try await expectEqual(scene.deductions(), ["valid 180000"])
+        }
+    }
+
     @Test(arguments: [false, true]) func aPartialChargebackNeverRaisesTheDeduction(cancelsEvent: Bool) async throws {
         try await PaymentScene.run(in: "US") { scene in
             let disputes = scene.world.server.platform.disputes

@@ -19,15 +19,6 @@ import Testing
         return try require(checks).first { $0["name"].string == name }
     }
 
-    private static func admin(_ scene: GuestScene) async throws -> TestUser {
-        let user = try await scene.client.user("adam")
-        let path = "/v1/users/\(user.id)"
-        let headers: HTTPFields = [.ifMatch: try require(try await scene.client.send(.get, path).headers[.eTag])]
-        let changed = try await scene.client.send(.put, path + "/roles", headers, body: #"{"roles": ["admin"]}"#)
-        try #require(changed.status < 300, "\(changed.text)")
-        return user
-    }
-
     private static func count(_ kind: String, for user: TestUser, _ scene: GuestScene) async throws -> Int {
         try await scene.runJobs()
         let inbox = scene.server.platform.notifications.inbox
@@ -55,7 +46,7 @@ import Testing
 
     @Test func doctorNamesMissingPermissionsAndAdminsAreToldOnceADay() async throws {
         try await GuestScene.run { scene in
-            let admin = try await Self.admin(scene)
+            let admin = try await scene.admin()
             for (days, told) in [(0, 1), (0, 1), (1, 2)] {
                 try await Self.pass(days: days, scene)
                 scene.world.perform(.set(.denied(["checkout", "refunds"])))
@@ -73,7 +64,7 @@ import Testing
 
     @Test func aPausedAccountIsHeldAgainstNoDonor() async throws {
         try await GuestScene.run { scene in
-            let (admin, donor) = (try await Self.admin(scene), try await scene.client.user("dora"))
+            let (admin, donor) = (try await scene.admin(), try await scene.client.user("dora"))
             _ = try await Self.giveWeekly(.ok, as: donor, scene)
             scene.world.perform(.set(.paused(true)))
             for source in [GuestScene.card, CheckoutScene.checkout] {
@@ -105,7 +96,7 @@ import Testing
 
     @Test func aDisputeReachesTheOrganizerAndTheAdminWithItsDeadline() async throws {
         try await GuestScene.run { scene in
-            let admin = try await Self.admin(scene)
+            let admin = try await scene.admin()
             _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
             let intent = try require(scene.world.charges().first).id
             let dispute = try require(scene.world.dispute(intent, at: scene.now))

@@ -42,10 +42,10 @@ import Testing
         }
     }
 
-    @Test func returningATicketPromisesOnlyTheRestOfThePayment() async throws {
+    @Test func returningATicketPromisesOnlyWhatHasNotGoneBack() async throws {
         try await StatementScene.run { scene in
             let sale = try await Self.buy(for: .paid, scene)
-            try await scene.post(sale.refunds, #"{"amount": 3000}"#, as: scene.site.olga)
+            try await scene.post(sale.refunds, #"{"amount": 1000}"#, as: scene.site.olga)
             try await scene.settle()
             let before = try await scene.books(LedgerAccount.eventSales)
             let question = try await scene.payerPage("/tickets/\(sale.ticket)/give-back")
@@ -127,7 +127,7 @@ import Testing
         let list = try await scene.payerPage("/me/tickets").text
         expectNotContains(list, "Given back")
         expectNotContains(list, "Released")
-        #expect(books.refunded > 0 || !list.contains("Refunded"), "\(list)")
+        expectNotContains(list, "Refunded")
         let question = try await scene.payerPage("/tickets/\(sale.ticket)/give-back").text
         Dollars.check(question, exactly: validTickets(in: state) == 2 ? [price] : [])
     }
@@ -172,8 +172,7 @@ import Testing
         let page = try await scene.organizerPage("/organize/\(scene.event)/guests").text
         let expected = page.matches(of: #/Expected/#).count
         expectEqual(expected, valid, "\(page)")
-        // The tickets of a cancelled event may be called cancelled although their money went back.
-        #expect(state == .cancelled || page.contains("Refunded") == (books.refunded > 0), "\(page)")
+        #expect(page.contains("Cancelled") == (valid < 2 && state != .disputed), "\(page)")
         #expect(page.contains("Payment disputed") == (state == .disputed), "\(page)")
         Dollars.check(page, exactly: [])
 

@@ -92,6 +92,16 @@ struct GuestScene: Sendable {
         return try require(answer.status == 201 ? answer.json["id"].string : nil, "\(answer.text)")
     }
 
+    /// Creates a user who is an admin. Unlike the operator, they get notifications.
+    func admin() async throws -> TestUser {
+        let user = try await client.user("adam")
+        let path = "/v1/users/\(user.id)"
+        let headers: HTTPFields = [.ifMatch: try require(try await client.send(.get, path).headers[.eTag])]
+        let changed = try await client.send(.put, path + "/roles", headers, body: #"{"roles": ["admin"]}"#)
+        try #require(changed.status < 300, "\(changed.text)")
+        return user
+    }
+
     /// Returns the token of a new visit.
     func visit(_ name: String = "Vera Verity", _ address: String = address, more: String = "") async throws -> String {
         let answer = try await send(.post, "/v1/guests", "", #"{"name": "\#(name)", "email": "\#(address)"\#(more)}"#)

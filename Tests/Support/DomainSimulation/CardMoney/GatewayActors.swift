@@ -34,7 +34,7 @@ struct GatewayActors: Sendable {
                 sandbox.with { $0.refunds(of: intent.id, at: 0) }.contains { $0.status == .pending }
             }
             dispute(client.pick(pending) ?? charge, nil)
-        case 12..<16: if let dispute = client.pick(openDisputes()) { decide(dispute) }
+        case 12..<16: if let dispute = client.pick(sandbox.openDisputes) { decide(dispute) }
         case 16:
             guard let refund = client.pick(sandbox.with { $0.refunds(of: charge.id, at: 0) }) else { return }
             sandbox.perform(.failRefund(refund.id))
@@ -61,12 +61,6 @@ struct GatewayActors: Sendable {
             return
         }
         cluster.count(part == nil ? "disputes" : "partial disputes")
-    }
-
-    private func openDisputes() -> [SandboxDispute] {
-        sandbox.charges().flatMap { charge in sandbox.with { $0.disputes(of: charge.id, at: 0) } }.filter {
-            $0.status == .needsResponse
-        }
     }
 
     private func decide(_ dispute: SandboxDispute) {
@@ -110,6 +104,14 @@ struct GatewayActors: Sendable {
     func finish() {
         sandbox.renewKey()
         for session in sandbox.sessions() where session.status == .open { sandbox.abandon(session: session.id) }
-        for dispute in openDisputes() { decide(dispute) }
+        for dispute in sandbox.openDisputes { decide(dispute) }
+    }
+}
+
+extension SandboxWorld {
+    var openDisputes: [SandboxDispute] {
+        charges().flatMap { charge in with { $0.disputes(of: charge.id, at: 0) } }.filter {
+            $0.status == .needsResponse
+        }
     }
 }

@@ -154,7 +154,8 @@ struct PartsAudit {
 
     // MARK: Returns
 
-    /// No part returns more than it got. A payment's only dispute or dashboard refund is divided in proportion.
+    /// No part returns more than it got. A payment's only dispute or dashboard refund is divided in proportion,
+    /// unless it equals exactly one of the parts for tickets and a gift.
     ///
     /// - Returns: The kind of that only return, if there is one.
     private func checkReturns(_ parts: [Part], of payment: Payment, _ charge: CardMoneyAudit.Charge) throws -> String? {
@@ -164,10 +165,14 @@ struct PartsAudit {
         guard refunds.count + charge.disputes.count == 1, payment.refunded == charge.intent.refunded,
             refunds.allSatisfy({ $0.metadata["refund"] == nil && $0.failure == nil }), charge.returned > 0
         else { return nil }
-        try require(
-            isProportional(parts, \.returned, total: charge.returned, divisions: 2),
-            "not in proportion: \(facts)"
-        )
+        let withdrawn = charge.disputes.first?.amount ?? charge.returned
+        let matches = parts.filter { $0.gross == withdrawn }
+        if payment.giftPart != nil, matches.count == 1 {
+            try require(matches[0].returned == charge.returned, "not booked to the part that it equals: \(facts)")
+        } else {
+            let isDivided = isProportional(parts, \.returned, total: charge.returned, divisions: 2)
+            try require(isDivided, "not in proportion: \(facts)")
+        }
         return refunds.isEmpty ? "dispute" : "dashboard refund"
     }
 

@@ -1,0 +1,44 @@
+package import DomainCore
+package import KVStore
+
+/// What the payer's bank has taken back of a payment for tickets. Amounts are in minor units.
+package struct SaleChargeback: Hashable, Sendable {
+    /// The part that lowers the tickets' price. It excludes what an earlier refund or an added gift has paid for.
+    package let amount: Int64
+    /// All of the payment's chargebacks.
+    package let total: Int64
+    /// Whether the bank has yet to decide one of the disputes.
+    package let isOpen: Bool
+
+    package static let nothing = SaleChargeback([])
+
+    fileprivate init(_ disputes: [Dispute]) {
+        let shares = disputes.flatMap(\.shares)
+        amount = shares.filter { $0.isRecipient ? $0.purse == .sales : $0.isLoss }.reduce(0) { $0 + $1.amount }
+        total = shares.reduce(0) { $0 + $1.amount }
+        isOpen = disputes.contains(where: \.isOpen)
+    }
+}
+
+extension RecordView {
+    /// - Parameter payment: Nil if a wallet paid.
+    package func saleChargeback(
+        of payment: PaymentID?,
+        payer: UserID
+    ) async throws(TransactionError) -> SaleChargeback {
+        guard let payment, let paid = try await self.payment(payment, of: payer)?.record, paid.disputed != 0 else {
+            return .nothing
+        }
+        return SaleChargeback(try await disputes(of: paid))
+    }
+}
+
+extension RefundOrder {
+    /// Lets the refund return what a final chargeback has left. A card takes no refund after a chargeback, so the money
+    /// goes to the wallet.
+    package mutating func follow(_ chargeback: SaleChargeback) {
+        guard chargeback.total > 0 else { return }
+        knownChargeback = chargeback.total
+        isForWallet = true
+    }
+}

@@ -1,0 +1,21 @@
+internal import DomainCore
+package import KVStore
+
+extension Snapshot {
+    /// Returns whether the payer has yet to receive some of a refund's money, which the events no longer have.
+    ///
+    /// That is so while the gateway has not decided, while the money is withheld or sent again, and until an admin has
+    /// paid a guest whose card could not take it. Only the last two cases read further records.
+    package func isOwed(_ refund: Refund) async throws(TransactionError) -> Bool {
+        if refund.status == .processing { return true }
+        let isInGuestAccount = refund.target == .wallet && refund.payer.isGuest
+        guard isInGuestAccount || refund.isWithheld, let id = refund.payment else { return false }
+        let payment = try await existingPayment(id, of: refund.payer).record
+        if refund.payer.isGuest, try await liability(for: payment) > 0 { return true }
+        guard refund.isWithheld else { return false }
+        if payment.withheld > 0 { return true }
+        return try await refunds(to: refund.payer).collect().map(\.record).contains {
+            $0.payment == id && $0.isResend && $0.status == .processing
+        }
+    }
+}

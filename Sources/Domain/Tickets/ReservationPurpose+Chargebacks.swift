@@ -1,0 +1,84 @@
+internal import DomainCore
+internal import DomainEvents
+package import DomainPayments
+package import KVStore
+
+/// The state of a reservation's tickets follows from all chargebacks of its payment, so the order in which the gateway
+/// reports them does not matter.
+///
+///     some of the price is left                    valid; after a loss, the organizers decide which tickets end
+///     nothing is left, and a dispute is open       suspended
+///     nothing is left, and the bank has decided    cancelled
+extension ReservationPurpose: OwingPurpose {
+    package func chargebackReduced(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
+        try await followChargebacks(of: payment, isLoss: false)
+    }
+
+    /// Returns writes that must follow those of the dispute in the same transaction.
+    ///
+    /// - Parameter isLoss: Whether that transaction marks a dispute as lost.
+    func followChargebacks(of payment: Payment, isLoss: Bool) async throws -> JobChanges {
+        let known = try await Self.reservation(of: payment, in: services.database.snapshot()).record
+        guard known.payment == payment.id, known.isSold else { return { _ in } }
+        let id = RefundID(try await services.ids.mint(at: [Home(of: known.event)])[0])
+        let now = services.now
+        return { txn in
+            let stored = try await Self.reservation(of: payment, in: txn)
+            let reservation = stored.record
+            let balance = try await txn.saleBalance(of: reservation)
+            let isOpen = balance.chargeback.isOpen
+            let tickets = try await txn.remainingTickets(of: reservation)
+            if balance.isChargedBack, !isOpen, !tickets.isEmpty {
+                _ = try await RefundPlan(takenBackFrom: stored, ending: tickets).write(as: id, at: now, in: txn)
+            } else {
+                for ticket in tickets { try await ticket.record.setSuspended(balance.isChargedBack, in: txn) }
+                try reservation.scheduleReceipt(at: now, in: txn)
+                let isDecided = isLoss || !isOpen && tickets.contains { $0.record.status == .suspended }
+                if isDecided, balance.chargeback.amount > 0, !balance.isChargedBack {
+                    try await txn.reportAdvance(balance.advance, of: reservation, revision: id, at: now)
+                }
+            }
+            if !isOpen { try await reservation.resumeCancellation(at: now, in: txn) }
+        }
+    }
+}
+
+extension Transaction {
+    /// Returns the tickets that have not ended, including suspended ones.
+    fileprivate func remainingTickets(of reservation: Reservation) async throws(TransactionError) -> [Stored<Ticket>] {
+        let ended = Set(reservation.refunds.flatMap(\.tickets))
+        let keys = reservation.tickets.filter { !ended.contains($0) }.map {
+            TicketKeys.ticket($0, of: reservation.event)
+        }
+        expect(keys)
+        var tickets: [Stored<Ticket>] = []
+        for key in keys {
+            guard let ticket = try await record(Ticket.self, at: key) else {
+                throw .unreadable("reservation \(reservation.id) lists a ticket that does not exist")
+            }
+            tickets.append(ticket)
+        }
+        return tickets
+    }
+}
+
+extension Reservation {
+    /// If the event was cancelled, has the payer refunded what a dispute has left or returned.
+    fileprivate func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
+        guard try await txn.ticketSales(of: event).status == .cancelled else { return }
+        let job = ReservationCancelled(ReservationHolder(self), at: event)
+        // The same job may be waiting already.
+        txn.cancel(job, at: Home(of: holder), due: now)
+        try txn.schedule(job, at: Home(of: holder), due: now)
+    }
+}
+
+extension Ticket {
+    /// The ticket must have been read in `txn`.
+    fileprivate func setSuspended(_ isSuspended: Bool, in txn: Transaction) async throws(TransactionError) {
+        guard isSuspended != (status == .suspended) else { return }
+        var ticket = self
+        ticket.status = isSuspended ? .suspended : use == nil ? .valid : .used
+        try await txn.save(ticket, replacing: self)
+    }
+}

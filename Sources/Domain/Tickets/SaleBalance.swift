@@ -1,0 +1,59 @@
+package import DomainCore
+package import DomainPayments
+package import KVStore
+
+/// The money that has gone back of a reservation, compared with the tickets that have ended. Amounts are in minor units.
+///
+/// Ending a ticket and returning money are separate choices, so either can be ahead of the other:
+///
+/// - An organizer may end a ticket and keep some or all of its price.
+/// - A refund of money only, a refund in the gateway's dashboard and a chargeback name no ticket. That money is an
+///   ``advance`` on the tickets that end next, so that their price is not returned twice.
+///
+/// The gateway's refunds and chargebacks end the tickets only if ``left`` is 0. Otherwise the organizers decide.
+package struct SaleBalance: Sendable {
+    package let chargeback: SaleChargeback
+    private let total: Int64
+    private var returned: Int64
+    private let priceOfEndedTickets: Int64
+
+    init(_ reservation: Reservation, _ chargeback: SaleChargeback) {
+        self.chargeback = chargeback
+        total = reservation.total.amount
+        returned = min(total, reservation.refunded.amount + chargeback.amount)
+        priceOfEndedTickets = reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets))
+    }
+
+    /// What can still be refunded.
+    package var left: Int64 { total - returned }
+
+    /// What has gone back beyond the price of the tickets that have ended.
+    package var advance: Int64 { max(0, returned - priceOfEndedTickets) }
+
+    /// Returns the refund for tickets that end without a stated amount.
+    package func defaultRefund(forPrice price: Int64) -> Int64 { max(0, price - advance) }
+
+    /// Returns the balance after a refund that ends no ticket.
+    func refunding(_ amount: Int64) -> SaleBalance {
+        var balance = self
+        balance.returned += min(amount, left)
+        return balance
+    }
+
+    /// Whether the bank has taken all that was left of the price.
+    var isChargedBack: Bool { left == 0 && chargeback.amount > 0 }
+}
+
+extension Reservation {
+    /// Returns what some of its tickets have cost by card or from a wallet.
+    func onlinePrice(of ids: [TicketID]) -> Int64 {
+        let chosen = Set(ids)
+        return zip(tickets, items.flatMap(\.pricesOfPlaces)).reduce(0) { $0 + (chosen.contains($1.0) ? $1.1 : 0) }
+    }
+}
+
+extension RecordView {
+    package func saleBalance(of reservation: Reservation) async throws(TransactionError) -> SaleBalance {
+        SaleBalance(reservation, try await saleChargeback(of: reservation.payment, payer: reservation.holder))
+    }
+}
