@@ -130,6 +130,19 @@ import Testing
         #expect((found.settled != nil) == counts)
     }
 
+    @Test func aPreventedDisputeIsFinalAndMovesWhatItsTransactionsSay() throws {
+        let withdrawal = #"{"id": "txn_1", "amount": -500, "fee": 0, "currency": "usd"}"#
+        for (transactions, moved) in [("", []), (withdrawal, [-500])] as [(String, [Int64])] {
+            let json = """
+                {"id": "du_1", "amount": 500, "currency": "usd", "status": "prevented", \
+                "balance_transactions": [\(transactions)]}
+                """
+            let found = try JSONDecoder().decode(StripeDispute.self, from: Data(json.utf8)).dispute
+            expect(found.isLost)
+            expectEqual(found.movements.map(\.amount), moved)
+        }
+    }
+
     @Test func aLongHistoryIsReadOldestFirst() async throws {
         try await SandboxServer.run { server in
             _ = try await server.journal.read { book, now in

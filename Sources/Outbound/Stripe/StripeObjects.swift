@@ -274,7 +274,10 @@ struct StripeDispute: Decodable, Identifiable {
     }
 
     var dispute: GatewayDispute {
-        var dispute = GatewayDispute(id: id, payment: intent?.object?.payment, movements: [], isLost: status == "lost")
+        // A prevented dispute is final too. Stripe has either blocked it, which moves no money, or resolved it by
+        // repaying the payer. Only its balance transactions tell which, and whatever they have withdrawn stays withdrawn.
+        let isLost = status == "lost" || status == "prevented"
+        var dispute = GatewayDispute(id: id, payment: intent?.object?.payment, movements: [], isLost: isLost)
         dispute.isWon = status == "won"
         dispute.intent = intent?.id
         dispute.ledger = intent?.object?.ledger
