@@ -71,8 +71,7 @@ struct EventShift {
     /// A date that has passed stays, so that an early price does not return. Dates on the event's own days follow even
     /// then, because an event may be postponed at the last moment.
     ///
-    /// An event that is moved into the past may have a mistyped year. Neither that move nor its correction changes
-    /// the other dates.
+    /// An event that is moved into the past may have a mistyped year, so that move changes no date.
     private func follows(_ time: Instant, at now: Instant) -> Bool {
         guard now < new.overAt else { return false }
         let isOnEventDay = old.firstDay <= old.zone.date(at: time) && time <= old.overAt

@@ -19,6 +19,8 @@ public struct PromoCode: Record, Hashable {
     public package(set) var ends: Instant?
     /// The creation time.
     public internal(set) var made: Instant
+    /// The last move of the event, kept so that it can be corrected.
+    var lastMove: DateMove?
     public var unknownFields = UnknownFields()
 
     /// The discount on one ticket.
@@ -84,6 +86,7 @@ public struct PromoCode: Record, Hashable {
         starts = try reader.instant(ifPresent: 8)
         ends = try reader.instant(ifPresent: 9)
         made = try reader.instant(10)
+        lastMove = try reader.record(ifPresent: 11)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -99,5 +102,6 @@ public struct PromoCode: Record, Hashable {
         writer.instant(8, starts)
         writer.instant(9, ends)
         writer.instant(10, made)
+        writer.record(11, lastMove)
     }
 }

@@ -7,6 +7,9 @@ package import KVStore
 ///
 /// A change of a ticket type can extend the rights of sold tickets, but never reduce them. The type keeps its earlier
 /// terms under a revision number, and each reservation records the revision that it was made under.
+///
+/// The exception is a later deadline that a ticket has only because its event was moved: the next move replaces it.
+/// Otherwise a mistyped year would let every buyer return their tickets long after the event.
 package struct TicketTerms: Record, Hashable {
     /// The last revision that was sold with these terms.
     let revision: UInt64
@@ -15,6 +18,8 @@ package struct TicketTerms: Record, Hashable {
     package private(set) var isTransferable: Bool
     /// Whether these terms cover several revisions, so that a ticket may have been sold with fewer rights.
     fileprivate var isMerged = false
+    /// Whether a move of the event replaced these terms, and not an edit of the type.
+    fileprivate var isReplacedByMove = false
     package var unknownFields = UnknownFields()
 
     fileprivate init(_ details: TicketTypeDetails, revision: UInt64) {
@@ -28,6 +33,7 @@ package struct TicketTerms: Record, Hashable {
         refundableUntil = try reader.instant(ifPresent: 2)
         isTransferable = try reader.flag(3)
         isMerged = try reader.flag(ifPresent: 4) ?? false
+        isReplacedByMove = try reader.flag(ifPresent: 5) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -35,6 +41,7 @@ package struct TicketTerms: Record, Hashable {
         writer.instant(2, refundableUntil)
         writer.flag(3, isTransferable)
         writer.flag(4, isMerged ? true : nil)
+        writer.flag(5, isReplacedByMove ? true : nil)
     }
 
     package func isRefundable(at now: Instant) -> Bool { refundableUntil.map { now < $0 } ?? false }
@@ -49,12 +56,19 @@ package struct TicketTerms: Record, Hashable {
 }
 
 extension TicketType {
+    /// What changed the details of a type.
+    enum Change {
+        case edit
+        case move
+    }
+
     private static let maxEarlierTerms = 50
 
     /// The revision of the terms on sale. It is 0 until the terms first change, as for tickets of earlier releases.
     var termsRevision: UInt64 { earlierTerms.last.map { $0.revision + 1 } ?? 0 }
 
-    /// Returns the best terms that have applied since a ticket of this type was reserved.
+    /// Returns the best terms that have applied since a ticket of this type was reserved, except those that
+    /// applied only between two later moves of the event.
     package func terms(of ticket: Ticket) -> TicketTerms { terms(since: ticket.termsRevision) }
 
     /// Returns whether the buyer may still return a ticket. A free one has no deadline.
@@ -68,14 +82,26 @@ extension TicketType {
         return !sold.isMerged && sold.isRefundable(at: now)
     }
 
-    fileprivate func terms(since revision: UInt64) -> TicketTerms {
-        let current = TicketTerms(details, revision: termsRevision)
-        return earlierTerms.filter { $0.revision >= revision }.reduce(current) { $0.extended(by: $1) }
+    func terms(since revision: UInt64) -> TicketTerms {
+        var best = TicketTerms(details, revision: termsRevision)
+        var isSetByMove = false
+        for terms in earlierTerms where terms.revision >= revision {
+            if !(isSetByMove && terms.isReplacedByMove) { best = best.extended(by: terms) }
+            isSetByMove = terms.isReplacedByMove
+        }
+        return best
+    }
+
+    /// Returns whether a ticket of any revision could still be returned.
+    fileprivate func hasRefundableTerms(at now: Instant) -> Bool {
+        (earlierTerms + [terms(since: termsRevision)]).contains { $0.isRefundable(at: now) }
     }
 
     /// Keeps the terms of `old` for the tickets reserved so far, if the current details reduce them or move the deadline.
-    mutating func keepTerms(of old: TicketTypeDetails) {
-        let (earlier, current) = (TicketTerms(old, revision: termsRevision), terms(since: termsRevision))
+    mutating func keepTerms(of old: TicketTypeDetails, after change: Change) {
+        var earlier = TicketTerms(old, revision: termsRevision)
+        earlier.isReplacedByMove = change == .move
+        let current = terms(since: termsRevision)
         guard current.extended(by: earlier) != current || earlier.refundableUntil != current.refundableUntil else {
             return
         }
@@ -93,7 +119,7 @@ extension TicketsCapability: SalesReserveProvider {
     package static func refundableSales(of event: EventID, in snapshot: Snapshot) async throws -> Int64 {
         let now = snapshot.timestamp.instant
         let all = try await snapshot.allRecords(TicketType.self, under: TicketKeys.types(of: event)).map(\.record)
-        let types = all.filter { $0.terms(since: 0).isRefundable(at: now) }
+        let types = all.filter { $0.hasRefundableTerms(at: now) }
         guard !types.isEmpty else { return 0 }
         var prices: [ReservationID: (buyer: UserID, sum: Int64)] = [:]
         try await snapshot.allTickets(of: event).forEachPage { page in

@@ -15,6 +15,8 @@ public struct TicketType: Record, Hashable {
     var earlierTerms: [TicketTerms] = []
     /// The blocked tickets that staff have issued since organizers last set their number. Going live blocks them again.
     var usedBlocked: Int64 = 0
+    /// The last move of the event, kept so that it can be corrected.
+    var lastMove: DateMove?
     public var unknownFields = UnknownFields()
 
     /// The maximum number of ticket types per event.
@@ -40,6 +42,7 @@ public struct TicketType: Record, Hashable {
         details = try reader.record(5)
         earlierTerms = try reader.records(6)
         usedBlocked = try reader.signed(ifPresent: 7) ?? 0
+        lastMove = try reader.record(ifPresent: 8)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -50,6 +53,7 @@ public struct TicketType: Record, Hashable {
         writer.record(5, details)
         writer.records(6, earlierTerms)
         writer.signed(7, usedBlocked == 0 ? nil : usedBlocked)
+        writer.record(8, lastMove)
     }
 
     /// Returns whether `time` is within the type's sale period.

@@ -113,7 +113,7 @@ public struct TicketTypes: Sendable {
                 guard type.details.admits == old.admits else {
                     throw DomainError.invalid("/admits", "unchangeable", "cannot be changed: add another ticket type")
                 }
-                if services.database.level >= .realMoney { type.keepTerms(of: old) }
+                if services.database.level >= .realMoney { type.keepTerms(of: old, after: .edit) }
                 let blocked = type.details.blockedPlaces - old.blockedPlaces
                 if blocked != 0 { type.usedBlocked = 0 }
                 let size = type.details.sizeInPlaces - old.sizeInPlaces

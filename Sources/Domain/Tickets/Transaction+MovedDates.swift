@@ -6,52 +6,72 @@ extension Transaction {
     /// The maximum number of promo codes that move with their event. It bounds the size of the commit.
     private static let maxMovedCodes = 1_000
 
-    /// Moves the dates of an event's ticket types and promo codes with the event, by the rules of ``EventShift``.
+    /// Moves the dates of an event's ticket types and promo codes with the event, by the rules of ``DateMove``.
     ///
-    /// What a buyer was promised stays: sold tickets keep a later deadline for returns, and holds, offers and orders
-    /// keep their time to pay.
+    /// What a buyer was promised stays: sold tickets keep the deadline for returns that they were sold with, and
+    /// holds, offers and orders keep their time to pay.
     func moveTicketDates(with event: Event, from old: EventDetails, at now: Instant) async throws(TransactionError) {
-        guard old.starts != event.details.starts || old.ends != event.details.ends,
-            let shift = EventShift(from: old, to: event.details), let offer = try await Offers.read(event.id, self)
+        let new = event.details
+        guard old.starts != new.starts || old.ends != new.ends, let offer = try await Offers.read(event.id, self)
         else { return }
         for stored in offer.types {
             var type = stored
-            type.details.move(by: shift, at: now)
+            type.move(from: old, to: new, at: now)
             guard type != stored else { continue }
-            if level >= .realMoney { type.keepTerms(of: stored.details) }
+            if level >= .realMoney { type.keepTerms(of: stored.details, after: .move) }
             put(type, at: TicketKeys.type(type.id, of: event.id))
         }
         // Nodes cache the types by the version of this record.
         put(offer.sales, at: TicketKeys.sales(of: event.id))
-        if offer.sales.hasWaitlist {
-            // Places may be kept for a sale that now begins earlier.
+        if offer.sales.hasWaitlist, !new.isOver(at: now) {
+            // Places may be kept for a sale that now begins earlier. For an event that is over, the job would end the
+            // waitlist before the organizer can correct a mistyped year.
             let job = PlacesReturned(event.id, cause: event.id.rawValue)
             cancel(job, at: Home(of: event.id), due: now)
             try schedule(job, at: Home(of: event.id), due: now)
         }
         let codes: ListCursor<Stored<PromoCode>, TransactionError> = all(under: TicketKeys.promoCodes(of: event.id))
-        // An organizer may have ended a code by hand, so no move revives one.
-        let running = try await codes.collect(limit: Self.maxMovedCodes) { $0.record.hasComingDate(at: now) }
-        for var code in running.items.map(\.record) {
-            code.move(by: shift, at: now)
+        let following = try await codes.collect(limit: Self.maxMovedCodes) {
+            $0.record.moved(from: old, to: new, at: now) != nil
+        }
+        for code in following.items.compactMap({ $0.record.moved(from: old, to: new, at: now) }) {
             put(code, at: code.key)
         }
     }
 }
 
-extension TicketTypeDetails {
-    fileprivate mutating func move(by shift: EventShift, at now: Instant) {
-        saleEnds = saleEnds.map { shift.deadline($0, at: now) }
-        saleStarts = saleStarts.map { min(shift.opening($0, at: now), saleEnds ?? .latest) }
-        refundableUntil = refundableUntil.map { shift.deadline($0, at: now) }
+extension TicketType {
+    /// Moves the type's dates with its event. A type without dates stays as it is.
+    mutating func move(from old: EventDetails, to new: EventDetails, at now: Instant) {
+        let current = DateMove.Dates(
+            starts: details.saleStarts,
+            ends: details.saleEnds,
+            refundableUntil: details.refundableUntil
+        )
+        guard current != DateMove.Dates() else { return }
+        let move = lastMove?.resumed(with: current, of: old, at: now) ?? DateMove(of: current, from: old, at: now)
+        let moved = move.dates(for: new)
+        details.saleStarts = moved.starts
+        details.saleEnds = moved.ends
+        details.refundableUntil = moved.refundableUntil
+        lastMove = move
     }
 }
 
 extension PromoCode {
-    fileprivate func hasComingDate(at now: Instant) -> Bool { (ends ?? starts).map { now < $0 } ?? false }
-
-    fileprivate mutating func move(by shift: EventShift, at now: Instant) {
-        ends = ends.map { shift.deadline($0, at: now) }
-        starts = starts.map { min(shift.opening($0, at: now), ends ?? .latest) }
+    /// Returns the code with its dates moved, or nil if it has no date that follows the event.
+    func moved(from old: EventDetails, to new: EventDetails, at now: Instant) -> PromoCode? {
+        let current = DateMove.Dates(starts: starts, ends: ends)
+        let resumed = lastMove?.resumed(with: current, of: old, at: now)
+        // An organizer may have ended a code by hand, so only a correction revives one.
+        let hasComingDate = (ends ?? starts).map { now < $0 } ?? false
+        guard resumed != nil || hasComingDate else { return nil }
+        let move = resumed ?? DateMove(of: current, from: old, at: now)
+        let moved = move.dates(for: new)
+        var code = self
+        code.starts = moved.starts
+        code.ends = moved.ends
+        code.lastMove = move
+        return code
     }
 }

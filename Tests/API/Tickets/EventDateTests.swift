@@ -18,8 +18,8 @@ import Testing
         NamedTimeZone(storedOrUTC: "Europe/London").instant(of: try require(LocalDateTime(london)))
     }
 
-    private static func change(_ world: CharityWorld, _ body: String) async throws {
-        let uri = "/v1/events/\(world.event)"
+    private static func change(_ world: CharityWorld, at path: String = "", _ body: String) async throws {
+        let uri = "/v1/events/\(world.event)" + path
         let version = try require(try await world.get(uri).headers[.eTag])
         let changed = try await world.client.send(.patch, uri, as: world.owner, ifMatch: version, body: body)
         expectEqual(changed.status, 200, "\(changed.text)")
@@ -93,9 +93,60 @@ import Testing
 
             try await Self.change(world, #"{"startsAt": "2031-02-10T19:00:00Z"}"#)
             try await expectEqual(dates(), ["2020-01-01T00", "2031-02-10T18", "2031-02-03T12", "2031-01-04T12"])
-            // The sold ticket keeps the later deadline.
+            // The sold ticket keeps the deadline that it was sold with.
             try await world.advance(to: "2031-02-10T18:30:00Z")
             try await expectEqual(world.post("/v1/reservations/\(sale)/refunds", "{}", as: berta).status, 201)
+        }
+    }
+
+    @Test func correctingAMistypedDateLosesNothing() async throws {
+        try await CharityWorld.run { world in
+            let uri = "/v1/events/\(world.event)"
+            func move(to day: String) async throws {
+                try await Self.change(world, #"{"startsAt": "\#(day)T19:00:00Z"}"#)
+                try await world.runJobs(after: .seconds(60))
+            }
+            try await world.advance(to: "2031-06-01T12:00:00Z")
+            try await move(to: "2031-09-01")
+            let early = """
+                {"name": "Early", "price": 0, "saleEndsAt": "2031-07-01T12:00:00Z", \
+                "refundableUntil": "2031-08-01T12:00:00Z"}
+                """
+            let type = try await world.create(uri + "/ticket-types", early)
+            let late = #"{"name": "Late", "price": 100, "saleStartsAt": "2031-07-01T12:00:00Z"}"#
+            try await world.create(uri + "/ticket-types", late)
+            let code = #"{"code": "JULY", "percentOff": 10, "startsAt": "2031-07-01T12:00:00Z"}"#
+            try await expectEqual(world.post(uri + "/promo-codes", code).status, 201)
+            let berta = try await world.client.user("berta")
+            let sale = try await world.create("/v1/reservations", Self.order(world, of: type), as: berta)
+            let box = try await world.create(uri + "/ticket-types", #"{"name": "Box", "price": 0, "quantity": 1}"#)
+            try await world.create("/v1/reservations", Self.order(world, of: box))
+            try await world.create(uri + "/waitlist", #"{"ticketTypeId": "\#(box)", "quantity": 1}"#, as: berta)
+            try await world.runJobs(after: .seconds(60))
+            func state() async throws -> [String] {
+                var lists: [String] = []
+                for list in ["ticket-types", "promo-codes", "waitlist"] {
+                    lists.append(try await world.get(uri + "/" + list).text)
+                }
+                return lists
+            }
+
+            let planned = try await state()
+            for mistyped in ["2032-09-01", "2031-06-03", "2030-09-01"] {
+                try await move(to: mistyped)
+                try await move(to: "2031-09-01")
+                try await expectEqual(state(), planned, "\(mistyped)")
+            }
+
+            // A correction does not undo an edit.
+            try await Self.change(world, at: "/ticket-types/\(type)", #"{"saleEndsAt": "2031-07-10T12:00:00Z"}"#)
+            try await move(to: "2031-09-02")
+            let edited = try await world.get(uri + "/ticket-types/\(type)").json
+            expectEqual(edited["saleEndsAt"].string?.prefix(10), "2031-07-11")
+
+            try await world.advance(to: "2031-08-03T12:00:00Z")
+            let refused = try await world.post("/v1/reservations/\(sale)/refunds", "{}", as: berta)
+            expectContains(refused.text, "can no longer be returned")
         }
     }
 
