@@ -103,7 +103,7 @@ import Testing
         try await CharityWorld.run { world in
             let uri = "/v1/events/\(world.event)"
             func move(to day: String) async throws {
-                try await Self.change(world, #"{"startsAt": "\#(day)T19:00:00Z"}"#)
+                try await Self.change(world, #"{"startsAt": "\#(day)T19:00:00Z", "endsAt": "\#(day)T22:00:00Z"}"#)
                 try await world.runJobs(after: .seconds(60))
             }
             try await world.advance(to: "2031-06-01T12:00:00Z")
