@@ -4,6 +4,11 @@ internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
+extension FeatureLevel {
+    /// The level from which managers are notified of an advance. An earlier node would show them the buyer's text.
+    fileprivate static let advanceNotices: FeatureLevel = 8
+}
+
 extension Transaction {
     /// Asks the event's managers to decide which tickets end, after the gateway has returned a part of their price.
     ///
@@ -12,7 +17,7 @@ extension Transaction {
     ///   - revision: A new id, which tells this notification from others.
     func reportAdvance(_ advance: Int64, of reservation: Reservation, revision: RefundID, at now: Instant) async throws
     {
-        guard advance > 0, level >= .realMoney, let event = try await event(reservation.event),
+        guard advance > 0, level >= .advanceNotices, let event = try await event(reservation.event),
             event.status != .cancelled
         else { return }
         try notify(

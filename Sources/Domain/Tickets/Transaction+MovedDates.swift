@@ -2,6 +2,11 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
+extension FeatureLevel {
+    /// The level from which dates move with their event. An earlier node would keep the deadline of a corrected move.
+    fileprivate static let movedDates: FeatureLevel = 8
+}
+
 extension Transaction {
     /// The maximum number of promo codes that move with their event. It bounds the size of the commit.
     private static let maxMovedCodes = 1_000
@@ -12,13 +17,14 @@ extension Transaction {
     /// holds, offers and orders keep their time to pay.
     func moveTicketDates(with event: Event, from old: EventDetails, at now: Instant) async throws(TransactionError) {
         let new = event.details
-        guard old.starts != new.starts || old.ends != new.ends, let offer = try await Offers.read(event.id, self)
+        guard level >= .movedDates, old.starts != new.starts || old.ends != new.ends,
+            let offer = try await Offers.read(event.id, self)
         else { return }
         for stored in offer.types {
             var type = stored
             type.move(from: old, to: new, at: now)
             guard type != stored else { continue }
-            if level >= .realMoney { type.keepTerms(of: stored.details, after: .move) }
+            type.keepTerms(of: stored.details, after: .move)
             put(type, at: TicketKeys.type(type.id, of: event.id))
         }
         // Nodes cache the types by the version of this record.

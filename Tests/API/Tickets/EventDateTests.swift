@@ -99,6 +99,19 @@ import Testing
         }
     }
 
+    @Test func noDateMovesBelowLevel8() async throws {
+        try await CharityWorld.run { world in
+            let uri = "/v1/events/\(world.event)"
+            try await Self.change(world, #"{"startsAt": "2031-03-10T19:00:00Z"}"#)
+            let seat = #"{"name": "Seat", "price": 0, "refundableUntil": "2031-03-03T12:00:00Z"}"#
+            let type = try await world.create(uri + "/ticket-types", seat)
+            world.server.backend.level = 7
+            try await Self.change(world, #"{"startsAt": "2032-03-10T19:00:00Z"}"#)
+            let found = try await world.get(uri + "/ticket-types/\(type)").json
+            expectEqual(found["refundableUntil"].string?.prefix(10), "2031-03-03")
+        }
+    }
+
     @Test func correctingAMistypedDateLosesNothing() async throws {
         try await CharityWorld.run { world in
             let uri = "/v1/events/\(world.event)"

@@ -64,6 +64,17 @@ import Testing
         }
     }
 
+    @Test func managersAreNotNotifiedOfAnAdvanceBelowLevel8() async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            scene.server.backend.level = 7
+            scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
+            try await sale.deliverCallbacks()
+            try await expectContains(sale.page().text, "$12.00 has gone back without cancelling a ticket")
+            try await expectNotContains(sale.organizerMails(), "are still valid")
+        }
+    }
+
     @Test func aFreeTicketCanBeGivenBackUnlessItWasPaidOffline() async throws {
         try await GuestScene.run { scene in
             let dora = try await scene.client.user("dora")
