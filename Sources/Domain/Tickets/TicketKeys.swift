@@ -108,8 +108,10 @@ package enum TicketKeys {
         DomainKey(.waitlistQueue, in: Bucket(of: event)).appending(event)
     }
 
-    static func waiting(_ user: UserID, for type: TicketTypeID) -> DomainKey {
-        DomainKey(.waiting, in: Bucket(of: user)).appending(user).appending(type)
+    /// Anybody can type a guest's address, so each visit has a key of its own.
+    static func waiting(_ user: UserID, as guest: GuestMark?, for type: TicketTypeID) -> DomainKey {
+        let key = DomainKey(.waiting, in: Bucket(of: user)).appending(user).appending(type)
+        return guest.map { key.appending($0.visit) } ?? key
     }
 
     /// Returns the prefix of all scans, or of those that need review.

@@ -248,7 +248,7 @@ extension WaitlistEntry: TableRecord {
             "waitlist-entries",
             key: "user │ newest entry first",
             value: .record(WaitlistEntry.self),
-            personalData: .none
+            personalData: .erased("the entries leave the queue, which removes a guest's name")
         ),
         indexes: [queue, byType]
     ) { TicketKeys.waitlist(of: $0.user).appendingNewestFirst($0.id) }
@@ -265,10 +265,13 @@ extension WaitlistEntry: TableRecord {
     static let byType = TableIndex<WaitlistEntry>(
         .waiting,
         "waiting-users",
-        key: "user │ type",
+        key: "user │ type │ visit, for a guest",
         value: .record(QueuedEntry.self),
         isUnique: true,
-        entries: { $0.isWaiting ? [IndexEntry(TicketKeys.waiting($0.user, for: $0.type), QueuedEntry($0))] : [] },
+        entries: { entry in
+            guard entry.isWaiting else { return [] }
+            return [IndexEntry(TicketKeys.waiting(entry.user, as: entry.guest, for: entry.type), QueuedEntry(entry))]
+        },
         record: { try $0.record(QueuedEntry.self).entryKey }
     )
 }

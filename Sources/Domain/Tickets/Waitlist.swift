@@ -2,6 +2,11 @@ public import DomainCore
 internal import DomainEvents
 internal import KVStore
 
+extension FeatureLevel {
+    /// The entries of guests. An older node would make the offer without the guest's visit, and not erase their name.
+    fileprivate static let waitingGuests: FeatureLevel = 8
+}
+
 /// Manages the waitlists of sold-out events.
 ///
 /// While an event has a waitlist, released places are counted as `returned`. ``PlacesReturned`` offers them in order of
@@ -25,6 +30,9 @@ public struct Waitlist: Sendable {
 
     // MARK: Joining and leaving
 
+    /// Whether the cluster's feature level allows guests to join.
+    package var admitsGuests: Bool { services.database.level >= .waitingGuests }
+
     /// Joins the waitlist for a ticket type.
     ///
     /// - Parameter answer: Builds the response.
@@ -43,6 +51,7 @@ public struct Waitlist: Sendable {
     }
 
     /// - Parameter guest: The caller's visit, if they are a guest. The entry and its offer belong to that visit.
+    /// - Throws: Also `upgrade-not-finished` for a guest, unless ``admitsGuests``.
     package func join(
         _ event: EventID,
         for type: TicketTypeID,
@@ -52,8 +61,9 @@ public struct Waitlist: Sendable {
         as guest: GuestMark?,
         answer: (Shown) -> RecordedResponse
     ) async throws -> IdempotentResult {
+        guard guest == nil || admitsGuests else { throw DomainError.upgradeNotFinished }
         let id = WaitlistEntryID(try await services.ids.mint(at: [Home(of: user)])[0])
-        let marker = TicketKeys.waiting(user, for: type)
+        let marker = TicketKeys.waiting(user, as: guest, for: type)
         return try await requests.run(key, .init(.waitlistEntry, id)) { txn in
             guard try await txn.event(event) != nil else { throw DomainError.notFound }
             let salesKey = TicketKeys.sales(of: event)

@@ -16,6 +16,7 @@ public struct WaitlistEntry: Record, Hashable {
     /// Whether the entry ended without an offer, for example because the user left or the sale ended.
     public internal(set) var hasEnded = false
     /// Set if the user is a guest user. Once the entry has left the queue, it keeps only the visit and not the name.
+    /// Belongs to feature level 8.
     package internal(set) var guest: GuestMark?
     public var unknownFields = UnknownFields()
 

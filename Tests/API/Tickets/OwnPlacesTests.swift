@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import KVStore
 import ModelStore
 import PaymentSandbox
 import TestAssertions
@@ -41,6 +42,7 @@ import Testing
             let token = scene.organizer.accessToken
             let event = #"{"name": "Concert", "currency": "USD", "capacity": 8}"#
             let type = #"{"name": "Seat", "price": \#(price), "quantity": 8, "maxPerUser": 6}"#
+            scene.server.backend.level = 8
             self.scene = scene
             self.identity = identity
             path = "/events/" + (try await scene.make("/v1/events", event, token))
@@ -238,21 +240,52 @@ import Testing
             let (vera, stranger) = (try await concert.person("vera"), try await concert.person("vera"))
             let taken = try await concert.take(2)
             _ = try await concert.hold(6, for: stranger)
-            let waiting = try await concert.wait(for: 2, vera)
-            let refused = try await concert.wait(for: 1, stranger)
-            expectContains(refused.text, "This email address is already on the waitlist")
-            try await expectNotContains(stranger.browser.open(concert.path).text, "You are on the waitlist")
+            try await expectContains(concert.wait(for: 3, stranger).text, "You are on the waitlist For three tickets")
+            let form = try await vera.browser.open(concert.waitlist)
+            let waiting = try await vera.send(form, ["places": "2"])
+            expectContains(waiting.text, "You are on the waitlist For two tickets")
+            // One visit still has only one entry.
+            try await expectContains(vera.send(form, ["places": "1"]).text, "You are on the waitlist For two tickets")
+            try await expectNotContains(stranger.browser.open(concert.path).text, "on the waitlist for two tickets")
             try await expectEqual(stranger.browser.send(Self.leaveForm(of: waiting)).status, 404)
 
             let owner = Browser(scene.client.client)
             _ = try await owner.send(owner.open("/guest/sign-in?token=\(scene.signInLink())").form())
-            try await expectContains(owner.open(concert.path).text, "You are on the waitlist for two tickets")
+            let all = try await owner.open(concert.path).text
+            for count in ["two", "three"] { expectContains(all, "You are on the waitlist for \(count) tickets") }
 
             // The stranger's six seats do not count towards the limit of the offer.
             _ = try await scene.send(.delete, taken, scene.organizer.accessToken)
             try await scene.runJobs()
             try await expectContains(vera.browser.open(concert.path).text, "Two tickets held for you")
             try await expectNotContains(stranger.browser.open(concert.path).text, "Two tickets held for you")
+        }
+    }
+
+    @Test func manyEntriesDoNotFloodAnAddressWhenTheEventIsCancelled() async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .guest)
+            try await concert.take(6)
+            for _ in 0..<14 { _ = try await concert.wait(for: 3, concert.person("vera")) }
+            _ = try await scene.send(.post, "/v1\(concert.path)/cancel", scene.organizer.accessToken)
+            let emails = try await scene.mails(to: "vera@example.org")
+            expectEqual(emails.count { $0.contains("Concert") }, 10)
+        }
+    }
+
+    @Test func belowLevel8AGuestMustSignInToWait() async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .guest)
+            try await concert.take(6)
+            let vera = try await concert.person("vera")
+            let guestForm = try await vera.browser.open(concert.waitlist)
+            scene.server.backend.level = 7
+            let page = try await vera.browser.open(concert.waitlist)
+            expectNotContains(page.html, #"name="email""#)
+            try await expectContains(vera.browser.send(page.form()).address, "/sign-in")
+
+            try await expectComparison(vera.send(guestForm, ["places": "3"]).status, >=, 400)
+            try await expectNotContains(vera.browser.open(concert.path).text, "You are on the waitlist")
         }
     }
 
@@ -274,18 +307,22 @@ import Testing
         }
     }
 
-    @Test func erasingAGuestRemovesTheNameFromTheirEntry() async throws {
+    @Test func erasingAGuestRemovesTheNamesFromTheEntriesOfAllVisits() async throws {
         try await GuestScene.run { scene in
             let concert = try await Concert(scene, .guest)
             try await concert.take(6)
-            let browser = Browser(scene.client.client)
-            let typed = ["places": "3", "name": "Vera Verity", "email": GuestScene.address]
-            _ = try await browser.send(browser.open(concert.waitlist).form(), typed)
+            let names = ["Vera Verity", "Vera Second"]
+            for name in names {
+                let browser = Browser(scene.client.client)
+                let typed = ["places": "3", "name": name, "email": GuestScene.address]
+                _ = try await browser.send(browser.open(concert.waitlist).form(), typed)
+            }
             let token = try await scene.token(of: scene.signInLink())
-            try await expectContains(scene.send(.get, "/v1/guests/me/export", token).text, "Vera Verity")
+            let export = try await scene.send(.get, "/v1/guests/me/export", token).text
+            for name in names { expectContains(export, name) }
             try await expectComparison(scene.send(.delete, "/v1/guests/me", token).status, <, 300)
             try await scene.runJobs()
-            try await expectEqual(scene.tables(containing: "Vera Verity"), [])
+            for name in names { try await expectEqual(scene.tables(containing: name), []) }
         }
     }
 }

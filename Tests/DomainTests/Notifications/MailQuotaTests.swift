@@ -80,11 +80,10 @@ import Testing
                 "recurring-gift-ended",
             ]
         ),
-        // It is about the recipient's own reservation, ticket or waitlist entry.
-        (
-            [.recipient],
-            ["added-gift-failed", "cancelled-before-purchase", "waitlist-closed", "ticket-passed-on", "places-offered"]
-        ),
+        // It is about the recipient's own reservation or ticket.
+        ([.recipient], ["added-gift-failed", "ticket-passed-on"]),
+        // It is about the recipient's own hold or waitlist entry, which anybody can make with a guest's address.
+        ([.recipient, .visitor], ["cancelled-before-purchase", "waitlist-closed", "places-offered"]),
         // It answers the organizer's invitation, or the attendee's own reply.
         ([.recipient], ["meeting-answered", "meeting-message", "meeting-full"]),
         // It goes to agents and to the requester, whose address may be unconfirmed.

@@ -64,7 +64,7 @@ struct WaitlistPages: PlatformPageGroup {
             price: MoneyText.price(type.price),
             question: Self.question(for: type),
             options: (left + 1...type.details.maxPerOrder).map { .init(count: $0, isChosen: $0 == chosen) },
-            admitsGuests: !call.isSignedIn && platform.guests.hasMail
+            admitsGuests: !call.isSignedIn && platform.tickets.waitlist.admitsGuests && platform.guests.hasMail
                 && (type.details.price == 0 || platform.acceptsCards)
         )
         return .page("waitlist", view, title: tr("Join the waitlist"), form: own.suggestingGuest(in: call.form))
@@ -120,22 +120,9 @@ struct WaitlistPages: PlatformPageGroup {
             // Places have become available in the meantime.
             return .redirect("/events/\(event)#tickets")
         } catch let error as DomainError where error.matches(WaitlistRoutes.waiting) {
-            let own = try await OwnPlaces(at: event, call, sessions, platform)
-            if !own.entries.contains(where: { $0.type == type.id }) { return Self.joinedElsewhere(event) }
+            // The waitlist's page shows the entry that this account or visit already has.
         }
         return .redirect("/events/\(event)/waitlist?type=\(type.id)")
-    }
-
-    /// An address has one entry for each type, which a guest of another visit can neither see nor change.
-    private static func joinedElsewhere(_ event: EventID) -> PageReply {
-        ResultView(
-            .waiting,
-            tr("This email address is already on the waitlist"),
-            tr(
-                "We will email you as soon as tickets are available. To see the entry or to leave, get a link by email."
-            ),
-            [.init("/guest", tr("Get a new link")), .init("/events/\(event)", tr("Back to the event"), isQuiet: true)]
-        ).page(status: .conflict)
     }
 
     private func entry(_ call: PageCall) async throws -> WaitlistEntry {

@@ -113,7 +113,7 @@ extension Notices {
             ),
         ]
     )
-    .exempt(.recipient)
+    .exempt(.recipient, .visitor)
 
     static let waitlistClosed = Notice(
         169,
@@ -138,7 +138,7 @@ extension Notices {
             ),
         ]
     )
-    .exempt(.recipient).bulk()
+    .exempt(.recipient, .visitor).bulk()
 
     static let ticketPassedOn = Notice(
         170,

@@ -90,7 +90,9 @@ struct TicketNews: Job {
         case .received: .account(giver ?? event.owner)
         case .sent, .saleSent: .account(giver ?? event.owner, for: event.organizationID)
         case .replaced: .account(giver ?? event.owner)
-        case .cancelled, .waitlistClosed, .passedOn: .recipient
+        // Anybody can wait or hold places with a guest's address, in any number of visits.
+        case .cancelled, .waitlistClosed: user.isGuest ? .visitor : .recipient
+        case .passedOn: .recipient
         }
     }
 
