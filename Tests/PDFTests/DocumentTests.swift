@@ -120,7 +120,7 @@ import Testing
             (try? String(contentsOfFile: "/proc/self/task/\(thread)/comm", encoding: .utf8)) == "mail-pdf\n"
         }
         let thread = try require(threads.first.flatMap { id_t($0) })
-        expect(getpriority(Int32(PRIO_PROCESS.rawValue), thread) >= 10)
+        expectComparison(getpriority(Int32(PRIO_PROCESS.rawValue), thread), >=, 10)
     }
 
     @Test func aFullQueueRejectsImmediately() async throws {

@@ -60,6 +60,7 @@ enum TemplateValues {
     }
 }
 
+/// A generic container whose contents templates read, whatever their type.
 private protocol TemplateContainer {
     static var reader: TemplateValues.Reader { get }
 }
