@@ -96,8 +96,10 @@ struct RefundPlan: Sendable {
             let noLongerDue = reservation.record.outstanding - after.outstanding
             after.staffOrder?.cancelledUnpaid += max(0, noLongerDue)
         }
-        // The final refund is exempt from the limit, so that a cancelled event can always refund everyone.
-        guard after.status == .refunded || isExternal || after.refunds.count <= Reservation.refundsLimit else {
+        // Final refunds are exempt from the limit, so that a cancelled event can always refund everyone.
+        let endsLastTickets = after.status == .refunded && reservation.record.status != .refunded
+        let returnsRest = amount > 0 && after.refunded.amount + chargeback.amount >= after.total.amount
+        guard endsLastTickets || returnsRest || isExternal || after.refunds.count <= Reservation.refundsLimit else {
             throw DomainError.notRefundable("The reservation has too many partial refunds.")
         }
         try await txn.save(after, replacing: reservation.record)

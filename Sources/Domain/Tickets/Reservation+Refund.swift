@@ -52,6 +52,6 @@ extension Reservation {
         }
     }
 
-    /// The maximum number of refunds per reservation, not counting a final one for all remaining tickets.
+    /// The maximum number of refunds per reservation, not counting those that end its last tickets or return the rest.
     static let refundsLimit = 200
 }

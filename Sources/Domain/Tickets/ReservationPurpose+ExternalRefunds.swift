@@ -29,3 +29,12 @@ extension ReservationPurpose: RefundablePurpose {
         }
     }
 }
+
+extension ReservationPurpose: ItemizedPurpose {
+    package func itemPrices(of payment: Payment) async throws -> [Int64] {
+        let reservation = try await Self.reservation(of: payment, in: services.database.snapshot()).record
+        let ended = Set(reservation.refunds.flatMap(\.tickets))
+        return zip(reservation.tickets, reservation.items.flatMap(\.pricesOfPlaces))
+            .compactMap { ticket, price in ended.contains(ticket) ? nil : price }
+    }
+}

@@ -73,8 +73,8 @@ extension Reservations {
     /// - Parameter answer: Builds the response. A card refund may still be processing.
     /// - Returns: The outcome. Refusals: `not-refundable`, `not-paid`, `refund-too-large`, `disputed`, or
     ///   `insufficient-funds` if the money was paid out, unless a buyer returns tickets under the terms of their sale.
-    /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `forbidden`; `invalid`; or
-    ///   ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `forbidden`; `invalid`;
+    ///   `upgrade-not-finished` for tickets with an amount below feature level 8; or ``TransactionError``.
     public func refund(
         _ id: ReservationID,
         _ draft: RefundDraft,
@@ -82,6 +82,9 @@ extension Reservations {
         answer: (TicketRefund) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try draft.validate()
+        if draft.tickets != nil, draft.amount != nil, services.database.level < .ticketsWithAmount {
+            throw DomainError.upgradeNotFinished
+        }
         if draft.isForWallet, key.caller.isGuest { throw DomainError.guestHasNoWallet("/to") }
         for _ in 0..<Self.maxRefundAttempts {
             let known = try await find(id, for: key.caller, in: services.database.snapshot())
@@ -196,6 +199,7 @@ extension Reservations {
             at: held.tickets.map { TicketKeys.ticket($0, of: held.event) }
         )
         let balance = try await snapshot.saleBalance(of: held)
+        if held.status == .refunded, balance.left == 0 { return .failure(.fullyRefunded) }
         let now = snapshot.timestamp.instant
         do throws(DomainError) {
             if draft.amount != nil, !isOrganizer { throw .forbidden }
@@ -283,9 +287,13 @@ extension Reservation {
         case .paid: return
         // Its tickets have ended without all of their price.
         case .refunded where draft.amount != nil && refunded.amount < total.amount: return
-        case .refunded: throw .notRefundable("The reservation is already fully refunded.")
+        case .refunded: throw .fullyRefunded
         case .held, .processing, .expired, .released, .cancelled:
             throw DomainError(.conflict, "not-paid", "The reservation has not been paid.")
         }
     }
+}
+
+extension DomainError {
+    fileprivate static let fullyRefunded = notRefundable("The reservation is already fully refunded.")
 }

@@ -2,11 +2,6 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-extension FeatureLevel {
-    /// The level from which dates move with their event. An earlier node would keep the deadline of a corrected move.
-    fileprivate static let movedDates: FeatureLevel = 8
-}
-
 extension Transaction {
     /// The maximum number of promo codes that move with their event. It bounds the size of the commit.
     private static let maxMovedCodes = 1_000

@@ -15,6 +15,7 @@ import Testing
 @Suite struct SaleRefundTests {
     @Test func endingATicketAndReturningMoneyAreSeparateChoices() async throws {
         try await GuestScene.run { scene in
+            scene.server.backend.level = 8
             let sale = try await CardSale(scene)
             scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
             try await sale.deliverCallbacks()
@@ -41,6 +42,7 @@ import Testing
 
     @Test func aLostDisputeOfAPartKeepsTheTicketsAndTheRestCanBeRefunded() async throws {
         try await GuestScene.run { scene in
+            scene.server.backend.level = 8
             let sale = try await CardSale(scene)
             let dispute = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
             try await sale.deliverCallbacks()
@@ -127,6 +129,62 @@ import Testing
             for address in pages {
                 try await expectNotContains(sale.browser.open(address).text.lowercased(), "still owed", "\(address)")
             }
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func managersDecideIfAReturnEqualsTheGiftAndSomeTickets(isDispute: Bool) async throws {
+        try await GuestScene.run { scene in
+            scene.server.backend.level = 8
+            let sale = try await CardSale(scene, gift: 2_400)
+            if isDispute {
+                let dispute = try require(scene.world.dispute(sale.intent, amount: 2_400, at: scene.now))
+                scene.world.lose(dispute: dispute, at: scene.now)
+            } else {
+                scene.world.refundInDashboard(sale.intent, amount: 2_400, at: scene.now)
+            }
+            try await sale.deliverCallbacks()
+            try await expectEqual(sale.statuses(), ["valid", "valid", "valid"])
+            try await expectContains(sale.organizerMails(), "are still valid")
+            try await expectContains(sale.page().text, "$14.40 has gone back without cancelling a ticket")
+        }
+    }
+
+    @Test func ticketsWithAnAmountAreRefusedBelowLevel8() async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            scene.server.backend.level = 7
+            let refused = try await sale.refund(#"{"ticketIds": ["\#(sale.tickets[0])"], "amount": 0}"#)
+            expectEqual(refused.code, "upgrade-not-finished")
+            let page = try await sale.page()
+            expectNotContains(page.text, "Type 0")
+            let sent = try await sale.browser.send(page.form(), ["amount": "0", "ticket" + sale.tickets[0]: "yes"])
+            expectContains(sent.text, "not both")
+            try await expectEqual(sale.statuses(), ["valid", "valid", "valid"])
+
+            _ = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
+            try await sale.deliverCallbacks()
+            try await expectNotContains(sale.page().text, "Refund or cancel")
+        }
+    }
+
+    @Test func aSaleThatWasFullyChargedBackIsNotRefundable() async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            let dispute = try require(scene.world.dispute(sale.intent, at: scene.now))
+            scene.world.lose(dispute: dispute, at: scene.now)
+            try await sale.deliverCallbacks()
+            try await expectEqual(sale.refund(#"{"amount": 1}"#).code, "not-refundable")
+        }
+    }
+
+    @Test func theEditorSaysThatDatesMoveOnlyFromLevel8() async throws {
+        try await GuestScene.run { scene in
+            let (browser, path) = (try await scene.browser(scene.organizer), "/organize/\(scene.event)/edit")
+            scene.server.backend.level = 7
+            try await expectNotContains(browser.open(path).text, "If you move the event")
+            scene.server.backend.level = 8
+            try await expectContains(browser.open(path).text, "If you move the event")
         }
     }
 

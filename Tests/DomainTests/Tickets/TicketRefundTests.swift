@@ -171,6 +171,35 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
+    @Test func theLimitOnPartialRefundsHoldsAfterAllTicketsHaveEnded() async throws {
+        platform.model.level = 8
+        let (_, _, bought, tickets) = try await sale()
+        _ = try await refund(bought, RefundDraft(tickets: tickets, amount: 0), by: organizer, key: "end")
+        let part = RefundDraft(amount: 1)
+        for number in 1..<200 {
+            try await expectEqual(refund(bought, part, by: organizer, key: "\(number)").status, 201)
+        }
+        try await expectEqual(refund(bought, part, by: organizer, key: "more").refusal, "not-refundable")
+        try await expectEqual(refund(bought, RefundDraft(amount: 101), by: organizer, key: "rest").status, 201)
+    }
+
+    @Test func aRefundRepaysItsOwnTicketBeforeOneThatEndedWithoutMoney() async throws {
+        platform.model.level = 8
+        let event = try await platform.event(capacity: 5)
+        let dinner = try await platform.type(of: event, price: 100) { $0.valueReceived = 80 }
+        let concert = try await platform.type(of: event, price: 100) { $0.valueReceived = 10 }
+        try await platform.fund(buyer, 200)
+        let bought = try await platform.buy([(dinner, 1), (concert, 1)], at: event)
+        let id = ReservationID(bought.ids[0])
+        let held = try await platform.tickets.reservations.reservation(id, for: buyer).reservation
+        _ = try await refund(bought, RefundDraft(tickets: [held.tickets[0]], amount: 0), by: organizer, key: "a")
+        _ = try await refund(bought, RefundDraft(tickets: [held.tickets[1]]), by: organizer, key: "b")
+        let ended = try await platform.tickets.reservations.reservation(id, for: buyer).reservation
+        let snapshot = try await platform.services.database.snapshot()
+        let sales = try await snapshot.sales([ended], of: platform.events.event(event).record)
+        expectEqual(sales[0].valuedPlaces.filter { $0.count > 0 }.map(\.type), [held.items[0].type])
+    }
+
     // MARK: Promo codes
 
     private func promo(

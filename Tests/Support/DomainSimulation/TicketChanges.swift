@@ -94,12 +94,13 @@ struct TicketChanges: Sendable {
     private func refund(_ shown: VisibleReservation, _ name: String) async throws {
         guard let ticket = pick(shown.reservation.tickets) else { return }
         let price = TicketWorkload.price
+        let takesBoth = try await client.call("the feature level") { $0.database.level >= .ticketsWithAmount } == true
         let isByBuyer = cluster.draw(4) == 0
         let (draft, counter) =
             switch cluster.draw(4) {
             case _ where isByBuyer: (RefundDraft(tickets: [ticket]), "single tickets returned")
             case 0: (RefundDraft(amount: price, reason: Self.decision), "refunds of money only")
-            case 1:
+            case 1 where takesBoth:
                 (
                     RefundDraft(tickets: [ticket], amount: pick([0, 3, price]), reason: Self.decision),
                     "tickets ended with a stated amount"
@@ -109,7 +110,8 @@ struct TicketChanges: Sendable {
         let id = shown.reservation.id
         let caller = isByBuyer ? shown.reservation.holder : organizer
         let key = RequestKey(caller: caller, route: "POST /refunds/\(id)", key: name, fingerprint: [6])
-        let result = try await client.sendUntilKnown(name) { node in
+        let level: FeatureLevel = takesBoth ? .ticketsWithAmount : .twoPartCharges
+        let result = try await client.sendUntilKnown(name, atLevel: level) { node in
             try await node.tickets.reservations.refund(id, draft, once: key) { _ in
                 RecordedResponse(status: 201, content: [])
             }.conclusion

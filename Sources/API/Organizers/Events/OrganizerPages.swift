@@ -102,6 +102,7 @@ struct OrganizerPages: PageGroup {
         let organizations: [SelectOption]
         var asksForWhom = false
         var canMove = false
+        var movesDates = false
         let currency: String?
         let button: String
         let canEnd: Bool
@@ -166,6 +167,7 @@ struct OrganizerPages: PageGroup {
             headline: event.details.name,
             organizations: [],
             canMove: await platform.siteIdentity().charity != event.organizationID,
+            movesDates: platform.services.database.level >= .movedDates,
             currency: event.currency.code,
             button: "Save",
             canEnd: event.status != .cancelled

@@ -104,6 +104,8 @@ struct SalePages: OrganizerPageGroup {
         let tickets: [TicketRow]
         let canRefund: Bool
         let hasLiveTickets: Bool
+        /// Whether the cluster's feature level allows tickets together with an amount.
+        let takesBoth: Bool
         /// The money that has gone back without ending a ticket.
         let advance: String?
         let isDisputed: Bool
@@ -161,6 +163,7 @@ struct SalePages: OrganizerPageGroup {
         let refunds = try await snapshot.refunds(of: [reservation]).map { Refunds.Seen($0) }
         let isDisputed = balance.chargeback.isOpen
         let hasLiveTickets = tickets.contains(where: \.canBeChosen)
+        let takesBoth = platform.services.database.level >= .ticketsWithAmount
         let isRefundable = reservation.isPricedSale && balance.left > 0 && !isDisputed
         let isHeld = shown.status == .held || shown.status == .processing
         let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
@@ -181,8 +184,9 @@ struct SalePages: OrganizerPageGroup {
             refunds: try await RefundRow.rows(refunds, clock, in: snapshot),
             chargedBack: text(sale.returns.chargedBack),
             tickets: tickets,
-            canRefund: hasLiveTickets || isRefundable,
+            canRefund: hasLiveTickets && (takesBoth || !isDisputed) || isRefundable,
             hasLiveTickets: hasLiveTickets,
+            takesBoth: takesBoth,
             advance: hasLiveTickets && !isDisputed ? text(balance.advance) : nil,
             isDisputed: isDisputed,
             refundsToWallet: isRefundable && balance.chargeback.total > 0,
@@ -226,6 +230,9 @@ struct SalePages: OrganizerPageGroup {
                 form.amount("amount", "Amount to refund", in: event.currency, allowingZero: true),
                 form.optional("reason", "Reason", .text(1...500, lines: true))
             )
+        }
+        if platform.services.database.level < .ticketsWithAmount, chosen.isEmpty == (amount == nil) {
+            throw FormRejection(form: call.form.withNotice("Please choose tickets, or type an amount, not both"))
         }
         guard !chosen.isEmpty || (amount ?? 0) > 0 else {
             throw FormRejection(form: call.form.withNotice("Please choose tickets, type an amount, or both"))

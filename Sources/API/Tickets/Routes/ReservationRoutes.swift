@@ -126,7 +126,10 @@ package struct ReservationRoutes: PlatformRouteGroup {
             key: .required,
             body: ReservationSchemas.refundDraft,
             reply: .recorded(ReservationSchemas.refund, statuses: [201, 202]),
-            problems: [.notPaid, Self.notRefundable, .refundTooLarge, RefundRoutes.disputed, .insufficientFunds]
+            problems: [
+                .notPaid, Self.notRefundable, .refundTooLarge, RefundRoutes.disputed, .insufficientFunds,
+                .upgradeNotFinished,
+            ]
         ) { call in
             try await reservations.refund(
                 call.id("reservation"),

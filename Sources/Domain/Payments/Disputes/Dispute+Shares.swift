@@ -16,6 +16,7 @@ extension Dispute {
     /// - Parameters:
     ///   - disputed: The sum of all the payment's chargebacks, with the new total.
     ///   - recipients: Each event's share of the payment if this dispute is disregarded.
+    ///   - itemPrices: The prices of the items that were paid together with a gift.
     ///   - seller: A seller's share of the payment if this dispute is disregarded, or 0.
     ///   - hasOthers: Whether the payment has further disputes.
     func shares(
@@ -23,6 +24,7 @@ extension Dispute {
         of payment: Payment,
         _ disputed: Int64,
         _ recipients: [RefundOrder.Share],
+        itemPrices: [Int64],
         seller: Int64,
         hasOthers: Bool
     ) -> [Share] {
@@ -35,17 +37,17 @@ extension Dispute {
             shares.add(-overlap, to: share)
             displaced += overlap
         }
-        take(displaced, of: payment, recipients, seller: seller, &shares)
+        take(displaced, of: payment, recipients, itemPrices: itemPrices, seller: seller, &shares)
         // This chargeback seemed to exceed the payment only because the return of another was not booked yet.
         if hasOthers, total == amount, let loss = shares.all.first(where: { $0.event == nil && $0.isLoss }) {
             let surplus = max(0, loss.amount - max(0, disputed - payment.money.amount))
             shares.add(-surplus, to: .platform)
-            take(surplus, of: payment, recipients, seller: seller, &shares)
+            take(surplus, of: payment, recipients, itemPrices: itemPrices, seller: seller, &shares)
         }
         if total > amount {
             let excess = min(total - amount, max(0, disputed - payment.money.amount))
             shares.add(excess, to: .platform)
-            take(total - amount - excess, of: payment, recipients, seller: seller, &shares)
+            take(total - amount - excess, of: payment, recipients, itemPrices: itemPrices, seller: seller, &shares)
         } else {
             give(amount - total, &shares)
         }
@@ -56,6 +58,7 @@ extension Dispute {
         _ taken: Int64,
         of payment: Payment,
         _ recipients: [RefundOrder.Share],
+        itemPrices: [Int64],
         seller: Int64,
         _ shares: inout ShareList
     ) {
@@ -64,7 +67,7 @@ extension Dispute {
             return RefundOrder.Share(recipient.event, recipient.purse, amount: recipient.amount - borne)
         }
         var left = taken
-        for part in held.apportioning(upTo: left - min(left, payment.withheld)) {
+        for part in held.apportioning(upTo: left - min(left, payment.withheld), itemPrices: itemPrices) {
             shares.add(part.amount, to: Share(event: part.event, part.purse, 0, isLoss: false))
             left -= part.amount
         }

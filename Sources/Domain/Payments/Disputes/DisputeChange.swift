@@ -60,6 +60,7 @@ struct DisputeChange: Sendable {
             share.amount -= others.filter { $0.isOf(recipient.event, recipient.purse) }.reduce(0) { $0 + $1.amount }
             return share
         }
+        let itemPrices = try await purpose.pricesBesideGift(of: payment.record)
         let hasOthers = !otherDisputes.isEmpty
         let unrefunded = seller == nil ? 0 : payment.record.money.amount - payment.record.refunded
         let sellerShare = others.filter(\.isSeller).reduce(unrefunded) { $0 - $1.amount }
@@ -69,6 +70,7 @@ struct DisputeChange: Sendable {
                 of: payment.record,
                 disputed,
                 recipients,
+                itemPrices: itemPrices,
                 seller: sellerShare,
                 hasOthers: hasOthers
             )

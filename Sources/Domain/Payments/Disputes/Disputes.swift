@@ -4,7 +4,7 @@ internal import KVStore
 /// Books chargebacks and their reversals, by the amounts that the gateway has moved.
 ///
 /// The original recipients fund a chargeback, and go into debt if they no longer have the money. See
-/// ``Dispute/shares(totalling:of:_:_:hasOthers:)``.
+/// ``Dispute/shares(totalling:of:_:_:itemPrices:seller:hasOthers:)``.
 public struct Disputes: Sendable {
     let services: Services
     @Boxed var payments: Payments

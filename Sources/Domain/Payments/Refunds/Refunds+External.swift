@@ -132,7 +132,8 @@ extension Refunds {
         if let seller = purpose as? any SellerPurpose {
             return [try await planSellerRefund(upTo: limit, of: payment, seller)]
         }
-        let shares = try await purpose.recipients(of: payment).apportioning(upTo: limit)
+        let prices = try await purpose.pricesBesideGift(of: payment)
+        let shares = try await purpose.recipients(of: payment).apportioning(upTo: limit, itemPrices: prices)
         let withdrawal = try await Withdrawal(shares, payment.money.currency, services, mayOverdraw: true)
         var parts: [Part?] = []
         for fund in Fund.allCases {
@@ -231,14 +232,17 @@ extension [RefundOrder.Share] {
     /// Splits an amount over these shares in proportion to their amounts, and omits those that get nothing. The parts add
     /// up to `limit`, or to the shares' sum if that is less.
     ///
-    /// A charge for tickets and a gift is not split if the amount equals exactly one of its two shares.
-    func apportioning(upTo limit: Int64) -> [RefundOrder.Share] {
+    /// A charge for tickets and a gift is not split if the amount equals exactly one of its two shares. An amount
+    /// that equals the gift and also the price of some tickets could be meant for either, so it is split.
+    func apportioning(upTo limit: Int64, itemPrices: [Int64]) -> [RefundOrder.Share] {
         let shares = filter { $0.amount > 0 }
         let amount = Swift.min(limit, shares.reduce(0) { $0 + $1.amount })
         guard amount > 0 else { return [] }
         let matches = shares.filter { $0.amount == amount }
         let hasBothFunds = Set(shares.map(\.purse)).count > 1
-        if hasBothFunds, matches.count == 1 { return matches }
+        if hasBothFunds, matches.count == 1, matches[0].purse == .sales || !itemPrices.mayAddUp(to: amount) {
+            return matches
+        }
         return zip(shares, LargestRemainder.divide(amount, by: shares.map(\.amount))).compactMap { share, part in
             part > 0 ? RefundOrder.Share(share.event, share.purse, amount: part, from: share.origin) : nil
         }

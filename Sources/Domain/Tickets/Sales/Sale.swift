@@ -55,7 +55,10 @@ package struct Sale: Sendable {
     /// A ticket that has ended still counts until its price has gone back, so that this money does not become a gift.
     package var valuedPlaces: [(type: TicketTypeID, count: Int64, value: Int64)] {
         var unspent = returns.total
-        let repaid = reservation.refunds.filter { refund in
+        // A refund that covers its own tickets has repaid those. Only the remaining money can have repaid others.
+        let isCovered = { (refund: Reservation.Refund) in refund.amount >= reservation.onlinePrice(of: refund.tickets) }
+        let refunds = reservation.refunds.filter(isCovered) + reservation.refunds.filter { !isCovered($0) }
+        let repaid = refunds.filter { refund in
             let price = reservation.onlinePrice(of: refund.tickets)
             guard price <= unspent else { return false }
             unspent -= price

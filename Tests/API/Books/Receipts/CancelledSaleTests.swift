@@ -1,5 +1,7 @@
 import Domain
 import DomainHarness
+import KVStore
+import ModelStore
 import PaymentSandbox
 import TestAssertions
 import Testing
@@ -75,6 +77,7 @@ import Testing
 
     @Test func endingTicketsWithoutARefundDoesNotRaiseTheDeduction() async throws {
         try await PaymentScene.run(in: "US") { scene in
+            scene.world.server.backend.level = 8
             try await scene.buy(Self.table, PaymentScene.card, as: scene.user)
             try await expectEqual(scene.deductions(), ["valid 180000"])
             let id = try require(try await scene.world.get(scene.event + "/sales").json["items"][0]["id"].string)

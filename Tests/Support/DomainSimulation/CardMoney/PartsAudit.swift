@@ -39,7 +39,8 @@ struct PartsAudit {
             let credited = parts.reduce(0) { $0 + $1.gross }
             try require(credited == charge.intent.amount, "payment \(payment.id) has credited \(credited)")
             try checkFees(parts, of: payment, charge)
-            if let cause = try checkReturns(parts, of: payment, charge) { seen.append("\(kind) with one \(cause)") }
+            let cause = try await checkReturns(parts, of: payment, charge)
+            if let cause { seen.append("\(kind) with one \(cause)") }
             try await checkGift(parts, of: payment)
             guard payment.recipientsBearFees else { continue }
             seen.append("\(kind) with deducted fees")
@@ -158,7 +159,11 @@ struct PartsAudit {
     /// unless it equals exactly one of the parts for tickets and a gift.
     ///
     /// - Returns: The kind of that only return, if there is one.
-    private func checkReturns(_ parts: [Part], of payment: Payment, _ charge: CardMoneyAudit.Charge) throws -> String? {
+    private func checkReturns(
+        _ parts: [Part],
+        of payment: Payment,
+        _ charge: CardMoneyAudit.Charge
+    ) async throws -> String? {
         let facts = "the parts \(parts.map(\.gross)) of payment \(payment.id) have returned \(parts.map(\.returned))"
         try require(parts.allSatisfy { (0...$0.gross).contains($0.returned) }, facts)
         let refunds = sandbox.with { $0.refunds(of: charge.intent.id, at: 0) }
@@ -167,7 +172,24 @@ struct PartsAudit {
         else { return nil }
         let withdrawn = charge.disputes.first?.amount ?? charge.returned
         let matches = parts.filter { $0.gross == withdrawn }
-        if payment.giftPart != nil, matches.count == 1 {
+        var isExact = payment.giftPart != nil && matches.count == 1
+        if isExact, matches[0].credit.record.kind == .donation {
+            let id = ReservationID(payment.purpose.id)
+            let sale = try await node.tickets.reservations.reservation(id, for: payment.payer).reservation
+            let ended = Set(sale.refunds.flatMap(\.tickets))
+            func isPrice(of prices: some Sequence<Int64>) -> Bool {
+                prices.reduce(Set<Int64>([0])) { sums, price in sums.union(sums.map { $0 + price }) }.contains(
+                    withdrawn
+                )
+            }
+            if isPrice(of: sale.pricesOfTickets.filter { !ended.contains($0.key) }.values) {
+                isExact = false
+            } else if isPrice(of: sale.pricesOfTickets.values) {
+                // The tickets with this price may have ended before or after the return.
+                isExact = matches[0].returned == charge.returned
+            }
+        }
+        if isExact {
             try require(matches[0].returned == charge.returned, "not booked to the part that it equals: \(facts)")
         } else {
             let isDivided = isProportional(parts, \.returned, total: charge.returned, divisions: 2)
