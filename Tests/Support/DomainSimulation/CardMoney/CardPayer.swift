@@ -75,10 +75,10 @@ struct CardPayer: Sendable {
     }
 
     private func returnTickets(_ name: String) async throws {
+        // Free tickets can be returned too, but other scenarios have given those out and rely on them.
         let paid = try await client.attempt("the reservations of \(user)") { node in
-            try await node.tickets.reservations.list(of: user, PageRequest()).items.filter { $0.status == .paid }.map(
-                \.reservation.id
-            )
+            let all = try await node.tickets.reservations.list(of: user, PageRequest()).items
+            return all.filter { $0.status == .paid && $0.reservation.total.amount > 0 }.map(\.reservation.id)
         }
         guard let id = client.pick(paid ?? []) else { return }
         let draft = RefundDraft(isForWallet: cluster.draw(2) == 0)
