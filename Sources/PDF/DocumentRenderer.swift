@@ -14,7 +14,8 @@ public final class DocumentRenderer: Sendable {
     /// Rendering is the largest part of an email's cost. A backlog of emails therefore gives way to a crowd of requests
     /// at once, whereas the `BackgroundPacer` reacts only after some of them have been slow.
     package static let mail = {
-        let renderer = DocumentRenderer()
+        // The jobs limit their own concurrency, and a refusal would cost an email one of its attempts.
+        let renderer = DocumentRenderer(waitingLimit: .max)
         renderer.thread.submit { _ in
             NamedThread.name("mail-pdf")
             NamedThread.lowerPriority()
