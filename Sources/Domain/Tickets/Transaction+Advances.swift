@@ -45,9 +45,9 @@ extension Notice {
             variant: Self.toOrganizer,
             [
                 .english: .init(
-                    "{amount} of a sale for {event} went back: do tickets end?",
+                    "A buyer got {amount} back for {event}: do tickets end?",
                     "A buyer has got {amount} back, through their bank or the payment provider's dashboard. Their "
-                        + "tickets for {event} are still valid. Open the sale to cancel those that should end. This "
+                        + "tickets for {event} are still valid. Open the order to cancel those that should end. This "
                         + "money is not refunded again."
                 ),
                 .german: .init(

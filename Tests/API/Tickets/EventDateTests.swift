@@ -64,19 +64,28 @@ import Testing
         try expectEqual(extended.deadline(at("03-10T22:00"), at: now), at("03-11T22:00"))
     }
 
+    /// Buys a ticket for 100. A free one would have no deadline for returns.
+    private static func buy(_ world: CharityWorld, _ type: String, as buyer: TestUser) async throws -> String {
+        let topUp = #"{"amount": 100, "currency": "USD", "source": "tok_ok"}"#
+        try await world.create("/v1/wallet/top-ups", topUp, as: buyer)
+        let sale = try await world.create("/v1/reservations", order(world, of: type), as: buyer)
+        try await world.create("/v1/reservations/\(sale)/payment", #"{"source": {"type": "wallet"}}"#, as: buyer)
+        return sale
+    }
+
     @Test func salesReturnsAndPromoCodesMoveWithTheEvent() async throws {
         try await CharityWorld.run { world in
             let uri = "/v1/events/\(world.event)"
             try await Self.change(world, #"{"startsAt": "2031-03-10T19:00:00Z", "timeZone": "Europe/London"}"#)
             let seat = """
-                {"name": "Seat", "price": 0, "saleStartsAt": "2020-01-01T00:00:00Z", \
+                {"name": "Seat", "price": 100, "saleStartsAt": "2020-01-01T00:00:00Z", \
                 "saleEndsAt": "2031-03-10T18:00:00Z", "refundableUntil": "2031-03-03T12:00:00Z"}
                 """
             let type = try await world.create(uri + "/ticket-types", seat)
             let code = #"{"code": "EARLY", "percentOff": 10, "endsAt": "2031-02-01T12:00:00Z"}"#
             try await expectEqual(world.post(uri + "/promo-codes", code).status, 201)
             let berta = try await world.client.user("berta")
-            let sale = try await world.create("/v1/reservations", Self.order(world, of: type), as: berta)
+            let sale = try await Self.buy(world, type, as: berta)
             func dates() async throws -> [String?] {
                 let found = try await world.get(uri + "/ticket-types/\(type)").json
                 let code = try await world.get(uri + "/promo-codes").json["items"].array?.first
@@ -122,7 +131,7 @@ import Testing
             try await world.advance(to: "2031-06-01T12:00:00Z")
             try await move(to: "2031-09-01")
             let early = """
-                {"name": "Early", "price": 0, "saleEndsAt": "2031-07-01T12:00:00Z", \
+                {"name": "Early", "price": 100, "saleEndsAt": "2031-07-01T12:00:00Z", \
                 "refundableUntil": "2031-08-01T12:00:00Z"}
                 """
             let type = try await world.create(uri + "/ticket-types", early)
@@ -131,7 +140,7 @@ import Testing
             let code = #"{"code": "JULY", "percentOff": 10, "startsAt": "2031-07-01T12:00:00Z"}"#
             try await expectEqual(world.post(uri + "/promo-codes", code).status, 201)
             let berta = try await world.client.user("berta")
-            let sale = try await world.create("/v1/reservations", Self.order(world, of: type), as: berta)
+            let sale = try await Self.buy(world, type, as: berta)
             let box = try await world.create(uri + "/ticket-types", #"{"name": "Box", "price": 0, "quantity": 1}"#)
             try await world.create("/v1/reservations", Self.order(world, of: box))
             try await world.create(uri + "/waitlist", #"{"ticketTypeId": "\#(box)", "quantity": 1}"#, as: berta)

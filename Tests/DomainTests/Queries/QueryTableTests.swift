@@ -173,7 +173,7 @@ import Testing
         let sale = try await world.buy([(seat, 3)], at: event)
         let child = try await world.buy([(free, 1)], at: event, by: 3, card: nil)
         try await world.refund(sale, RefundDraft(amount: 30))
-        try await world.refund(sale, RefundDraft(tickets: [sale.reservation.tickets[0]]))
+        try await world.refund(sale, RefundDraft(tickets: [sale.reservation.tickets[0]], amount: 100))
         let code = try require(child.tickets?.first?.code)
         _ = try await world.node.tickets.doors.scan(Scan(code: code, gate: "North", nonce: "n"), by: world.owner)
         try await expectEqual(

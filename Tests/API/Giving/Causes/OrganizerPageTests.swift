@@ -131,10 +131,10 @@ import Testing
             expectContains(sales.text, "$24.00 Paid")
             let link = try require(sales.html.firstMatch(of: #/href="([^"]*/sales/[0-9]+)"/#)?.1)
             let page = try await browser.open(String(link))
-            expect(try await browser.send(page.form()).text.contains("Please choose tickets, or type an amount"))
+            expect(try await browser.send(page.form()).text.contains("Please choose tickets, type an amount, or both"))
             let box = try require(page.html.firstMatch(of: #/name="(ticket[0-9]+)"/#)?.1)
             let done = try await browser.send(page.form(), [String(box): "yes"])
-            expectContains(done.text, "Refunded $12.00")
+            expectContains(done.text, "$12.00 Refunded to the wallet")
             try await expectEqual(scene.places().sold, 1)
         }
     }
