@@ -43,8 +43,8 @@ LIMITS = {
 WALLET_ROUNDS = 50
 EMAILED_ROUNDS = 3
 EMAILS_PER_BURST = 10
-# Each round opens the cause's page once. After more than ten visits, the node may begin to share one rendering of it,
-# depending on their rate (`PageDemand`).
+# Each round opens the cause's and the event's page once. After more than ten visits, the node may begin to share one
+# rendering of such a page, depending on their rate (`PageDemand`).
 READ_ROUNDS = 10
 # Spreads the rounds over time, so that no single background task overlaps all of them.
 PAUSE_SECONDS = 0.05
@@ -98,7 +98,7 @@ def measure(charity):
         samples["donor's history"] += sample(charity, charity.read_history, 30)
         samples["start page"] += sample(charity, lambda: charity.open_page("/"), 3)
         samples["cause's page"] += sample(charity, lambda: charity.open_page(f"/causes/{charity.cause}"), 1)
-        samples["event's page"] += sample(charity, lambda: charity.open_page(f"/events/{charity.dinner}"), 3)
+        samples["event's page"] += sample(charity, lambda: charity.open_page(f"/events/{charity.dinner}"), 1)
         samples["organizer's summary"] += sample(charity, lambda: charity.open_staff_page(summary), 3)
         samples["list of donors"] += sample(charity, lambda: charity.open_staff_page(donors), 3)
     return {name: min(counts) for name, counts in samples.items()}
