@@ -295,7 +295,10 @@ function show(found) {
   shownAt = Date.now();
   door.hidden = true;
   button.focus();
-  navigator.vibrate?.(found.result === "valid" ? 80 : [120, 80, 120]);
+  // A browser refuses to vibrate after a reload, until the page has been tapped.
+  if (navigator.userActivation?.hasBeenActive !== false) {
+    navigator.vibrate?.(found.result === "valid" ? 80 : [120, 80, 120]);
+  }
 }
 
 function next() {
