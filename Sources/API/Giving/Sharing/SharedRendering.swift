@@ -7,7 +7,7 @@ internal import Synchronization
 /// A page or its content, cut at the two values that each visitor needs for themselves: the form's attempt id, and its
 /// secret, which is a guest's nonce or a session's CSRF token.
 struct SharedRendering: Sendable {
-    /// What the text is.
+    /// The part of a page that the rendering covers.
     enum Extent: Sendable {
         /// A whole page, with the headers of its response.
         case page(HTTPFields)

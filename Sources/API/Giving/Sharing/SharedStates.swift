@@ -3,7 +3,7 @@ package import APIPlatform
 package import KVStore
 internal import Synchronization
 
-/// All that a public page of an event shows to everybody, from one snapshot and in no language.
+/// The data of an event's public page that is the same for all visitors and languages, read from one snapshot.
 package protocol SharedState: AnyObject, Sendable {
     var event: Event { get }
     /// The timestamp of the snapshot.

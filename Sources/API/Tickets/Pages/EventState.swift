@@ -3,7 +3,7 @@ internal import APIGiving
 internal import APIPlatform
 internal import KVStore
 
-/// All that an event's page shows to everybody, from one snapshot and in no language.
+/// The data of an event's page that is the same for all visitors and languages, read from one snapshot.
 final class EventState: SharedState {
     let event: Event
     let places: Availability

@@ -12,7 +12,7 @@ struct OwnPlaces: Sendable {
     private(set) var changeable: Reservation?
     /// A count of free places that is older than this may lack the visitor's own hold or release.
     private(set) var changedAt = Timestamp.zero
-    /// What a guest has last typed into a form in this browser.
+    /// The name and address of the guest's latest visit in this browser, for prefilling forms.
     private var typed: (name: String, email: String)?
 
     var isEmpty: Bool { holds.isEmpty && entries.isEmpty }

@@ -51,7 +51,7 @@ struct WaitlistPages: PlatformPageGroup {
         try await PageScope.host([event], platform)
         let own = try await OwnPlaces(at: id, call, sessions, platform)
         if let entry = own.entries.first(where: { $0.type == type.id }) { return Self.page(of: entry, type) }
-        // Whoever wants no more than are left can reserve them.
+        // The form offers only quantities above the available count, because smaller ones can be reserved directly.
         let offered = try await platform.tickets.types.availability(of: id).types.first { $0.type.id == type.id }
         guard let left = offered?.places.available, left < type.details.maxPerOrder else {
             return .redirect("/events/\(id)#tickets")
