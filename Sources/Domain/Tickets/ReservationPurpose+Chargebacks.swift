@@ -9,15 +9,18 @@ package import KVStore
 ///     some of the price is left                    valid; after a loss, the organizers decide which tickets end
 ///     nothing is left, and a dispute is open       suspended
 ///     nothing is left, and the bank has decided    cancelled
+///
+/// Below feature level 8, a dispute of any amount suspends all tickets, and its loss cancels them. If the bank decides
+/// after the upgrade, the table applies.
 extension ReservationPurpose: OwingPurpose {
     package func chargebackReduced(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
-        try await followChargebacks(of: payment, isLoss: false)
+        try await followChargebacks(of: payment, after: nil)
     }
 
     /// Returns writes that must follow those of the dispute in the same transaction.
     ///
-    /// - Parameter isLoss: Whether that transaction marks a dispute as lost.
-    func followChargebacks(of payment: Payment, isLoss: Bool) async throws -> JobChanges {
+    /// - Parameter update: What that transaction does to a dispute, or nil if it only changes amounts.
+    func followChargebacks(of payment: Payment, after update: DisputeUpdate?) async throws -> JobChanges {
         let known = try await Self.reservation(of: payment, in: services.database.snapshot()).record
         guard known.payment == payment.id, known.isSold else { return { _ in } }
         let id = RefundID(try await services.ids.mint(at: [Home(of: known.event)])[0])
@@ -28,17 +31,21 @@ extension ReservationPurpose: OwingPurpose {
             let balance = try await txn.saleBalance(of: reservation)
             let isOpen = balance.chargeback.isOpen
             let tickets = try await txn.remainingTickets(of: reservation)
-            if balance.isChargedBack, !isOpen, !tickets.isEmpty {
+            let wereSuspended = tickets.contains { $0.record.status == .suspended }
+            let followsAmount = txn.level >= .partialDisputes
+            let ends = followsAmount ? balance.isChargedBack && !isOpen : update == .lost && wereSuspended
+            if ends, !tickets.isEmpty {
                 _ = try await RefundPlan(takenBackFrom: stored, ending: tickets).write(as: id, at: now, in: txn)
             } else {
-                for ticket in tickets { try await ticket.record.setSuspended(balance.isChargedBack, in: txn) }
+                let suspends = followsAmount ? balance.isChargedBack : update == .begun || wereSuspended && isOpen
+                for ticket in tickets { try await ticket.record.setSuspended(suspends, in: txn) }
                 try reservation.scheduleReceipt(at: now, in: txn)
-                let isDecided = isLoss || !isOpen && tickets.contains { $0.record.status == .suspended }
+                let isDecided = update == .lost || !isOpen && wereSuspended
                 if isDecided, balance.chargeback.amount > 0, !balance.isChargedBack {
                     try await txn.reportAdvance(balance.advance, of: reservation, revision: id, at: now)
                 }
             }
-            if !isOpen { try await reservation.resumeCancellation(at: now, in: txn) }
+            if update != .begun { try await reservation.resumeCancellation(at: now, in: txn) }
         }
     }
 }

@@ -109,7 +109,7 @@ public struct ReservationPurpose: PaymentPurpose {
         _ payment: Payment,
         _ news: DisputeUpdate
     ) async throws -> @Sendable (Transaction) async throws -> Void {
-        try await followChargebacks(of: payment, isLoss: news == .lost)
+        try await followChargebacks(of: payment, after: news)
     }
 }
 

@@ -72,8 +72,10 @@ extension TicketContext {
             at: reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
         )
         let balance = try await run.snapshot.saleBalance(of: reservation)
+        let hasSuspendedTickets = tickets.contains { $0.record.status == .suspended }
+        let awaitsBank = services.database.level >= .partialDisputes ? balance.chargeback.isOpen : hasSuspendedTickets
         // This job is scheduled again when the dispute ends.
-        if balance.chargeback.isOpen { return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) } }
+        if awaitsBank { return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) } }
         let left = balance.left
         // Tickets may have ended without all of their price.
         guard reservation.status == .paid || left > 0 && services.database.level >= .realMoney else { return { _ in } }

@@ -127,6 +127,21 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
+    /// A node of the last release resumes a cancellation after a loss only if it finds suspended tickets.
+    @Test(arguments: [(7, "cancelled: disputed"), (8, "valid")] as [(FeatureLevel, String)])
+    func aPartialDisputeSuspendsTheTicketsBelowLevel8(levelOfLoss: FeatureLevel, verdict: String) async throws {
+        platform.model.level = 7
+        let sale = try await sale()
+        let dispute = try await platform.chargeBack(50)
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").brief, "cancelled: disputed")
+        platform.model.level = levelOfLoss
+        platform.world.lose(dispute: dispute)
+        try await platform.hear(dispute)
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").brief, verdict)
+        try await expectEqual(platform.status(of: sale.bought), levelOfLoss == 7 ? .refunded : .paid)
+        try await expectEqual(platform.breaches(), [])
+    }
+
     // MARK: Cancelling
 
     @Test(arguments: [Payout.Step.approve, .pay])
@@ -158,12 +173,14 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    @Test(arguments: [true, false])
-    func cancellingRefundsTheRestAfterALostDispute(isLostFirst: Bool) async throws {
+    @Test(arguments: [true, false], [[7, 7], [7, 8], [8, 8]] as [[FeatureLevel]])
+    func cancellingRefundsTheRestAfterALostDispute(isLostFirst: Bool, levels: [FeatureLevel]) async throws {
+        platform.model.level = levels[0]
         let sale = try await sale()
         let dispute = try await platform.chargeBack(50)
         if !isLostFirst { try await platform.bring(sale.event, to: .cancelled) }
         try await platform.runJobs()
+        platform.model.level = levels[1]
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
         if isLostFirst { try await platform.bring(sale.event, to: .cancelled) }
@@ -172,7 +189,10 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    @Test func cancellingRefundsAReturnThatIsReportedAfterALaterDispute() async throws {
+    /// Below level 8, the cancellation waits only while tickets are suspended, as it does in the last release.
+    @Test(arguments: [7, 8] as [FeatureLevel])
+    func cancellingRefundsAReturnThatIsReportedAfterALaterDispute(level: FeatureLevel) async throws {
+        platform.model.level = level
         let sale = try await sale()
         let first = try await platform.chargeBack(70)
         try await platform.bring(sale.event, to: .cancelled)
@@ -180,7 +200,7 @@ import Testing
         let second = try await platform.chargeBack(100)
         platform.world.lose(dispute: second)
         try await platform.hear(second)
-        try await expectEqual(platform.wallet(), 0)
+        try await expectEqual(platform.wallet(), level == 7 ? 30 : 0)
         try await platform.hear(first)
         try await expectEqual([platform.wallet(), platform.funds(of: sale.event)], [100, 0])
         try await expectEqual(platform.breaches(), [])

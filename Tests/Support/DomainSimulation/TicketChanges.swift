@@ -18,6 +18,7 @@ struct TicketChanges: Sendable {
     let client: TicketClient
     let dinner: TicketSale
     let cards: TicketCards
+    let upgrade: LateUpgrade
 
     private var cluster: SimulatedCluster<PaymentNode> { client.cluster }
     private var organizer: UserID { TicketWorkload.organizer }
@@ -32,6 +33,10 @@ struct TicketChanges: Sendable {
                 continue
             }
             cards.require(.twoPartCharges)
+            if upgrade.isPending, !cards.sandbox.openDisputes.isEmpty, cluster.draw(12) == 0 {
+                upgrade.finalize()
+                cluster.count("upgrades during a dispute")
+            }
             if let id = pick(client.journal.purchases.suffix(3)), cluster.draw(7) != 0 {
                 try await change(id, "change-\(number)")
             } else {
@@ -47,11 +52,21 @@ struct TicketChanges: Sendable {
             try await node.tickets.reservations.reservation(id, for: organizer)
         }
         guard let shown = read else { return }
+        if upgrade.isPending { expectReleasedRule(for: shown) }
         switch cluster.draw(16) {
         case 0: try await move(shown.reservation.event)
         case 1..<7: try await refund(shown, name)
         case 7..<11: if let dispute = pick(cards.sandbox.openDisputes) { decide(dispute) }
         default: if let payment = shown.payment { actAtGateway(on: payment) }
+        }
+    }
+
+    /// A node of the last release relies on a disputed sale having no valid ticket.
+    private func expectReleasedRule(for shown: VisibleReservation) {
+        guard let payment = shown.payment, payment.disputed > 0 else { return }
+        cluster.count("disputed sales below level 8")
+        if (shown.tickets ?? []).contains(where: { [.valid, .used].contains($0.ticket.status) }) {
+            cluster.fail("reservation \(shown.reservation.id) is disputed below level 8, and has a valid ticket")
         }
     }
 
@@ -81,6 +96,7 @@ struct TicketChanges: Sendable {
     }
 
     private func decide(_ dispute: SandboxDispute) {
+        if upgrade.isPending { client.journal.decidedBeforeUpgrade(dispute.intent.id) }
         switch cluster.draw(4) {
         case 0: cards.sandbox.win(dispute: dispute.id)
         case 1: cards.sandbox.lose(dispute: dispute.id, returning: Int64(cluster.draw(Int(dispute.amount))))
