@@ -82,7 +82,7 @@ struct RefundPlan: Sendable {
         guard try await txn.record(Reservation.self, at: key)?.version == reservation.version else {
             throw TransactionError.refused(.checkFailed, key: key.bytes)
         }
-        let refund = Reservation.Refund(
+        var refund = Reservation.Refund(
             id: id,
             amount: amount,
             tickets: tickets.map(\.record.id),
@@ -90,6 +90,9 @@ struct RefundPlan: Sendable {
             reason: reason,
             isByBank: isByBank
         )
+        if txn.level >= .ticketsWithAmount, !isByBank, !isExternal, amount < after.onlinePrice(of: refund.tickets) {
+            refund.knownChargeback = chargeback.amount
+        }
         after.refunds.append(refund)
         if after.ownedPlaces.isEmpty { try after.take(.refund) }
         if after.status == .paid {

@@ -15,6 +15,9 @@ extension Reservation {
         public internal(set) var reason: String?
         /// Whether this records a final chargeback. The bank took the money through the gateway, so the amount is 0.
         public let isByBank: Bool
+        /// The sale's chargeback at the time, if the tickets ended with less than their price. A later chargeback does
+        /// not repay them. Belongs to feature level 8.
+        var knownChargeback: Int64?
         public var unknownFields = UnknownFields()
 
         init(
@@ -40,6 +43,7 @@ extension Reservation {
             at = try reader.instant(4)
             reason = try reader.text(ifPresent: 5)
             isByBank = try reader.flag(ifPresent: 6) ?? false
+            knownChargeback = try reader.signed(ifPresent: 7)
         }
 
         public func write(to writer: inout RecordWriter) {
@@ -49,6 +53,7 @@ extension Reservation {
             writer.instant(4, at)
             writer.text(5, reason)
             writer.flag(6, isByBank ? true : nil)
+            writer.signed(7, knownChargeback)
         }
     }
 

@@ -6,7 +6,8 @@ package import KVStore
 ///
 /// Ending a ticket and returning money are separate choices, so either can be ahead of the other:
 ///
-/// - An organizer may end a ticket and keep some or all of its price.
+/// - An organizer may end a ticket and keep some or all of its price. That settles the ticket: money that goes back
+///   later is not counted towards it.
 /// - A refund of money only, a refund in the gateway's dashboard and a chargeback name no ticket. That money is an
 ///   ``advance`` on the tickets that end next, so that their price is not returned twice.
 ///
@@ -15,20 +16,22 @@ package struct SaleBalance: Sendable {
     package let chargeback: SaleChargeback
     private let total: Int64
     private var returned: Int64
-    private let priceOfEndedTickets: Int64
+    /// The part of the ended tickets' price that has gone back, which is all that the organizers have not kept.
+    private let returnedForEndedTickets: Int64
 
     init(_ reservation: Reservation, _ chargeback: SaleChargeback) {
         self.chargeback = chargeback
         total = reservation.total.amount
         returned = min(total, reservation.refunded.amount + chargeback.amount)
-        priceOfEndedTickets = reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets))
+        let priceOfEndedTickets = reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets))
+        returnedForEndedTickets = priceOfEndedTickets - reservation.keptPrice(despite: chargeback)
     }
 
     /// What can still be refunded.
     package var left: Int64 { total - returned }
 
-    /// What has gone back beyond the price of the tickets that have ended.
-    package var advance: Int64 { max(0, returned - priceOfEndedTickets) }
+    /// What has gone back, and was not for a ticket that has ended.
+    package var advance: Int64 { max(0, returned - returnedForEndedTickets) }
 
     /// Returns the refund for tickets that end without a stated amount.
     package func defaultRefund(forPrice price: Int64) -> Int64 { max(0, price - advance) }
@@ -49,6 +52,19 @@ extension Reservation {
     func onlinePrice(of ids: [TicketID]) -> Int64 {
         let chosen = Set(ids)
         return zip(tickets, items.flatMap(\.pricesOfPlaces)).reduce(0) { $0 + (chosen.contains($1.0) ? $1.1 : 0) }
+    }
+
+    /// Returns what the organizers have kept of ended tickets: the most by which their price has ever exceeded the money
+    /// that had gone back. A chargeback that the bank has since reversed does not count as such money.
+    fileprivate func keptPrice(despite chargeback: SaleChargeback) -> Int64 {
+        var unrefunded: Int64 = 0
+        var kept: Int64 = 0
+        for refund in refunds {
+            unrefunded += onlinePrice(of: refund.tickets) - refund.amount
+            let chargedBack = min(chargeback.amount, refund.knownChargeback ?? .max)
+            kept = max(kept, unrefunded - chargedBack)
+        }
+        return kept
     }
 }
 

@@ -17,8 +17,8 @@ extension Transaction {
     ///   - revision: A new id, which tells this notification from others.
     func reportAdvance(_ advance: Int64, of reservation: Reservation, revision: RefundID, at now: Instant) async throws
     {
-        guard advance > 0, level >= .advanceNotices, let event = try await event(reservation.event),
-            event.status != .cancelled
+        guard advance > 0, reservation.status == .paid, level >= .advanceNotices,
+            let event = try await event(reservation.event), event.status != .cancelled
         else { return }
         try notify(
             try await staff(of: event.organizationID, atLeast: .manager).map(\.user),

@@ -66,6 +66,56 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false])
+    func moneyThatWasKeptDoesNotOffsetALaterReturn(isDispute: Bool) async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            try await sale.send(ending: 0, amount: "0")
+            if isDispute {
+                let dispute = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
+                scene.world.lose(dispute: dispute, at: scene.now)
+            } else {
+                scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
+            }
+            try await sale.deliverCallbacks()
+            try await expectContains(sale.organizerMails(), "are still valid")
+            try await expectContains(sale.page().text, "$12.00 has gone back without cancelling a ticket")
+            try await expectEqual(sale.defaultRefund(ending: 1), 0)
+            try await expectEqual(sale.defaultRefund(ending: 2), 1_200)
+        }
+    }
+
+    /// A lost dispute has repaid the ticket. After a won one, the organizer has kept its price.
+    @Test(arguments: [true, false])
+    func aTicketThatEndsDuringADisputeIsSettled(isLost: Bool) async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            let dispute = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
+            try await sale.deliverCallbacks()
+            try await sale.send(ending: 0, amount: "0")
+            if isLost {
+                scene.world.lose(dispute: dispute, at: scene.now)
+            } else {
+                scene.world.win(dispute: dispute, at: scene.now)
+                try await sale.deliverCallbacks()
+                scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
+            }
+            try await sale.deliverCallbacks()
+            try await expectEqual(sale.organizerMails().contains("are still valid"), !isLost)
+            try await expectEqual(sale.defaultRefund(ending: 1), isLost ? 1_200 : 0)
+        }
+    }
+
+    @Test func managersAreNotAskedToDecideIfNoTicketIsLeft() async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            try await expectEqual(sale.refund(#"{"ticketIds": \#(sale.tickets), "amount": 0}"#).json["amount"].int, 0)
+            scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
+            try await sale.deliverCallbacks()
+            try await expectNotContains(sale.organizerMails(), "are still valid")
+        }
+    }
+
     @Test func managersAreNotNotifiedOfAnAdvanceBelowLevel8() async throws {
         try await GuestScene.run { scene in
             let sale = try await CardSale(scene)
@@ -247,6 +297,10 @@ private struct CardSale {
     /// - Parameter caller: Nil for the organizer.
     func refund(_ body: String, as caller: String? = nil) async throws -> APIResponse {
         try await scene.send(.post, "/v1/reservations/\(id)/refunds", caller ?? scene.organizer.accessToken, body)
+    }
+
+    func defaultRefund(ending index: Int) async throws -> Int? {
+        try await refund(#"{"ticketIds": ["\#(tickets[index])"]}"#).json["amount"].int
     }
 
     func statuses() async throws -> [String] {

@@ -55,15 +55,26 @@ struct TicketMoneyAudit: Sendable {
         if received - (gift - keptGift) < Int64(lost) * TicketWorkload.price {
             return "\(lost) tickets are lost without their price or a decision"
         }
+        return repeatedRefund(of: shown).map { "refund \($0) pays a ticket again" }
+    }
+
+    /// Returns a default refund that has not deducted the money that went back earlier without a ticket.
+    private func repeatedRefund(of shown: VisibleReservation) -> RefundID? {
+        let reservation = shown.reservation
+        let cancelled = (shown.tickets ?? []).map(\.ticket).filter { $0.status == .cancelled }.map(\.id)
+        var advance: Int64 = 0
         var refunded: Int64 = 0
         var priceOfEnded: Int64 = 0
         for refund in reservation.refunds {
+            let price = Int64(refund.tickets.count) * TicketWorkload.price
+            advance = max(0, advance + refund.amount - price)
             refunded += refund.amount
-            priceOfEnded += Int64(refund.tickets.count) * TicketWorkload.price
+            priceOfEnded += price
             let isDefault = refund.reason == nil && !refund.tickets.isEmpty
-            if isDefault, refund.amount > 0, refunded > priceOfEnded {
-                return "refund \(refund.id) pays a ticket again"
-            }
+            guard isDefault, refund.amount > 0 else { continue }
+            // A cancellation, and a dashboard refund of all the rest, also return what the organizer has kept.
+            let returnsRest = refunded == reservation.total.amount || refund.tickets.contains(where: cancelled.contains)
+            if returnsRest ? refunded > priceOfEnded : advance > 0 { return refund.id }
         }
         return nil
     }
