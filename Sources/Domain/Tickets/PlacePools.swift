@@ -8,6 +8,8 @@ struct PlacePools {
     let types: [TicketTypeID: TicketType]
     private var ofEvent: Pool
     private var ofTypes: [TicketTypeID: Pool]
+    /// The shares that have been read, by client.
+    private var shares: [UInt64: ClientShare] = [:]
 
     private struct Pool {
         let returned: Int64
@@ -25,7 +27,7 @@ struct PlacePools {
         case fits
         /// Enough places are available, and the sale starts at this time.
         case fitsLater(Instant)
-        /// The entry must keep waiting.
+        /// The entry must keep waiting, for places or for its client's share of them.
         case mustWait
         /// The sale has ended, so the entry can never be served.
         case saleEnded
@@ -42,14 +44,34 @@ struct PlacePools {
         ofTypes = types.mapValues { pool($0.id) }
     }
 
-    func eligibility(of queued: QueuedEntry, _ now: Instant) -> Eligibility {
+    /// - Parameter view: The view from which the pools were read.
+    mutating func eligibility(
+        of queued: QueuedEntry,
+        _ now: Instant,
+        _ view: some RecordView
+    ) async throws(TransactionError) -> Eligibility {
         guard let type = types[queued.type], let pool = ofTypes[queued.type], sales.status == .open else {
             return .saleEnded
         }
         if let ends = type.details.saleEnds ?? sales.ends, ends <= now { return .saleEnded }
         guard min(ofEvent.left, pool.left) >= places(for: queued) else { return .mustWait }
         if let starts = type.details.saleStarts, now < starts { return .fitsLater(starts) }
-        return .fits
+        guard let client = queued.client else { return .fits }
+        let share = try await share(of: client, view)
+        let limit = type.details.placesLimitPerUser
+        let ceiling = share.ceiling(of: type.id, limitPerUser: limit, free: pool.left, freeOfEvent: ofEvent.left)
+        // An entry above a lowered limit per user does not wait, so that the round ends it.
+        return share[type.id] + min(places(for: queued), limit) <= ceiling ? .fits : .mustWait
+    }
+
+    private mutating func share(
+        of client: UInt64,
+        _ view: some RecordView
+    ) async throws(TransactionError) -> ClientShare {
+        if let share = shares[client] { return share }
+        let share = try await ClientShare(of: client, types.values.sorted { $0.id < $1.id }, in: view)
+        shares[client] = share
+        return share
     }
 
     /// Whether the event has no places left to offer.
@@ -61,6 +83,7 @@ struct PlacePools {
         let places = places(for: queued)
         ofEvent.taken += places
         ofTypes[queued.type]?.taken += places
+        if let client = queued.client { shares[client]?[queued.type] += places }
     }
 
     /// Keeps places from newcomers until the entry can be offered them. An earlier page's may be gone by now.

@@ -61,7 +61,7 @@ struct PlacesReturned: Job {
             for queued in job.kept { pools.keep(queued) }
             var users: [QueuedEntry] = []
             for queued in queue.items.map(\.record) where users.count < offersLimit {
-                switch pools.eligibility(of: queued, run.now) {
+                switch try await pools.eligibility(of: queued, run.now, run.snapshot) {
                 case .fits: users.append(queued)
                 case .fitsLater where reservations.services.database.level >= .realMoney: pools.keep(queued)
                 case .fitsLater, .mustWait, .saleEnded: break
@@ -115,7 +115,7 @@ private struct OfferRound {
         var kept = job.kept
         for queued in kept { pools.keep(queued) }
         for queued in queue.items.map(\.record) where !isUnfinished {
-            let eligibility = pools.eligibility(of: queued, now)
+            let eligibility = try await pools.eligibility(of: queued, now, txn)
             if eligibility == .mustWait { continue }
             if case .fitsLater(let starts) = eligibility {
                 if try keep(for: queued, until: starts) { kept.append(queued) }
@@ -198,6 +198,7 @@ private struct OfferRound {
         )
         pools.take(queued)
         reservation.guest = guest
+        try reservation.assign(to: queued.client, in: txn)
         try txn.add(reservation.places, to: owned)
         try await reservations.write(reservation, in: txn)
         // A guest who must confirm free places gets the email that asks for it instead.

@@ -33,7 +33,8 @@ public struct ReservationPurpose: PaymentPurpose {
             try reservation.scheduleAddedGift(paidBy: payment, at: now, in: txn)
             guard reservation.payment == payment.id, let sale = reservation.sale else { return .tooLate }
             let key = TicketKeys.reservation(reservation.id, of: reservation.holder)
-            let isSoldStill = try await txn.ticketSales(of: reservation.event).status != .cancelled
+            let sales = try await txn.ticketSales(of: reservation.event)
+            let isSoldStill = sales.status != .cancelled
             if reservation.status == .expired, known.status != .expired {
                 // The hold expired after the snapshot. The next attempt checks whether its places are still free.
                 throw TransactionError.refused(.checkFailed, key: key.bytes)
@@ -48,7 +49,7 @@ public struct ReservationPurpose: PaymentPurpose {
                 return .tooLate
             }
             let made = reservation.makeTickets(tickets, services)
-            try reservation.releaseClient(in: txn)
+            try reservation.releaseClient(buyingFrom: sales, at: now, in: txn)
             try reservation.take(.pay)
             reservation.gatewayMethod = payment.gatewayMethod
             reservation.charged = payment.chargeTime(unlessNear: now)

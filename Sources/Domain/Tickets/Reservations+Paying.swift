@@ -119,7 +119,7 @@ extension Reservations {
         var reservation = held
         reservation.payment = nil
         reservation.guest?.isConfirmed = true
-        try reservation.releaseClient(in: txn)
+        try reservation.releaseClient(buyingFrom: offer.sales, at: now, in: txn)
         if held.total.amount > 0 {
             let transfer = Transfer(
                 id: TransferID(ids[0]),

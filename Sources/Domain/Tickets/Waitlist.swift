@@ -64,6 +64,7 @@ public struct Waitlist: Sendable {
         guard guest == nil || admitsGuests else { throw DomainError.upgradeNotFinished }
         let id = WaitlistEntryID(try await services.ids.mint(at: [Home(of: user)])[0])
         let marker = TicketKeys.waiting(user, as: guest, for: type)
+        let client = guest?.isConfirmed == false ? ClientShare.requestingClient(at: event) : nil
         return try await requests.run(key, .init(.waitlistEntry, id)) { txn in
             guard try await txn.event(event) != nil else { throw DomainError.notFound }
             let salesKey = TicketKeys.sales(of: event)
@@ -81,6 +82,7 @@ public struct Waitlist: Sendable {
             }
             var entry = WaitlistEntry(id: id, user, found, quantity: quantity, made: now)
             entry.guest = guest
+            entry.client = client
             try await txn.insert(entry)
             if !sales.hasWaitlist {
                 sales.hasWaitlist = true
@@ -165,6 +167,7 @@ extension Transaction {
         var entry = waiting
         (entry.reservation, entry.hasEnded) = (reservation, reservation == nil)
         entry.guest = waiting.guest.map { GuestMark(visit: $0.visit) }
+        entry.client = nil
         try await save(entry, replacing: waiting)
     }
 }

@@ -18,6 +18,8 @@ public struct WaitlistEntry: Record, Hashable {
     /// Set if the user is a guest user. Once the entry has left the queue, it keeps only the visit and not the name.
     /// Belongs to feature level 8.
     package internal(set) var guest: GuestMark?
+    /// A digest of an unconfirmed guest's network, while the entry waits. See ``ClientShare``. Belongs to feature level 8.
+    var client: UInt64?
     public var unknownFields = UnknownFields()
 
     /// The status of an entry. It is derived from the reservation, so changes to the reservation need not update the
@@ -67,6 +69,7 @@ public struct WaitlistEntry: Record, Hashable {
         reservation = try reader.id(ifPresent: 7)
         hasEnded = try reader.flag(ifPresent: 8) ?? false
         guest = try reader.record(ifPresent: 9)
+        client = try reader.number(ifPresent: 10)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -79,6 +82,7 @@ public struct WaitlistEntry: Record, Hashable {
         writer.id(7, reservation)
         writer.flag(8, hasEnded ? true : nil)
         writer.record(9, guest)
+        writer.number(10, client)
     }
 }
 
@@ -88,6 +92,8 @@ struct QueuedEntry: Record, Hashable {
     let user: UserID
     let type: TicketTypeID
     let quantity: Int64
+    /// See ``WaitlistEntry/client``.
+    let client: UInt64?
     var unknownFields = UnknownFields()
 
     var entryKey: DomainKey { TicketKeys.waitlist(of: user).appendingNewestFirst(entry) }
@@ -97,6 +103,7 @@ struct QueuedEntry: Record, Hashable {
         user = entry.user
         type = entry.type
         quantity = entry.quantity
+        client = entry.client
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -104,6 +111,7 @@ struct QueuedEntry: Record, Hashable {
         user = try reader.id(2)
         type = try reader.id(3)
         quantity = try reader.signed(4)
+        client = try reader.number(ifPresent: 5)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -111,5 +119,6 @@ struct QueuedEntry: Record, Hashable {
         writer.id(2, user)
         writer.id(3, type)
         writer.signed(4, quantity)
+        writer.number(5, client)
     }
 }

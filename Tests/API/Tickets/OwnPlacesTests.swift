@@ -239,7 +239,7 @@ import Testing
             let concert = try await Concert(scene, .guest)
             let (vera, stranger) = (try await concert.person("vera"), try await concert.person("vera"))
             let taken = try await concert.take(2)
-            _ = try await concert.hold(6, for: stranger)
+            _ = try await concert.pay(concert.hold(6, for: stranger), stranger)
             try await expectContains(concert.wait(for: 3, stranger).text, "You are on the waitlist For three tickets")
             let form = try await vera.browser.open(concert.waitlist)
             let waiting = try await vera.send(form, ["places": "2"])
@@ -260,6 +260,45 @@ import Testing
             try await expectContains(vera.browser.open(concert.path).text, "Two tickets held for you")
             try await expectNotContains(stranger.browser.open(concert.path).text, "Two tickets held for you")
         }
+    }
+
+    @Test(arguments: [0, 1_200])
+    func offersToOneClientsGuestsAreLimitedUntilTheyAreTaken(price: Int) async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .guest, price: price)
+            let token = scene.organizer.accessToken
+            try await scene.patch("/v1\(concert.path)", #"{"capacity": 1}"#, token)
+            try await concert.take(1)
+            var guests: [Person] = []
+            for number in 1...5 { guests.append(try await concert.person("guest\(number)")) }
+            for guest in guests { _ = try await concert.wait(for: 4, guest) }
+            let member = Person(browser: Browser(scene.client.client), address: "mia@example.org", details: [:])
+            try await member.browser.signUp("mia", name: "Mia")
+            _ = try await concert.wait(for: 2, member)
+
+            // The client gets two offers of the 20 new places, and the account after it is served too.
+            try await scene.patch("/v1\(concert.path)/ticket-types/\(concert.seat)", #"{"quantity": 21}"#, token)
+            try await scene.patch("/v1\(concert.path)", #"{"capacity": 21}"#, token)
+            try await scene.runJobs()
+            try await expectContains(member.browser.open(concert.path).text, "Two tickets held for you")
+            try await expectContains(guests[1].browser.open(concert.path).text, "Four tickets held for you")
+            try await expectContains(guests[2].browser.open(concert.path).text, "You are on the waitlist")
+
+            for guest in guests.prefix(2) { try await acceptOffer(concert, guest, isFree: price == 0) }
+            try await scene.runJobs()
+            try await expectContains(guests[2].browser.open(concert.path).text, "Four tickets held for you")
+            try await expectContains(guests[3].browser.open(concert.path).text, "You are on the waitlist")
+            try await expectEqual(Verification(scene.server.platform.services.database).run().breachCount, 0)
+        }
+    }
+
+    private func acceptOffer(_ concert: Concert, _ guest: Person, isFree: Bool) async throws {
+        let offer = try await guest.browser.open(concert.waitlist)
+        guard isFree else { return try await expectContains(concert.pay(offer, guest).text, "You have four tickets") }
+        let emails = try await concert.scene.mails(to: guest.address).joined()
+        let link = try require(emails.firstMatch(of: #/\/guest/open\?token=[0-9A-Za-z]+/#)?.0)
+        let confirmation = try await guest.browser.open(String(link))
+        try await expectContains(guest.browser.send(confirmation.form()).text, "You have four tickets")
     }
 
     @Test func manyEntriesDoNotFloodAnAddressWhenTheEventIsCancelled() async throws {
