@@ -10,9 +10,22 @@ package struct PendingPlaces: Sendable {
     /// The timestamp of the last change to any of the user's reservations at the event, including those that have ended.
     package let changedAt: Timestamp
 
-    package init(of user: UserID, at event: EventID, in snapshot: Snapshot) async throws {
+    /// Which of the user's reservations are read. They have no index by event.
+    package enum Scope: Sendable {
+        case all
+        /// Only those that the event's waitlist has offered.
+        case waitlist
+    }
+
+    package init(_ scope: Scope, of user: UserID, at event: EventID, in snapshot: Snapshot) async throws {
         async let allEntries: [Stored<WaitlistEntry>] = snapshot.allRecords(under: TicketKeys.waitlist(of: user))
-        let allReservations: [Stored<Reservation>] = try await snapshot.allRecords(under: Reservation.keys(of: user))
+        let allReservations: [Stored<Reservation>]
+        switch scope {
+        case .all: allReservations = try await snapshot.allRecords(under: Reservation.keys(of: user))
+        case .waitlist:
+            let offers = try await allEntries.map(\.record).filter { $0.event == event }.compactMap(\.reservation)
+            allReservations = try await snapshot.records(at: offers.map { TicketKeys.reservation($0, of: user) })
+        }
         let reservations = allReservations.filter { $0.record.event == event }
         let now = snapshot.timestamp.instant
         let holds = reservations.map(\.record).filter { [.held, .processing].contains($0.status(at: now)) }

@@ -253,6 +253,13 @@ import Testing
             _ = try await owner.send(owner.open("/guest/sign-in?token=\(scene.signInLink())").form())
             let all = try await owner.open(concert.path).text
             for count in ["two", "three"] { expectContains(all, "You are on the waitlist for \(count) tickets") }
+            let links = try await owner.open(concert.path).html.matches(of: #/href="([^"]*entry=[0-9]+)"/#)
+            expectEqual(links.count, 2)
+            for (link, count) in zip(links, ["two", "three"]) {
+                let address = String(link.1).replacing("&amp;", with: "&")
+                try await expectContains(owner.open(address).text, "For \(count) tickets")
+                try await expectContains(stranger.browser.open(address).text, "For three tickets")
+            }
 
             // The stranger's six seats do not count towards the limit of the offer.
             _ = try await scene.send(.delete, taken, scene.organizer.accessToken)

@@ -147,7 +147,7 @@ extension EventView.Holding {
             "You are on the waitlist for \(count) tables"
         )
         let isTable = places.types.contains { $0.type.id == entry.type && $0.type.details.admits > 1 }
-        let address = "/events/\(entry.event)/waitlist?type=\(entry.type)"
+        let address = "/events/\(entry.event)/waitlist?type=\(entry.type)&entry=\(entry.id)"
         self.init(text: isTable ? tables : tickets, address: address, action: tr("View"))
     }
 }

@@ -17,14 +17,20 @@ struct OwnPlaces: Sendable {
 
     var isEmpty: Bool { holds.isEmpty && entries.isEmpty }
 
-    init(at event: EventID, _ call: PageCall, _ sessions: PageSessions, _ platform: Platform) async throws {
+    init(
+        _ scope: PendingPlaces.Scope = .all,
+        at event: EventID,
+        _ call: PageCall,
+        _ sessions: PageSessions,
+        _ platform: Platform
+    ) async throws {
         let holders = try await PlaceHolder.all(of: call, sessions, platform)
         if holders.isEmpty { return }
         let snapshot = try await platform.services.database.snapshot()
         let lastVisit = holders.lazy.compactMap(\.visit).first
         let buyer = call.optionalUser ?? lastVisit?.user
         for holder in holders {
-            let pending = try await PendingPlaces(of: holder.user, at: event, in: snapshot)
+            let pending = try await PendingPlaces(scope, of: holder.user, at: event, in: snapshot)
             for hold in pending.holds where try await holder.opens(hold, in: snapshot) {
                 holds.append(hold)
                 if changeable == nil, holder.user == buyer, pending.isChangeable(hold) { changeable = hold }

@@ -49,8 +49,11 @@ struct WaitlistPages: PlatformPageGroup {
         let event = try await platform.events.event(id, visibleTo: try? call.actor()).record
         let type = try await type(of: id, call)
         try await PageScope.host([event], platform)
-        let own = try await OwnPlaces(at: id, call, sessions, platform)
-        if let entry = own.entries.first(where: { $0.type == type.id }) { return Self.page(of: entry, type) }
+        let own = try await OwnPlaces(.waitlist, at: id, call, sessions, platform)
+        // A guest user has an entry for each visit.
+        let entries = own.entries.filter { $0.type == type.id }
+        let named = entries.first { $0.id.description == call.query["entry"] }
+        if let entry = named ?? entries.first { return Self.page(of: entry, type) }
         // The form offers only quantities above the available count, because smaller ones can be reserved directly.
         let offered = try await platform.tickets.types.availability(of: id).types.first { $0.type.id == type.id }
         guard let left = offered?.places.available, left < type.details.maxPerOrder else {
