@@ -83,7 +83,9 @@ public struct PromoCodes: Sendable {
 
     /// Returns for how many of a draft's places its code still has uses and budget, counting the smallest discounts
     /// first.
-    package func coveredPlaces(in draft: ReservationDraft) async throws -> Int {
+    ///
+    /// - Parameter replaced: The hold that the draft replaces. Its uses of the code are available again.
+    package func coveredPlaces(in draft: ReservationDraft, replacing replaced: Reservation?) async throws -> Int {
         let snapshot = try await context.services.database.snapshot()
         guard let text = draft.promoCode, let code = try await snapshot.promoCode(text, of: draft.event),
             let offer = try await Offers.read(draft.event, snapshot)
@@ -94,6 +96,10 @@ public struct PromoCodes: Sendable {
         let step = context.payments.step(of: offer.sales.currency)
         let items = (try? code.discounted(wanted, step: step, at: snapshot.timestamp.instant)) ?? []
         var used = try await snapshot.uses(of: code)
+        if let replaced, replaced.promoCode == PromoCode.keyText(code.code) {
+            used.discount -= replaced.discount
+            used.tickets -= replaced.discountedPlaces
+        }
         var covered = 0
         for discount in items.flatMap({ Array(repeating: $0.discount, count: Int($0.quantity)) }).sorted()
         where discount > 0 {
@@ -105,8 +111,8 @@ public struct PromoCodes: Sendable {
     }
 
     /// Returns the error for a draft that asks for more than its code has left.
-    func refusal(of draft: ReservationDraft) async throws -> DomainError {
-        let covered = try await coveredPlaces(in: draft)
+    func refusal(of draft: ReservationDraft, replacing replaced: Reservation?) async throws -> DomainError {
+        let covered = try await coveredPlaces(in: draft, replacing: replaced)
         guard covered > 0 else { return .promoExhausted }
         return DomainError(.conflict, "promo-exhausted", "The promo code covers only \(covered) of these places.")
     }

@@ -57,7 +57,9 @@ public struct Reservations: Sendable {
             return .concluded(.answered(answer(plan.shown(context))))
         } explaining: { _, refusedKey in
             let refusal = Self.refusal(at: refusedKey)
-            if refusal == .promoExhausted { return try await PromoCodes(context).refusal(of: draft) }
+            if refusal == .promoExhausted {
+                return try await PromoCodes(context).refusal(of: draft, replacing: replaced)
+            }
             guard refusal == nil || refusal == .limitReached else { return refusal }
             // The offer may be stale. That also applies to `limit-reached`: the partition that counts the user's places
             // cannot know that the limit has changed. Plan again with the current offer.

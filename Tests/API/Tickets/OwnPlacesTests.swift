@@ -92,7 +92,7 @@ import Testing
     }
 
     enum Case: CaseIterable {
-        case findingAndChanging, goingBack, renewing, scarcity
+        case findingAndChanging, goingBack, renewing, scarcity, exceedingACode
         case waiting, takingAnOffer, leavingAnOffer
     }
 
@@ -106,6 +106,7 @@ import Testing
             case .goingBack: try await goBackAndChooseAgain(concert, vera)
             case .renewing: try await renew(concert, vera)
             case .scarcity: try await seeWhatIsForSale(concert, vera)
+            case .exceedingACode: try await exceedAPromoCode(concert, vera)
             case .waiting: try await waitAndLeave(concert, vera)
             case .takingAnOffer: try await takeAnOffer(concert, vera)
             case .leavingAnOffer: try await leaveAnOffer(concert, vera)
@@ -163,6 +164,19 @@ import Testing
         let renewed = try await vera.browser.send(vera.browser.open(String(again)).form())
         expectContains(renewed.text, "Three tickets are held for you")
         try await expectEqual(concert.held(), 3)
+    }
+
+    /// The uses of the hold that a change replaces are available to it.
+    private func exceedAPromoCode(_ concert: Concert, _ vera: Person) async throws {
+        let code = #"{"code": "HALF", "percentOff": 50, "maxTickets": 3}"#
+        _ = try await concert.scene.send(
+            .post,
+            "/v1\(concert.path)/promo-codes",
+            concert.scene.organizer.accessToken,
+            code
+        )
+        _ = try await vera.send(vera.browser.open(concert.path), ["places1": "2", "code": "half"])
+        try await expectContains(concert.hold(4, for: vera).text, "This code is good for only 3 more tickets")
     }
 
     private func seeWhatIsForSale(_ concert: Concert, _ vera: Person) async throws {

@@ -111,8 +111,9 @@ struct EventPages: PlatformPageGroup {
             }
             return .redirect("/reservations/\(try answer.made(ReservationID.self))")
         } catch let error as DomainError {
+            let codes = platform.tickets.promoCodes
             if error.matches(ProblemKind.promoExhausted),
-                case let count = try await platform.tickets.promoCodes.coveredPlaces(in: draft), count > 0
+                case let count = try await codes.coveredPlaces(in: draft, replacing: replaced), count > 0
             {
                 var form = call.form.renewed()
                 let text = tr(
