@@ -197,7 +197,9 @@ import Testing
         try await expectEqual(vera.browser.open(concert.waitlist).form().fields["places"], "3")
         let waiting = try await concert.wait(for: 4, vera)
         expectContains(waiting.text, "You are on the waitlist For four tickets: Seat")
-        try await expectContains(vera.browser.open(concert.path).text, "You are on the waitlist for four tickets")
+        let page = try await vera.browser.open(concert.path)
+        expectContains(page.text, "You are on the waitlist for four tickets")
+        expectNotContains(page.text, "Join the waitlist")
 
         let leave = try Self.leaveForm(of: waiting)
         let other = try await concert.person("walter")

@@ -21,7 +21,7 @@ import Testing
             try await sale.deliverCallbacks()
             try await expectContains(sale.organizerMails(), "are still valid")
             try await expectContains(sale.organizerMails(), "/reservations/\(sale.id)")
-            try await expectContains(sale.page().text, "$12.00 has gone back without cancelling a ticket")
+            try await expectContains(sale.page().text, "$12.00 was taken from this sale without cancelling a ticket")
 
             try await sale.send(ending: 0)
             expectEqual(sale.refundedToCard, 1_200)
@@ -79,7 +79,8 @@ import Testing
             }
             try await sale.deliverCallbacks()
             try await expectContains(sale.organizerMails(), "are still valid")
-            try await expectContains(sale.page().text, "$12.00 has gone back without cancelling a ticket")
+            try await expectContains(sale.page().text, "$12.00 was taken from this sale without cancelling a ticket")
+            try await expectContains(sale.page().text, "the price of the chosen tickets, less $12.00.")
             try await expectEqual(sale.defaultRefund(ending: 1), 0)
             try await expectEqual(sale.defaultRefund(ending: 2), 1_200)
         }
@@ -122,7 +123,7 @@ import Testing
             scene.server.backend.level = 7
             scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
             try await sale.deliverCallbacks()
-            try await expectContains(sale.page().text, "$12.00 has gone back without cancelling a ticket")
+            try await expectContains(sale.page().text, "$12.00 was taken from this sale without cancelling a ticket")
             try await expectNotContains(sale.organizerMails(), "are still valid")
         }
     }
@@ -196,7 +197,7 @@ import Testing
             try await sale.deliverCallbacks()
             try await expectEqual(sale.statuses(), ["valid", "valid", "valid"])
             try await expectContains(sale.organizerMails(), "are still valid")
-            try await expectContains(sale.page().text, "$14.40 has gone back without cancelling a ticket")
+            try await expectContains(sale.page().text, "$14.40 was taken from this sale without cancelling a ticket")
         }
     }
 

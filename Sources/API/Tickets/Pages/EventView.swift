@@ -58,7 +58,7 @@ struct EventView: Sendable {
         // A type cannot be deleted, so an organizer withdraws it by setting its quantity to 0.
         let offered = places.types.enumerated().filter { $0.element.type.details.quantity != 0 }
         types = offered.map {
-            PlaceView($1, at: $0, in: state, form, changing: own.changeable, isOnly: offered.count == 1)
+            PlaceView($1, at: $0, in: state, form, own: own, isOnly: offered.count == 1)
         }
         let isOpen = event.status == .open && types.contains(where: \.canBeChosen)
         closed = isOpen ? nil : Self.closed(event, places, now)
@@ -162,7 +162,7 @@ struct PlaceView: Sendable {
     let options: [Option]
     let canBeChosen: Bool
     let error: String?
-    /// The URL of the waitlist; nil unless the type is on sale, and fewer are left than one person may buy.
+    /// The URL of the waitlist, if fewer are on sale than one person may buy and the visitor has not joined it.
     let waitlist: String?
     /// The part of the price that a buyer can deduct, if the organization's receipts state one.
     let deductible: String?
@@ -177,7 +177,7 @@ struct PlaceView: Sendable {
         at index: Int,
         in page: EventState,
         _ form: Form,
-        changing hold: Reservation?,
+        own: OwnPlaces,
         isOnly: Bool
     ) {
         let (event, details, now) = (page.event, places.type.details, page.timestamp.instant)
@@ -186,7 +186,7 @@ struct PlaceView: Sendable {
         name = details.name
         price = MoneyText.price(places.type.price)
         field = PlaceChoice.name(at: index)
-        let left = page.places.available(of: places, releasing: hold)
+        let left = page.places.available(of: places, releasing: own.changeable)
         let maxPlaces = min(details.maxPerOrder, left ?? .max)
         let field = field
         let typed = form.text(field).flatMap { Int64($0) }
@@ -197,7 +197,8 @@ struct PlaceView: Sendable {
         error = form.faults.first { $0.name == field }?.detail
         let isSoldOut = places.isOnSale && maxPlaces <= 0
         let isScarce = places.isOnSale && maxPlaces < details.maxPerOrder
-        waitlist = isScarce ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
+        let isWaiting = own.entries.contains { $0.type == places.type.id }
+        waitlist = isScarce && !isWaiting ? "/events/\(event.id)/waitlist?type=\(places.type.id)" : nil
         if isSoldOut {
             state = tr("Sold out. More tickets may become available.")
         } else if let starts = details.saleStarts, now < starts {
