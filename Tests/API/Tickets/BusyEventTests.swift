@@ -138,12 +138,13 @@ import Testing
         }
     }
 
-    @Test func aHiddenEventTakesNoHoldAndLeavesWithItsState() async throws {
+    @Test func hidingDropsTheStateBeforeItExpiresAndRefusesHolds() async throws {
         try await Crowd.run { crowd in
-            try await expectEqual(crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status, 200)
             let guest = Browser(crowd.pages.client)
             let form = try await guest.open(crowd.path).form()
-            crowd.pages.advance(by: EventStates.maxAge, crowding: crowd.id)
+            expect(crowd.pages.states.shared(crowd.id) != nil)
+            try await expectEqual(crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status, 200)
+            try await crowd.pages.waitUntilUnshared(crowd.id)
             try await expectEqual(crowd.open().status, 404)
             try await expectEqual(guest.send(form, ["name": "Vera", "email": "vera@example.org"]).status, 404)
             try await expectEqual(crowd.world.server.platform.tickets.types.availability(of: crowd.id).capacity.held, 0)

@@ -59,7 +59,7 @@ struct CauseFeed: Sendable {
         self.isScreen = isScreen
         broadcast = FeedBroadcast(
             next: { id, cursor in
-                // The event's own record, so that hiding it ends the feed and the shared state.
+                // The event's own record, so that hiding it ends the feed.
                 let others = [EventKeys.event(id)] + (isScreen ? [CommitmentKeys.parties(of: id)] : [])
                 _ = try await platform.causes.changes(of: id, and: others, after: cursor, wait: pollTimeout)
                 // Cancellation ends the wait without an error.

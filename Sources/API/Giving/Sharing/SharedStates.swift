@@ -19,7 +19,8 @@ package protocol SharedState: AnyObject, Sendable {
 ///     a visitor's own, newer change ────┼─▶ state ──┼─▶ the gift form's total, a feed's first update
 ///     a request, late in the lifetime ──┘           └─▶ the thanks, if the state has the donor's gift
 ///
-/// No state is used after its lifetime. That bounds every change that no watch reports, such as a donor's erasure.
+/// A watch on the event's own record drops the state when the event is edited or hidden. No state is used after its
+/// lifetime, which bounds every other change, such as a donor's erasure.
 package final class SharedStates<State: SharedState>: Sendable {
     /// The lifetime of a state that was read quickly.
     static var maxAge: Duration { .seconds(2) }
@@ -41,9 +42,12 @@ package final class SharedStates<State: SharedState>: Sendable {
     private struct Table {
         var demand = PageDemand()
         var entries: [EventID: Entry] = [:]
+        /// For each watched event, the oldest timestamp of a state that may be shared.
+        var minTimestamps: [EventID: Timestamp] = [:]
     }
 
     private let table = Mutex(Table())
+    private let database: Database
     private let start: ContinuousClock.Instant
     private let now: @Sendable () -> ContinuousClock.Instant
     private let read: @Sendable (EventID) async throws -> State
@@ -57,6 +61,7 @@ package final class SharedStates<State: SharedState>: Sendable {
     ) {
         self.read = { id in try await ReadScope.outside { try await read(id, now()) } }
         fallback = FallbackCache(services, self.read, isCacheable: { !$0.event.isHidden })
+        database = services.database
         self.now = now
         start = now()
     }
@@ -106,15 +111,38 @@ package final class SharedStates<State: SharedState>: Sendable {
     }
 
     private func keep(_ state: State) {
-        withTable { table, now in
-            let id = state.event.id
+        let id = state.event.id
+        let needsWatch = withTable { table, now in
+            guard state.timestamp >= table.minTimestamps[id] ?? .zero else { return false }
             if let known = table.entries[id] {
-                guard known.state.timestamp < state.timestamp else { return }
+                guard known.state.timestamp < state.timestamp else { return false }
             } else {
-                guard table.demand.isBusy(id), table.entries.count < Self.eventsLimit else { return }
+                guard table.demand.isBusy(id), table.entries.count < Self.eventsLimit else { return false }
             }
             let lifetime = max(Self.maxAge, (now - state.readAt) * Self.lifetimePerReadTime)
             table.entries[id] = Entry(state: state, lifetime: min(lifetime, Self.maxAgeUnderOverload))
+            return table.minTimestamps.updateValue(state.timestamp, forKey: id) == nil
+        }
+        if needsWatch { Task.detached { await self.watch(id, after: state.timestamp) } }
+    }
+
+    /// Drops each state that is older than a change to the event. Ends when the event has no state, or the store fails.
+    private func watch(_ id: EventID, after timestamp: Timestamp) async {
+        let record = EventKeys.event(id).range
+        var cursor: Timestamp? = timestamp
+        while let after = cursor {
+            let changes = try? await database.changes(in: record, after: after, wait: Self.maxAgeUnderOverload)
+            cursor = withTable { table, _ in
+                guard let changes, let entry = table.entries[id] else {
+                    table.minTimestamps[id] = nil
+                    return nil
+                }
+                if let changedAt = changes.entries.last?.timestamp, entry.state.timestamp < changedAt {
+                    table.minTimestamps[id] = changedAt
+                    table.entries[id] = nil
+                }
+                return changes.next
+            }
         }
     }
 

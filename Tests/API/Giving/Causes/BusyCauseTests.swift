@@ -160,6 +160,15 @@ import Testing
         }
     }
 
+    @Test func hidingDropsTheStateOfACauseWithoutAFeed() async throws {
+        try await Crowd.run { crowd in
+            expect(crowd.states.shared(crowd.id) != nil)
+            try await expectEqual(crowd.world.client.send(.post, "/v1/events/\(crowd.id)/hide").status, 200)
+            try await crowd.pages.waitUntilUnshared(crowd.id)
+            try await expectEqual(crowd.open().status, 404)
+        }
+    }
+
     @Test func aSignedInVisitorSeesAChangeToTheCauseAtOnce() async throws {
         try await Crowd.run { crowd in
             let browser = try await crowd.browser(crowd.world.client.user("berta"))

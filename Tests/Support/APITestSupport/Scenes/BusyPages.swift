@@ -54,4 +54,9 @@ struct BusyPages<State: SharedState>: Sendable {
         clock.withLockedValue { $0 += time }
         for _ in 0..<PageDemand.threshold { states.count(event, isSignedIn: false) }
     }
+
+    /// Waits for the watch to drop an event's state. The clock stands still, so the state cannot expire.
+    func waitUntilUnshared(_ event: EventID) async throws {
+        while states.shared(event) != nil { try await Task.sleep(for: .milliseconds(1)) }
+    }
 }
