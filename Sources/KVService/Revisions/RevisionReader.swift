@@ -1,12 +1,13 @@
 internal import KVStore
 internal import Synchronization  // impure: locks only
 
-/// Lets the reads of a namespace that arrive during one request for a timestamp share the next one. The first caller of
+/// Lets the reads of a namespace that arrive during one read of its revision share the next one. The first caller of
 /// a batch reads for the others. It begins after all of them have arrived, so they stay linearizable.
 ///
-///     timestamp ──┬──▶ the revision
-///                 ├──▶ the callers' keys
-///                 └──▶ the next batch
+///     timestamp ──┬──▶ the revision ──▶ the next batch
+///                 └──▶ the callers' keys
+///
+/// The next batch could begin right after the timestamp, but batches would be smaller, and gets slower.
 final class RevisionReader: Sendable {
     private typealias Caller = CheckedContinuation<Signal, Never>
 
@@ -75,16 +76,15 @@ final class RevisionReader: Sendable {
     }
 
     private func read(_ keys: [[UInt8]], in view: NamespaceView) async throws -> Present {
-        let snapshot = try await takeSnapshot(of: view.database)
+        var isNextStarted = false
+        defer { if !isNextStarted { startNextBatch() } }
+        let snapshot = try await view.database.snapshot()
         try await view.confirmExists()
         async let prefetched = Present.prefetch(keys, in: snapshot)
         let revision = try await view.revision(at: snapshot.timestamp)
+        startNextBatch()
+        isNextStarted = true
         return Present(snapshot: snapshot, revision: revision, prefetched: await prefetched)
-    }
-
-    private func takeSnapshot(of database: Database) async throws -> Snapshot {
-        defer { startNextBatch() }
-        return try await database.snapshot()
     }
 
     private func startNextBatch() {
