@@ -61,6 +61,30 @@ import Testing
         expectEqual(counter, .counter(32))
     }
 
+    @Test(arguments: [false, true])
+    func aLoneCommitReadsAgainOnlyIfAKnownKeyHasChanged(isChanged: Bool) throws {
+        let database = Database(time.model)
+        let shared = SharedCommits(Services(database: database, ids: CountingIDs()), permits: 32) { _ in }
+        let key = JobTests.Count.key
+        let (seen, trips) = try time.run(within: .seconds(5)) {
+            _ = try await database.transact { $0.put([1], at: key) }
+            let known = try await database.snapshot().remembering()
+            _ = try await known.get(key)
+            if isChanged { _ = try await database.transact { $0.put([2], at: key) } }
+            var seen: StoredEntry.Content?
+            let trips = try await time.model.trips {
+                seen = try await shared.transact(at: Home(0), knownAt: known) { txn in
+                    let content = try await txn.get(key)?.content
+                    txn.put([3], at: key)
+                    return content
+                }.value
+            }
+            return (seen, trips.count)
+        }
+        expectEqual(seen, .bytes(isChanged ? [2] : [1]))
+        expectEqual(trips, isChanged ? 2 : 1)
+    }
+
     @Test func theReceiptsOfABusyPartitionShareCommits() throws {
         time.model.divide(into: 1)
         let (platform, outside) = (TestPlatform(time.model), TestTransport())

@@ -35,13 +35,10 @@ public struct RevocationLog: Sendable {
     /// except for ``overlap``.
     public func entries(since moment: Instant?) async throws -> (revocations: [Revocation], upTo: Instant) {
         let snapshot = try await database.snapshot()
-        var revocations: [Revocation] = []
-        for number in 0..<Self.shards {
-            let shard = Self.shard(number)
-            let after = moment.map { shard.place(of: shard.appending($0.milliseconds).bytes) }
-            let log = ListCursor(after: after) { try await snapshot.records(Revocation.self, under: shard, $0) }
-            revocations += try await log.collect().map(\.record)
-        }
+        let shards = (0..<Self.shards).map(Self.shard)
+        let after = moment.map { shards[0].place(of: shards[0].appending($0.milliseconds).bytes) }
+        let log = ListCursor(after: after) { try await snapshot.entries(under: shards, $0) }
+        let revocations = try await log.collect().map { try Stored<Revocation>($0.entry, at: $0.key).record }
         return (revocations, snapshot.timestamp.instant)
     }
 

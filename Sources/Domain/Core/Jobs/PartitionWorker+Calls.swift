@@ -13,6 +13,8 @@ extension PartitionWorker {
     static let claim = Duration.seconds(2 * OutboundLimits.callSeconds)
     /// The holder of a claim stops working on it this long before it expires.
     private static let claimMargin = Duration.seconds(2)
+    /// A result is first recorded at the snapshot of its call, unless the store may soon stop keeping that.
+    private static let maxReusedSnapshotAge = Duration.seconds(5)
 
     enum CallProgress {
         /// No call is due, or calls are held.
@@ -228,7 +230,10 @@ extension PartitionWorker {
         guard let shared = workers.sharedCommits[job.place.kind] else {
             return try await services.database.transact(write).value
         }
-        return try await shared.transact(at: job.home, reading: handlers.usualReads(of: [job]), write).value
+        let reads = handlers.usualReads(of: [job])
+        let isRecent = services.now.duration(since: run.snapshot.timestamp.instant) < Self.maxReusedSnapshotAge
+        let known = isRecent ? run.snapshot : nil
+        return try await shared.transact(at: job.home, reading: reads, knownAt: known, write).value
     }
 }
 

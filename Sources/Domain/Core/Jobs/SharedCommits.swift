@@ -37,10 +37,14 @@ actor SharedCommits {
 
     /// Runs a transaction for a job of a home, with the outcomes of `Database.transact`.
     ///
-    /// - Parameter reads: The keys that `body` usually reads.
+    /// - Parameters:
+    ///   - reads: The keys that `body` usually reads.
+    ///   - known: An earlier snapshot that has cached them. A caller who commits alone tries it first, which saves a
+    ///     timestamp and a read unless one of those keys has changed.
     func transact<Value: Sendable>(
         at home: Home,
         reading reads: [[UInt8]] = [],
+        knownAt known: Snapshot? = nil,
         _ body: @escaping @Sendable (Transaction) async throws -> Value
     ) async throws -> (value: Value, timestamp: Timestamp) {
         streak.add(1, at: services.now)
@@ -50,7 +54,10 @@ actor SharedCommits {
             return (value, timestamp)
         case .unknown: throw TransactionError.unknown
         case .notCommitted:
-            let committed = try await services.database.transact(body)
+            let committed = try await ReadScope.run(on: services.database, from: known) {
+                ReadScope.renew()
+                return try await services.database.transact(body)
+            }
             return (committed.value, committed.timestamp)
         }
     }
