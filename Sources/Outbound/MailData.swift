@@ -11,24 +11,19 @@ enum MailData {
         let dot = UInt8(ascii: ".")
         var data: [UInt8] = []
         data.reserveCapacity(message.count + message.count / 64 + 8)
-        var isAtStart = true
-        var last: UInt8 = 0
-        for byte in message {
-            switch byte {
-            case lf where last == cr: break
-            case cr, lf:
-                data.append(cr)
-                data.append(lf)
-                isAtStart = true
-            default:
-                if isAtStart, byte == dot { data.append(dot) }
-                data.append(byte)
-                isAtStart = false
-            }
-            last = byte
+        var start = 0
+        while start < message.count {
+            var end = start
+            while end < message.count, message[end] != cr, message[end] != lf { end += 1 }
+            if message[start] == dot { data.append(dot) }
+            data += message[start..<end]
+            data.append(cr)
+            data.append(lf)
+            let isCRLF = end + 1 < message.count && message[end] == cr && message[end + 1] == lf
+            start = end + (isCRLF ? 2 : 1)
         }
-        if !isAtStart { data += [cr, lf] }
-        return data + [dot, cr, lf]
+        data += [dot, cr, lf]
+        return data
     }
 
     /// Whether the address is safe between `<` and `>`: it cannot end or extend the command.
