@@ -39,6 +39,9 @@ extension ReservationPurpose: OwingPurpose {
             } else {
                 let suspends = followsAmount ? balance.isChargedBack : update == .begun || wereSuspended && isOpen
                 for ticket in tickets { try await ticket.record.setSuspended(suspends, in: txn) }
+                var changed = reservation
+                changed.limitKnownChargebacks(to: balance.chargeback.amount)
+                if changed != reservation { try await txn.save(changed, replacing: reservation) }
                 try reservation.scheduleReceipt(at: now, in: txn)
                 let isDecided = update == .lost || !isOpen && wereSuspended
                 if isDecided, balance.chargeback.amount > 0, !balance.isChargedBack {

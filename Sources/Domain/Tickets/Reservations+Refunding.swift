@@ -212,6 +212,9 @@ extension Reservations {
             // Until the bank decides, no money can go back, and nobody knows how much a ticket's holder is due.
             let isFree = draft.amount.map { $0 == 0 } ?? ending.allSatisfy { $0.record.price.amount == 0 }
             if balance.chargeback.isOpen, !isFree { throw .disputed }
+            if !isOrganizer, !isFree, balance.isAdvanceAmbiguous {
+                throw .notRefundable("A part of this purchase has already been refunded. Contact the organizer.")
+            }
             var plan = try RefundPlan(reservation, balance, ending: ending, amount: draft.amount, reason: draft.reason)
             // A deadline that was extended after a payout would otherwise let organizer and buyer both have the money.
             plan.isOwed =

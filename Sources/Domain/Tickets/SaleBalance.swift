@@ -16,22 +16,26 @@ package struct SaleBalance: Sendable {
     package let chargeback: SaleChargeback
     private let total: Int64
     private var returned: Int64
-    /// The part of the ended tickets' price that has gone back, which is all that the organizers have not kept.
-    private let returnedForEndedTickets: Int64
+    private let priceOfEndedTickets: Int64
+    /// The part of that price which the organizers have kept.
+    private let kept: Int64
 
     init(_ reservation: Reservation, _ chargeback: SaleChargeback) {
         self.chargeback = chargeback
         total = reservation.total.amount
         returned = min(total, reservation.refunded.amount + chargeback.amount)
-        let priceOfEndedTickets = reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets))
-        returnedForEndedTickets = priceOfEndedTickets - reservation.keptPrice(despite: chargeback)
+        priceOfEndedTickets = reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets))
+        kept = reservation.keptPrices(chargedBack: chargeback.amount).values.reduce(0, +)
     }
 
     /// What can still be refunded.
     package var left: Int64 { total - returned }
 
     /// What has gone back, and was not for a ticket that has ended.
-    package var advance: Int64 { max(0, returned - returnedForEndedTickets) }
+    package var advance: Int64 { max(0, returned - (priceOfEndedTickets - kept)) }
+
+    /// Whether the advance may have been meant to repay a price that was kept. Only an organizer knows.
+    var isAdvanceAmbiguous: Bool { advance > 0 && kept > 0 }
 
     /// Returns the refund for tickets that end without a stated amount.
     package func defaultRefund(forPrice price: Int64) -> Int64 { max(0, price - advance) }
@@ -54,17 +58,29 @@ extension Reservation {
         return zip(tickets, items.flatMap(\.pricesOfPlaces)).reduce(0) { $0 + (chosen.contains($1.0) ? $1.1 : 0) }
     }
 
-    /// Returns what the organizers have kept of ended tickets: the most by which their price has ever exceeded the money
-    /// that had gone back. A chargeback that the bank has since reversed does not count as such money.
-    fileprivate func keptPrice(despite chargeback: SaleChargeback) -> Int64 {
+    /// Returns what the organizers have kept of ended tickets, for each refund that has kept something. The sum is the
+    /// most by which the price of the ended tickets has ever exceeded the money that had gone back.
+    ///
+    /// - Parameter chargedBack: What the bank holds now. A chargeback that it has reversed has repaid no ticket.
+    func keptPrices(chargedBack: Int64) -> [RefundID: Int64] {
         var unrefunded: Int64 = 0
-        var kept: Int64 = 0
+        var total: Int64 = 0
+        var kept: [RefundID: Int64] = [:]
         for refund in refunds {
             unrefunded += onlinePrice(of: refund.tickets) - refund.amount
-            let chargedBack = min(chargeback.amount, refund.knownChargeback ?? .max)
-            kept = max(kept, unrefunded - chargedBack)
+            let added = unrefunded - min(chargedBack, refund.knownChargeback ?? .max) - total
+            guard added > 0 else { continue }
+            kept[refund.id] = added
+            total += added
         }
         return kept
+    }
+
+    /// Forgets reversed chargebacks, so that a later one is not taken for them.
+    mutating func limitKnownChargebacks(to amount: Int64) {
+        for index in refunds.indices {
+            refunds[index].knownChargeback = refunds[index].knownChargeback.map { min($0, amount) }
+        }
     }
 }
 

@@ -107,6 +107,22 @@ import Testing
         }
     }
 
+    @Test func aSecondDisputeIsNotTakenForOneThatWasWon() async throws {
+        try await GuestScene.run { scene in
+            let sale = try await CardSale(scene)
+            let first = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
+            try await sale.deliverCallbacks()
+            try await sale.send(ending: 0, amount: "0")
+            scene.world.win(dispute: first, at: scene.now)
+            try await sale.deliverCallbacks()
+            let second = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
+            scene.world.lose(dispute: second, at: scene.now)
+            try await sale.deliverCallbacks()
+            try await expectContains(sale.organizerMails(), "are still valid")
+            try await expectEqual(sale.defaultRefund(ending: 1), 0)
+        }
+    }
+
     @Test func managersAreNotAskedToDecideIfNoTicketIsLeft() async throws {
         try await GuestScene.run { scene in
             let sale = try await CardSale(scene)

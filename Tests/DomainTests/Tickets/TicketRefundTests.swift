@@ -200,6 +200,29 @@ import Testing
         expectEqual(sales[0].valuedPlaces.filter { $0.count > 0 }.map(\.type), [held.items[0].type])
     }
 
+    @Test func onlyAnOrganizerEndsATicketIfAnAdvanceMayHaveRepaidAKeptPrice() async throws {
+        platform.model.level = 8
+        let event = try await platform.event(capacity: 5)
+        let concert = try await platform.type(of: event, price: 25)
+        let dinner = try await platform.type(of: event, price: 100) { $0.refundableUntil = .latest }
+        try await platform.fund(buyer, 125)
+        let bought = try await platform.buy([(concert, 1), (dinner, 1)], at: event)
+        let id = ReservationID(bought.ids[0])
+        let held = try await platform.tickets.reservations.reservation(id, for: buyer).reservation
+        _ = try await refund(bought, RefundDraft(tickets: [held.tickets[0]], amount: 0), by: organizer, key: "a")
+        _ = try await refund(bought, RefundDraft(amount: 100), by: organizer, key: "b")
+
+        let second = RefundDraft(tickets: [held.tickets[1]])
+        try await expectEqual(refund(bought, second, by: buyer, key: "c").refusal, "not-refundable")
+        try await expectEqual(refund(bought, second, by: organizer, key: "d").status, 201)
+
+        // The remaining money has bought the ticket whose price was kept.
+        let ended = try await platform.tickets.reservations.reservation(id, for: buyer).reservation
+        let snapshot = try await platform.services.database.snapshot()
+        let sales = try await snapshot.sales([ended], of: platform.events.event(event).record)
+        expectEqual(sales[0].valuedPlaces.filter { $0.count > 0 }.map(\.type), [concert])
+    }
+
     // MARK: Promo codes
 
     private func promo(

@@ -55,9 +55,14 @@ package struct Sale: Sendable {
     /// A ticket that has ended still counts until its price has gone back, so that this money does not become a gift.
     package var valuedPlaces: [(type: TicketTypeID, count: Int64, value: Int64)] {
         var unspent = returns.total
-        // A refund that covers its own tickets has repaid those. Only the remaining money can have repaid others.
+        // A refund that covers its own tickets has repaid those. The remaining money has first repaid the tickets that
+        // ended on an advance, and only then those whose price was kept.
+        let kept = reservation.keptPrices(chargedBack: returns.chargedBack)
         let isCovered = { (refund: Reservation.Refund) in refund.amount >= reservation.onlinePrice(of: refund.tickets) }
-        let refunds = reservation.refunds.filter(isCovered) + reservation.refunds.filter { !isCovered($0) }
+        let uncovered = reservation.refunds.filter { !isCovered($0) }
+        let refunds =
+            reservation.refunds.filter(isCovered) + uncovered.filter { kept[$0.id] == nil }
+            + uncovered.filter { kept[$0.id] != nil }
         let repaid = refunds.filter { refund in
             let price = reservation.onlinePrice(of: refund.tickets)
             guard price <= unspent else { return false }
