@@ -4,25 +4,43 @@
 ///     On Monday, Gala wrote:           removed, because the marker follows
 ///     > MARKER                         removed, like all later lines that begin with `>`
 ///     Thank you!                       kept, unless the marker's line has no `>`
+///
+/// The sender may have written inside the quotation. Only a caller who knows the quoted mail can find that out.
 package struct MarkedReply: Hashable, Sendable {
     /// The text without the quotation.
     package let text: String
+    /// The removed lines from the marker on, without the marker.
+    package let quotation: String
     package let hasMarker: Bool
-    /// Whether ``text`` seems to quote another mail, or the sender may have written only inside the quotation.
+    /// Whether ``text`` is empty or seems to quote another mail, or the sender may have written in the introduction.
     package let isDoubtful: Bool
 
     package init(_ whole: String, marker: String) {
-        var lines = whole.split(separator: "\n", omittingEmptySubsequences: false)
+        let lines = whole.split(separator: "\n", omittingEmptySubsequences: false)
         guard let index = lines.firstIndex(where: { $0.contains(marker) }) else {
-            (text, hasMarker) = (whole, false)
-            isDoubtful = lines.contains(where: Self.isQuoted) || Self.introducesMail(lines)
+            text = whole
+            quotation = ""
+            hasMarker = false
+            isDoubtful = whole.isEmpty || lines.contains(where: Self.isQuoted) || Self.introducesMail(lines)
             return
         }
         let isMarked = Self.isQuoted(lines[index])
-        let below = isMarked ? lines[index...].filter { !Self.isQuoted($0) } : []
-        lines = Self.withoutIntroduction(Array(lines[..<index])) + [""] + below
-        (text, hasMarker) = (lines.joined(separator: "\n").trimmedLines, true)
-        isDoubtful = text.isEmpty || Self.introducesMail(lines)
+        let above = Self.withoutIntroduction(Array(lines[..<index]))
+        let kept = above + [""] + lines[index...].filter { isMarked && !Self.isQuoted($0) }
+        let quoted = lines[index...].filter { !isMarked || Self.isQuoted($0) }
+        text = kept.joined(separator: "\n").trimmedLines
+        quotation = quoted.joined(separator: "\n").replacing(marker, with: "", maxReplacements: 1)
+        hasMarker = true
+        isDoubtful = text.isEmpty || Self.introducesMail(kept) || !Self.isOnlyIntroduction(lines[above.count..<index])
+    }
+
+    /// Returns whether the lines that were removed above the marker are just an attribution or a copy of the header.
+    private static func isOnlyIntroduction(_ removed: ArraySlice<Substring>) -> Bool {
+        let lines = removed.map { $0.drop { $0 == ">" || $0 == " " } }
+            .filter { line in line.contains { $0.isLetter || $0.isNumber } }
+        guard let last = lines.indices.last else { return true }
+        if MailReply.attribution(endingAt: last, in: lines) == 0 { return true }
+        return !removed.contains(where: isQuoted) && !MailReply.label(of: lines[last]).isEmpty
     }
 
     private static func isQuoted(_ line: Substring) -> Bool { line.first { $0 != " " } == ">" }

@@ -14,6 +14,8 @@ package struct ParsedMail: Sendable {
     package var from: Mailbox?
     /// Nil if a mailing list has named itself there.
     package var replyTo: Mailbox?
+    /// The addresses in `To`.
+    package var directAddressees: [String] = []
     /// The addresses in `To` and `Cc`.
     package var addressees: [String] = []
     /// The addresses in `To`, `Cc` and the fields in which mail servers note the envelope's recipient.
@@ -78,7 +80,8 @@ extension ParsedMail {
 
     private mutating func readHeader(_ root: MIMEEntity) {
         from = root.mailbox("From") ?? root.mailbox("Sender")
-        addressees = ["To", "Cc"].flatMap(root.mailboxes).map(\.address)
+        directAddressees = root.mailboxes("To").map(\.address)
+        addressees = directAddressees + root.mailboxes("Cc").map(\.address)
         recipients =
             addressees + ["Delivered-To", "X-Original-To", "Envelope-To"].flatMap(root.mailboxes).map(\.address)
         replyTo = root.mailbox("Reply-To")

@@ -23,6 +23,7 @@ import Testing
             marker: "MARK"
         )
         expectEqual(reply.text, "Today.\n\nHere.")
+        expectEqual(reply.quotation, "> \n> When?\n> Where?")
         expect(!reply.isDoubtful)
     }
 
@@ -30,7 +31,9 @@ import Testing
         "Yes\n\n> Old", "Yes\n\nFrom: Hana <hana@example.org>\nDate: Monday\n\nOld",
         "Yes\n\nOn 1 March, Hana wrote:\nOld",
         "Yes\n\nFrom: Hana\nSent: Monday\n\nA secret\n\nFrom: Gala\nSent: Monday\n\nMARK\nOld",
-        "From: Gala\nSent: Monday\n\nMARK\nWhen? Today.",
+        "From: Gala\nSent: Monday\n\nMARK\nWhen? Today.", "",
+        "Yes\n\nFrom: Gala\nSent: Monday\nAnd more\n\nMARK\nOld",
+        "Type this\n> A command\n\n> On 1 Mar 2027, Gala wrote:\n>\n> MARK\n> Old",
     ])
     func doubtsAnyOtherQuotation(text: String) { expect(MarkedReply(text, marker: "MARK").isDoubtful) }
 }

@@ -12,22 +12,26 @@ enum SupportNotices {
     static let received = "received"
     /// The `news` that tells an agent that their reply waits among the held mail.
     static let held = "held"
+    /// The `news` that tells an agent that their reply became a note. It belongs to feature level 8.
+    static let notSent = "notSent"
 
     static let all = [created, message, changed, overdue]
 
     /// - Parameters:
     ///   - mailNumber: A new id, for the `Message-ID`. The fact's sequence would reveal internal messages.
     ///   - takesReplies: Whether the cluster reads inbound mail.
+    ///   - objection: The reason for ``notSent``.
     static func facts(
         _ message: SupportMessageLocator?,
         news: String,
         number: UInt64,
         mailNumber: UInt64,
-        takesReplies: Bool
+        takesReplies: Bool,
+        objection: SupportAnswerObjection? = nil
     ) -> [NoticeArgument] {
         let texts: [(String, String?)] = [
             ("news", news), ("number", String(number)), ("mailNumber", String(mailNumber)),
-            ("replies", takesReplies ? nil : "off"),
+            ("replies", takesReplies ? nil : "off"), ("objection", objection?.rawValue),
             ("messageKey", message.map { "\($0.position) \($0.id) \($0.isInternal)" }),
         ]
         return texts.compactMap { name, text in text.map { NoticeArgument(name, .text($0)) } }
@@ -67,66 +71,67 @@ enum SupportNotices {
     )
     .exempt(.recipient, .staff, .visitor)
 
-    private static let changed = template(
-        152,
-        "case-changed",
-        opening: "{news}.\n\n",
-        [
-            "assigned": [
-                "The case was assigned to an agent", "Der Fall wurde zugewiesen", "Se ha asignado el caso a un agente",
-                "Le dossier a été attribué à un agent",
-            ],
-            "edited": [
-                "The case was changed", "Der Fall wurde geändert", "El caso ha cambiado", "Le dossier a changé",
-            ],
-            "waiting": [
-                "The case is waiting for a reply", "Der Fall wartet auf eine Antwort", "El caso espera una respuesta",
-                "Le dossier attend une réponse",
-            ],
-            "closed": [
-                "The case was closed", "Der Fall wurde geschlossen", "Se ha cerrado el caso", "Le dossier a été clos",
-            ],
-            "reopened": [
-                "The case was reopened", "Der Fall wurde wieder geöffnet", "Se ha reabierto el caso",
-                "Le dossier a été rouvert",
-            ],
-            "undelivered": [
-                "An answer was not delivered", "Eine Antwort wurde nicht zugestellt",
-                "No se ha entregado una respuesta",
-                "Une réponse n’a pas été remise",
-            ],
-            "handedOver": [
-                "The case needs a new agent", "Der Fall muss neu zugewiesen werden", "El caso necesita un nuevo agente",
-                "Le dossier doit être réattribué",
-            ],
-            held: [
-                "Your reply was held", "Ihre Antwort wurde zurückgehalten", "Se ha retenido su respuesta",
-                "Votre réponse a été retenue",
-            ],
-            "merged": [
-                "The case continues in another case", "Der Fall wird in einem anderen Fall fortgesetzt",
-                "El caso continúa en otro caso", "Le dossier se poursuit dans un autre dossier",
-            ],
-        ]
-    )
-    .exempt(.recipient, .visitor)
+    /// The sentences with which a mail about a change can begin, in all languages.
+    static var openings: [String] { [changeTitles, overdueTitles].flatMap { $0.values.joined() } }
 
-    private static let overdue = template(
-        153,
-        "case-overdue",
-        opening: "{news}.\n\n",
-        [
-            "answerOverdue": [
-                "The first answer is overdue", "Die erste Antwort ist überfällig", "La primera respuesta está atrasada",
-                "La première réponse est en retard",
-            ],
-            "closeOverdue": [
-                "Closing the case is overdue", "Der Abschluss des Falls ist überfällig",
-                "El cierre del caso está atrasado", "La clôture du dossier est en retard",
-            ],
-        ]
-    )
-    .exempt(.recipient, .visitor)
+    private static let changed = template(152, "case-changed", opening: "{news}.\n\n", changeTitles)
+        .exempt(.recipient, .visitor)
+
+    private static let changeTitles = [
+        "assigned": [
+            "The case was assigned to an agent", "Der Fall wurde zugewiesen", "Se ha asignado el caso a un agente",
+            "Le dossier a été attribué à un agent",
+        ],
+        "edited": [
+            "The case was changed", "Der Fall wurde geändert", "El caso ha cambiado", "Le dossier a changé",
+        ],
+        "waiting": [
+            "The case is waiting for a reply", "Der Fall wartet auf eine Antwort", "El caso espera una respuesta",
+            "Le dossier attend une réponse",
+        ],
+        "closed": [
+            "The case was closed", "Der Fall wurde geschlossen", "Se ha cerrado el caso", "Le dossier a été clos",
+        ],
+        "reopened": [
+            "The case was reopened", "Der Fall wurde wieder geöffnet", "Se ha reabierto el caso",
+            "Le dossier a été rouvert",
+        ],
+        "undelivered": [
+            "An answer was not delivered", "Eine Antwort wurde nicht zugestellt",
+            "No se ha entregado una respuesta",
+            "Une réponse n’a pas été remise",
+        ],
+        "handedOver": [
+            "The case needs a new agent", "Der Fall muss neu zugewiesen werden", "El caso necesita un nuevo agente",
+            "Le dossier doit être réattribué",
+        ],
+        held: [
+            "Your reply was held", "Ihre Antwort wurde zurückgehalten", "Se ha retenido su respuesta",
+            "Votre réponse a été retenue",
+        ],
+        notSent: [
+            "Your reply was not sent", "Ihre Antwort wurde nicht gesendet", "No se ha enviado su respuesta",
+            "Votre réponse n’a pas été envoyée",
+        ],
+        "merged": [
+            "The case continues in another case", "Der Fall wird in einem anderen Fall fortgesetzt",
+            "El caso continúa en otro caso", "Le dossier se poursuit dans un autre dossier",
+        ],
+    ]
+
+    private static let overdue = template(153, "case-overdue", opening: "{news}.\n\n", overdueTitles)
+        .exempt(.recipient, .visitor)
+
+    private static let overdueTitles = [
+        "answerOverdue": [
+            "The first answer is overdue", "Die erste Antwort ist überfällig", "La primera respuesta está atrasada",
+            "La première réponse est en retard",
+        ],
+        "closeOverdue": [
+            "Closing the case is overdue", "Der Abschluss des Falls ist überfällig",
+            "El cierre del caso está atrasado", "La clôture du dossier est en retard",
+        ],
+    ]
 
     /// - Parameters:
     ///   - opening: Begins a mail that quotes no message.

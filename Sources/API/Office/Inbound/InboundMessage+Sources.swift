@@ -13,6 +13,7 @@ extension InboundMessage {
         senderName = mail.from?.name
         if let replyTo = mail.replyTo { setReplyAddress(replyTo.address, name: replyTo.name ?? senderName) }
         (otherTexts, addressees, isReport) = (mail.otherTexts, mail.addressees, mail.isReport)
+        directAddressees = mail.directAddressees
         (replyText, hasUnmarkedQuote) = (mail.reply.text, mail.reply.hasUnmarkedQuote)
         (references, recipients) = (mail.references, mail.recipients)
         (isAutomatic, isSuspect) = (mail.isAutomatic, mail.isSuspect)
@@ -22,6 +23,7 @@ extension InboundMessage {
             let reply = MarkedReply(text, marker: AgentReply.marker)
             return AgentReply(
                 text: reply.text,
+                quotation: reply.quotation,
                 hasMarker: reply.hasMarker,
                 isDoubtful: reply.isDoubtful,
                 hasMaskedLink: mail.hasMaskedFile || AccessLinks.hasMaskedLink(Array(reply.text.utf8))

@@ -51,14 +51,7 @@ extension SupportCasePages {
                 then: form.text("then").flatMap(SupportCases.Step.init)
             )
         }
-        if reader.role == .agent, !post.isInternal { try await requireSeenRequester(call, reader) }
-        // Two agents should not answer a new case without knowing of each other.
-        if reader.role == .agent, !post.isInternal, call.form.text("seen-assignee") == nil,
-            let other = reader.record.assignee, other != actor.user
-        {
-            let advice = "Your text is still below: send it anyway, or leave it as an internal note."
-            throw try await takenFirst(by: other, advice, call)
-        }
+        if reader.role == .agent, !post.isInternal { try await requireNoObjection(call, reader) }
         _ = try await saveFields(reader, call)
         let fields = JSONInput.supportFields(["text", "to", "then"], of: call.form)
         let key = try call.key(for: Endpoint.postCaseMessage.with(id), choosing: fields)
@@ -67,12 +60,20 @@ extension SupportCasePages {
         }
     }
 
-    /// Refuses an answer if a colleague's merge or correction would send it to another person than its form named.
-    private func requireSeenRequester(_ call: PageCall, _ reader: SupportCaseReader) async throws {
-        guard let seen = call.form.text("seen-requester"),
-            let target = try await reader.snapshot.supportCase(following: reader.record.id),
-            seen != SupportDeskView.identity(of: target.requester)
-        else { return }
+    /// Refuses an answer if the case has got another requester or agent than its form showed.
+    private func requireNoObjection(_ call: PageCall, _ reader: SupportCaseReader) async throws {
+        guard let target = try await reader.snapshot.supportCase(following: reader.record.id) else { return }
+        let colleagues = ["seen-assignee", "assigneeId"].compactMap(call.form.text).compactMap { UserID($0) }
+        let objection = target.objection(
+            toAnswerFor: call.form.text("seen-requester") ?? target.requester.identity,
+            knowing: [try call.actor().user] + colleagues
+        )
+        guard let objection else { return }
+        if objection == .otherAgent {
+            // The page of a merged case has no form.
+            let choice = target.id == reader.record.id ? ": send it anyway, or leave it as an internal note." : "."
+            throw try await takenFirst(by: target.assignee, "Your text is still below" + choice, call)
+        }
         let notice = "Your answer was not sent, because the case now has another requester. Check your text below."
         throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
     }

@@ -27,7 +27,7 @@ struct SupportDeskView: Sendable {
         let names = try await SupportNames([found.requester.user, found.assignee], reader.snapshot)
         form = form.editing { Self.fill(&$0, with: found, names) }
         form.put(found.assignee?.description ?? "", for: "seen-assignee")
-        form.put(Self.identity(of: found.requester), for: "seen-requester")
+        form.put(found.requester.identity, for: "seen-requester")
 
         var active = SupportCaseFilter()
         active.order = .deadline
@@ -63,10 +63,6 @@ struct SupportDeskView: Sendable {
             .map { (id: $0.id, name: "\($0.profile.name) (\($0.username))") }
         if let id = found.assignee, !agents.contains(where: { $0.id == id }) { agents.append((id, names.agent(id))) }
         assignees = agents.map { KeyedOption($0.id.description, $0.name, chosen: assignee) }
-    }
-
-    static func identity(of requester: SupportParty) -> String {
-        requester.user.map { "user \($0)" } ?? "address \(requester.address ?? "")"
     }
 
     static let fields = ["category", "priority", "team", "assigneeId"]

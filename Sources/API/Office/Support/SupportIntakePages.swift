@@ -139,6 +139,9 @@ struct SupportIntakePages: SimplePageGroup {
         } catch is MaskedFileError {
             let notice = "A link in this email’s files no longer works. Add it as a note, and answer in the case."
             throw FormRejection(form: call.form.renewed().withNotice(notice))
+        } catch SupportAnswerObjection.otherRequester {
+            let notice = "The requester of this case was changed. Add the email as a note, and answer in the case."
+            throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
         } catch let error as DomainError where error == .notFound && release.text != nil {
             let notice = "Somebody has released or deleted this email, or erased its case. Your text was not used."
             throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
@@ -157,7 +160,7 @@ struct SupportIntakePages: SimplePageGroup {
         case .report: "A mail server has returned a message from a case."
         case .spam: "The mail server has marked it as spam."
         case .unclearQuotation:
-            "It is an agent’s answer that seems to quote another email. The requester did not get it."
+            "It is an agent’s answer that could not be separated from quoted text. The requester did not get it."
         case .maskedLink:
             "It is an agent’s answer whose text or files had a personal link, which is now masked. The requester did not get it."
         }

@@ -69,7 +69,7 @@ struct SupportIntakeRoutes: PlatformRouteGroup {
                 "Adds a held mail to its case, or opens one. Idempotent.",
                 details: """
                     For agents. A mail with a `caseId` is added in the caller's name. It is sent to the requester if \
-                    only its sender was in doubt, and is otherwise an internal message.
+                    only its sender was in doubt and the requester has not changed, and is otherwise an internal message.
                     """,
                 for: .users,
                 reply: .value(SupportSchemas.supportCase),

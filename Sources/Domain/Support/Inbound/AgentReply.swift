@@ -1,3 +1,5 @@
+internal import DomainAccounts
+
 /// An agent's mail without the notification that it quotes.
 package struct AgentReply: Sendable {
     /// The first line of an agent's notification. It is one word, so no mail program wraps it.
@@ -6,14 +8,17 @@ package struct AgentReply: Sendable {
     static let noteMark = "#note"
 
     let text: String
+    /// What was removed from the marker on, without the marker.
+    let quotation: String
     let hasMarker: Bool
     /// Whether ``text`` may be incomplete, or have words that are not meant for the requester.
     let isDoubtful: Bool
     /// Whether ``text`` or a file has an access link, which was masked on arrival and no longer works.
     let hasMaskedLink: Bool
 
-    package init(text: String, hasMarker: Bool, isDoubtful: Bool, hasMaskedLink: Bool = false) {
+    package init(text: String, quotation: String = "", hasMarker: Bool, isDoubtful: Bool, hasMaskedLink: Bool = false) {
         self.text = text
+        self.quotation = quotation
         self.hasMarker = hasMarker
         self.isDoubtful = isDoubtful
         self.hasMaskedLink = hasMaskedLink
@@ -54,7 +59,18 @@ package struct AgentReply: Sendable {
 }
 
 extension InboundMessage {
-    var agentReply: AgentReply { readAgentReply(text) }
+    /// A quotation that the agent has changed is not removed.
+    var agentReply: AgentReply {
+        hasChangedQuotation ? AgentReply(text: text, hasMarker: true, isDoubtful: true) : readAgentReply(text)
+    }
+
+    /// Returns whether a tagged address of a mailbox is in `To`, and nobody else but the sender is in `To` or `Cc`.
+    func isAddressedOnly(toTagOf mailbox: String) -> Bool {
+        let others = Set(addressees.map { FoldedAddress($0).text }).filter { sender != .mail($0) }
+        guard others.count == 1, let address = others.first else { return false }
+        return address != mailbox && FoldedAddress(address).mailbox == mailbox
+            && directAddressees.contains { FoldedAddress($0).text == address }
+    }
 
     /// In the agent's own text the mark counts in any form, except as part of a link.
     var isMarkedAsNote: Bool {

@@ -13,6 +13,8 @@ struct InboundContent {
     let files: [FileUpload]
     /// See ``SupportEnvelope/omittedText``.
     let omittedText: String?
+    /// Whether the text is not shortened and all files are attached.
+    let isComplete: Bool
 
     /// - Parameters:
     ///   - match: The case that the message joins, which already has the history that it quotes.
@@ -45,6 +47,7 @@ struct InboundContent {
         let unnamed = notes.count - Self.namedOmissionsLimit
         if unnamed > 0 { notes[Self.namedOmissionsLimit...] = ["[Not attached: \(unnamed) more]"] }
         self.files = files
+        isComplete = shown == wanted && notes.isEmpty
         text = ([shown.isEmpty ? "(no text)" : shown] + notes).joined(separator: "\n\n")
     }
 

@@ -33,6 +33,8 @@ package struct InboundMessage: Sendable {
     package var recipients: [String] = []
     /// Those of the ``recipients`` that are in `To` and `Cc`.
     package var addressees: [String] = []
+    /// Those of the ``addressees`` that are in `To`.
+    package var directAddressees: [String] = []
     /// The mail, byte for byte except for masked tokens.
     package var original: [UInt8]?
     /// Whether it is a mail server's report on an answer, in a form that Gala cannot read.
@@ -48,6 +50,8 @@ package struct InboundMessage: Sendable {
     package var readAgentReply: @Sendable (String) -> AgentReply = {
         AgentReply(text: $0, hasMarker: false, isDoubtful: false)
     }
+    /// Whether an agent's quotation differs from the notification. See ``QuotedNotification``.
+    var hasChangedQuotation = false
     package var wantsAcknowledgement = true
     /// Whether the receiving server has doubts about the sender.
     package var isSuspect = false

@@ -56,20 +56,7 @@ extension SupportInbound {
         else { return }
         let allowance = Allowance.messages(to: "held replies \(agent)", perDay: Self.heldNoticesPerDay)
         guard try await allowance.take(at: held.createdAt, txn) else { return }
-        try txn.notify(
-            [agent],
-            SupportNotices.notice(for: .edited),
-            about: NoticeSubject(SupportNotices.subjectType, found.id.rawValue),
-            facts: SupportNotices.facts(
-                nil,
-                news: SupportNotices.held,
-                number: found.number,
-                mailNumber: held.id.rawValue,
-                takesReplies: true
-            ),
-            revision: held.id.rawValue,
-            at: held.createdAt
-        )
+        try await txn.notify(agent, ofUnsentReply: held.id.rawValue, in: found, objection: nil)
     }
 
     /// Lists the held mails, newest first.

@@ -6,7 +6,7 @@ internal import KVStore
 extension SupportInbound {
     /// What an agent's held reply becomes.
     package enum Release: Sendable {
-        /// An answer if only its sender was in doubt, and otherwise a note.
+        /// An answer if only its sender was in doubt and it still passes the guards, and otherwise a note.
         case asWritten
         /// A note with the releasing agent's text, or else the mail's.
         case note(String?)
@@ -20,7 +20,8 @@ extension SupportInbound {
     /// fails with `not-found` if another release came first, so that the text is not lost unnoticed.
     ///
     /// - Parameter parse: Reads the original.
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `case-full`, `illegal-transition`), or a store error.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `case-full`, `illegal-transition`),
+    ///   ``SupportAnswerObjection/otherRequester`` for an answer with the caller's text, or a store error.
     package func release(
         _ id: SupportCaseID,
         _ release: Release = .asWritten,
@@ -41,8 +42,11 @@ extension SupportInbound {
                 guard try await cases.role(of: actor, in: found, snapshot) == .agent else {
                     throw DomainError.forbidden
                 }
-                let kind = release.kind(of: held, message)
-                message = message.fromAgent(as: kind)
+                // The caller has decided to act, so the case's assignee is no objection.
+                let answer = InboundMatcher.Match(caseID: named, author: .user(actor.user), kind: .answer)
+                let reply = try await review(message, as: answer, knowing: found.assignee, snapshot)
+                let kind = try release.kind(of: held, reply)
+                message = reply.message.fromAgent(as: kind)
                 if let text = release.text { message.replyText = text }
                 match = InboundMatcher.Match(caseID: found.id, author: .user(actor.user), kind: kind)
             } else if textKey != nil {
@@ -72,7 +76,7 @@ extension SupportInbound {
                 guard try await txn.removeHeldMail(held.id) else { return }
                 var caseID = held.id
                 if let match {
-                    caseID = try await add(draft, to: match, in: txn)
+                    caseID = try await add(draft, to: match, in: txn).id
                     txn.put(InboundReceipt(caseID), at: releaseKey(held.id))
                     if let textKey { txn.put(InboundReceipt(caseID), at: textKey) }
                 } else {
@@ -106,12 +110,16 @@ extension SupportInbound.Release {
         }
     }
 
-    fileprivate func kind(of held: HeldMail, _ message: InboundMessage) -> SupportMessage.Kind {
+    fileprivate func kind(of held: HeldMail, _ reply: SupportInbound.ReviewedReply) throws -> SupportMessage.Kind {
         switch self {
-        case .note: .note
-        case .answer: .answer
+        case .note: return .note
+        case .answer:
+            // The page of held mail does not show who the requester is.
+            guard reply.objection != .otherRequester else { throw SupportAnswerObjection.otherRequester }
+            return .answer
         case .asWritten:
-            held.reason == .unverifiedAgent && !held.isNote && message.agentReply.reasonToHold == nil ? .answer : .note
+            let isClear = reply.objection == nil && reply.message.agentReply.reasonToHold == nil
+            return held.reason == .unverifiedAgent && !held.isNote && isClear ? .answer : .note
         }
     }
 }

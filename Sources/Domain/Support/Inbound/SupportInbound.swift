@@ -26,6 +26,7 @@ package final class SupportInbound: Sendable {
     let cases: SupportCases
     let attachments: Attachments
     let ownMailbox: String
+    let mailSettings: NotificationSettings
     let matcher: InboundMatcher
     private let templates: TemplateCatalog
 
@@ -47,6 +48,7 @@ package final class SupportInbound: Sendable {
         let (mail, secrets) = (registry[NotificationSettings.self], registry[(any SecretMaker).self])
         matcher = InboundMatcher(cases: cases, tokens: MailTokens(mail, secrets: secrets), secrets: secrets)
         templates = TemplateCatalog(registry.capabilities)
+        mailSettings = mail
         ownMailbox = FoldedAddress(mail.sender.address).mailbox
     }
 
@@ -65,18 +67,14 @@ package final class SupportInbound: Sendable {
         if let earlier = try await earlierOutcome(of: message, snapshot) { return earlier }
         if message.mayBeAutomatic, try await answersAccountMail(message, snapshot) { return .ignored }
         if let reason = doubt(aboutSenderOf: message) { return try await hold(message, reason) }
-        if let match = try await matcher.match(message, snapshot) {
-            if let reason = doubt(about: message, as: match.kind) {
-                return try await hold(message, reason, claiming: match)
-            }
-            do {
-                return try await add(match.kind == .request ? message : message.fromAgent(as: match.kind), to: match)
-            } catch let error as DomainError where error.kind == .conflict {
-                // The case is full, or was archived a moment ago.
-            }
-        }
+        let match = try await matcher.match(message, snapshot)
+        if let match, match.kind == .request, let outcome = try await add(message, to: match) { return outcome }
         if let claim = try await matcher.claimOfAgent(message, snapshot) {
-            return try await hold(message, message.isAutomatic ? .automaticReply : .unverifiedAgent, claiming: claim)
+            let reply = try await review(message, as: claim, snapshot)
+            let isVerified = match?.kind == claim.kind
+            if isVerified, let outcome = try await take(verified: reply) { return outcome }
+            let reason: HeldMail.Reason = message.isAutomatic ? .automaticReply : .unverifiedAgent
+            return try await hold(reply.message, reason, claiming: reply.match)
         }
         if message.isSpam, services.database.level >= .heldAnswers { return try await hold(message, .spam) }
         if message.isAutomatic, !message.references.isEmpty || !matcher.signedCases(in: message).isEmpty {
@@ -97,17 +95,6 @@ package final class SupportInbound: Sendable {
         }
     }
 
-    /// Returns why a verified agent's reply must not be applied as it is.
-    private func doubt(about message: InboundMessage, as kind: SupportMessage.Kind) -> HeldMail.Reason? {
-        guard kind != .request else { return nil }
-        let reply = message.agentReply
-        if kind == .answer, let reason = reply.reasonToHold {
-            return services.database.level >= .heldAnswers ? reason : .unverifiedAgent
-        }
-        // A person's reply quotes the notification or asks for a note. An out-of-office reply does neither.
-        return message.isRedirected && !reply.hasMarker && !message.isMarkedAsNote ? .automaticReply : nil
-    }
-
     func doubt(aboutSenderOf message: InboundMessage) -> HeldMail.Reason? {
         guard message.channel == .mail else { return nil }
         if message.isReport { return .report }
@@ -115,11 +102,28 @@ package final class SupportInbound: Sendable {
         return FoldedAddress(message.requester.address ?? "").mailbox == ownMailbox ? .ownAddress : nil
     }
 
-    private func add(_ message: InboundMessage, to match: InboundMatcher.Match) async throws -> Outcome {
-        try await requireAllowance(for: message)
-        let draft = try await stage(message, by: match.author, joining: match)
-        if let user = match.author.user, !message.isAutomatic { try await cases.bounces.clear(for: user) }
-        return try await commit(message) { .added(to: try await add(draft, to: match, in: $0)) }
+    /// Returns nil if the case is full, or was archived a moment ago.
+    ///
+    /// - Parameter objection: Why an agent's answer is added as a note. The same commit notifies the agent.
+    func add(
+        _ message: InboundMessage,
+        to match: InboundMatcher.Match,
+        objection: SupportAnswerObjection? = nil
+    ) async throws -> Outcome? {
+        do {
+            try await requireAllowance(for: message)
+            let draft = try await stage(message, by: match.author, joining: match)
+            if let user = match.author.user, !message.isAutomatic { try await cases.bounces.clear(for: user) }
+            return try await commit(message) { txn in
+                let found = try await add(draft, to: match, in: txn)
+                if let objection, let agent = match.author.user {
+                    try await txn.notify(agent, ofUnsentReply: draft.id.rawValue, in: found, objection: objection)
+                }
+                return .added(to: found.id)
+            }
+        } catch let error as DomainError where error.kind == .conflict {
+            return nil
+        }
     }
 
     /// Returns the case that got the message, which is another one after a merge.
@@ -127,7 +131,7 @@ package final class SupportInbound: Sendable {
         _ draft: SupportMessageDraft,
         to match: InboundMatcher.Match,
         in txn: Transaction
-    ) async throws -> SupportCaseID {
+    ) async throws -> SupportCase {
         guard let found = try await txn.supportCase(following: match.caseID) else { throw DomainError.notFound }
         if let user = match.author.user {
             txn.requireNotErased(user)
@@ -139,7 +143,7 @@ package final class SupportInbound: Sendable {
         var editor = try await SupportCaseEditor(found, settings, in: txn)
         _ = try await cases.add(draft, as: match.kind, &editor)
         try await editor.save()
-        return found.id
+        return editor.current
     }
 
     private func open(for message: InboundMessage) async throws -> Outcome {

@@ -10,11 +10,13 @@ enum SupportToken {
     static let thread = "case"
     /// The case and the agent.
     static let answer = "case-answer"
-    /// Like ``answer``, in a mail that quotes an internal message. The reply may quote it too, so it is internal.
+    /// Like ``answer``, in a mail about an internal message or an unsent reply. A reply to it is internal too.
     static let note = "case-note"
 }
 
 /// Composes a mail about a case at the time that it is sent.
+///
+/// ``QuotedNotification`` must know each part of an agent's mail. Otherwise all replies that quote it are held.
 struct SupportMail {
     private let mail: MailContext
     private let found: SupportCase
@@ -56,6 +58,9 @@ struct SupportMail {
         // Anybody can forge the sender of a mail, so its acknowledgement repeats none of its words.
         if mail.text("news") == SupportNotices.received { return phrases.acknowledgement }
         if mail.text("news") == SupportNotices.held { return "\(phrases.held)\n\(mail.settings.siteURL)/support/held" }
+        if let objection = mail.text("objection").flatMap(SupportAnswerObjection.init) {
+            return "\(phrases.reason(objection))\n\(phrases.keptAsNote)"
+        }
         content.greeting = .omitted
         let paragraphs = [message?.text].compactMap(\.self) + (try await attachFiles(to: &content))
         guard role == .requester, message?.kind == .answer, let agent = message?.author.user else {
@@ -70,9 +75,14 @@ struct SupportMail {
 
     private var takesReplies: Bool { mail.text("replies") == nil }
 
+    /// Whether an agent's reply to this mail becomes a note.
+    private var isInternal: Bool {
+        message?.isInternal == true || [SupportNotices.held, SupportNotices.notSent].contains(mail.text("news"))
+    }
+
     private var agentsReplyAddress: String? {
         guard role == .agent, takesReplies, let agent = mail.user else { return nil }
-        let purpose = message?.isInternal == true ? SupportToken.note : SupportToken.answer
+        let purpose = isInternal ? SupportToken.note : SupportToken.answer
         return mail.tokens.address(purpose, [found.id.rawValue, agent.rawValue])
     }
 
@@ -83,7 +93,7 @@ struct SupportMail {
         }
         let page = "\(phrases.caseLink)\n\(site)/support/cases/\(found.id)"
         if agentsReplyAddress == nil { return page }
-        return page + "\n\n" + (message?.isInternal == true ? phrases.noteHint : phrases.answerHint)
+        return page + "\n\n" + (isInternal ? phrases.noteHint : phrases.answerHint)
     }
 
     /// Attaches the files of an answer that fit into a requester's mail, and returns a paragraph for each other file.

@@ -70,4 +70,46 @@ struct SupportPhrases {
             fr: "Le demandeur n’a pas reçu votre réponse.\nLa vérifier :"
         )
     }
+
+    var keptAsNote: String {
+        language.choose(
+            en: "Your reply is now an internal note. To send it, answer on the case’s page.",
+            de: "Ihre Antwort ist jetzt eine interne Notiz. Um sie zu senden, antworten Sie auf der Seite des Falls.",
+            es: "Su respuesta es ahora una nota interna. Para enviarla, responda en la página del caso.",
+            fr: "Votre réponse est désormais une note interne. Pour l’envoyer, répondez sur la page du dossier."
+        )
+    }
+
+    func reason(_ objection: SupportAnswerObjection) -> String {
+        switch objection {
+        case .otherRequester:
+            language.choose(
+                en: "The requester of this case was changed.",
+                de: "Die anfragende Person dieses Falls wurde geändert.",
+                es: "Se ha cambiado el solicitante de este caso.",
+                fr: "Le demandeur de ce dossier a été changé."
+            )
+        case .otherAgent:
+            language.choose(
+                en: "Another agent has this case.",
+                de: "Eine andere Person bearbeitet diesen Fall.",
+                es: "Otro agente lleva este caso.",
+                fr: "Un autre agent traite ce dossier."
+            )
+        case .otherAddressees:
+            language.choose(
+                en: "Your email had other recipients, or the reply address was not in “To”.",
+                de: "Ihre E-Mail hatte weitere Empfänger, oder die Antwortadresse stand nicht unter „An“.",
+                es: "Su correo tenía otros destinatarios, o la dirección de respuesta no estaba en «Para».",
+                fr: "Votre e-mail avait d’autres destinataires, ou l’adresse de réponse n’était pas dans « À »."
+            )
+        case .tooLarge:
+            language.choose(
+                en: "Your email had too much text, too many files, or a file that is too large.",
+                de: "Ihre E-Mail hatte zu viel Text, zu viele Dateien oder eine zu große Datei.",
+                es: "Su correo tenía demasiado texto, demasiados archivos o un archivo demasiado grande.",
+                fr: "Votre e-mail contenait trop de texte, trop de fichiers ou un fichier trop volumineux."
+            )
+        }
+    }
 }

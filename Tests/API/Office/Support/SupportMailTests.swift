@@ -260,11 +260,12 @@ import Testing
         try await SupportScene.withInbound { scene in
             try await scene.pass()
             let (path, gil) = (try await scene.raise(), "gil@example.org")
-            let address = try require(try await scene.lastMail(to: gil).replyTo?.address)
+            let notice = try await scene.lastMail(to: gil)
+            let address = try require(notice.replyTo?.address)
             try await scene.mail("#note Careful", from: gil, "To: \(address)")
             let noteAddress = try require(try await scene.lastMail(to: "hana@example.org").replyTo?.address)
             try await scene.mail("Indeed", from: "hana@example.org", "To: \(noteAddress)")
-            let history = "From: Gala\nSent: Monday\n\n\(AgentReply.marker)\nCareful"
+            let history = "From: Gala\nSent: Monday\n\n\(notice.text)"
             try await scene.mail("Done \(address)\n\n\(history)", from: gil, "To: \(address)")
             try await expectEqual(scene.list("text", path + "/messages", as: scene.gil).count, 4)
             let masked = address.replacing(/[a-z2-7]{42}/, with: String(repeating: "x", count: 42))
@@ -286,7 +287,7 @@ import Testing
             let (path, gil) = (try await scene.raise(), "gil@example.org")
             let address = try require(try await scene.lastMail(to: gil).replyTo?.address)
             let header = "To: \(address)\nDelivered-To: \(address.uppercased())"
-            let text = "Done\n\nOn Monday, Gala wrote:\n> \(AgentReply.marker)\n> Reply-To: \(address)"
+            let text = "Done\n\nOn Monday, Gala <\(address)> wrote:\n> \(AgentReply.marker)"
             try await expectEqual(scene.mail(text, from: gil, header), path)
             try await scene.receive("From: gil@example.net\n\(header)\n\n\(text)")
 

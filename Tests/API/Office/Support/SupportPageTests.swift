@@ -63,27 +63,6 @@ import Testing
         }
     }
 
-    @Test(arguments: [
-        ["step": "merge", "into": "1001", "changeRequester": "on"],
-        ["step": "requester", "requester": "vic@example.org"],
-    ]) func anAnswerDoesNotReachAnotherRequesterUnnoticed(change: [String: String]) async throws {
-        try await SupportScene.run { scene in
-            let gil = try await Self.browser(of: scene.gil, scene)
-            let hana = try await Self.browser(of: scene.hana, scene)
-            var address = ""
-            for requester in ["vic@example.org", "una@example.org"] {
-                let fields = ["requester": requester, "subject": "A gift", "text": "Called"]
-                address = try await hana.send(hana.open("/support/call").form(), fields).address
-            }
-            let form = try await gil.open(address).form()
-            _ = try await hana.send(hana.open(address).form(), change)
-            let refused = try await gil.send(form, ["text": "Dear Una"])
-            expectEqual(refused.status, 409)
-            refused.html.expect(has: "now has another requester", "Dear Una")
-            try await hana.open(address).html.expect(lacks: "Dear Una")
-        }
-    }
-
     @Test func aRequesterAndTwoAgentsWorkOnACase() async throws {
         try await SupportScene.run { scene in
             let jo = try await Self.browser(of: scene.jo, scene)

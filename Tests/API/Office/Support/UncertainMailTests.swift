@@ -223,9 +223,9 @@ import Testing
     @Test func anAnswerWithAnAccessLinkIsHeldUntilTheLinkWorks() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.pass()
-            let path = try await scene.raise()
-            let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
             let answer = "Open https://example.org/rsvps/" + String(repeating: "secret", count: 7)
+            let path = try await scene.mail(answer)
+            let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
             try await scene.mail("Quoted\n\n> \(AgentReply.marker)\n> \(answer)", from: gil, to)
             let id = try await scene.hold("From: \(gil)\n\(to)\n\n\(answer)")
             try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), ["masked-link"])
@@ -239,10 +239,9 @@ import Testing
 
             let unverified = try await scene.hold("From: gil@example.net\n\(to)\n\n\(answer)")
             try await scene.post("\(SupportScene.held)/\(unverified)/release", as: scene.gil)
-            try await expectEqual(
-                scene.list("text", path + "/messages", as: scene.jo),
-                ["About Help", "Quoted", answer]
-            )
+            let messages = try require(try await scene.get(path + "/messages", as: scene.gil).json["items"].array)
+            let visible = messages.dropFirst().filter { $0["internal"] == .bool(false) }
+            expectEqual(visible.map { $0["text"].string }, ["Quoted", answer])
         }
     }
 
