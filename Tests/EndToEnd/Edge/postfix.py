@@ -100,9 +100,11 @@ class Postfix:
         return self.host.serve("postfix", [master, "-d", "-s"], self.port, environment=self.environment)
 
     def set_mailboxes(self, *names: str) -> None:
-        aliases = self.folder / "aliases"
+        aliases = self.folder / "next-aliases"
         aliases.write_text(self.alias + "".join(f"{name}: {self._box(name)}/\n" for name in names))
         self.host.run([self.folder / "usr/sbin/postalias", f"hash:{aliases}"], environment=self.environment)
+        # Postfix notices a replaced table, but not one that was rewritten within the second of its last change.
+        aliases.with_suffix(".db").replace(self.folder / "aliases.db")
 
     def send(self, mail: email.message.EmailMessage) -> None:
         with smtplib.SMTP("127.0.0.1", self.port, local_hostname="client.example.test") as connection:
