@@ -108,8 +108,15 @@ class Case:
         # For the reports to reach the other nodes.
         time.sleep(1)
 
+    def are_tables_steady(self):
+        before = [table_bytes(node) for node in self.cluster]
+        time.sleep(3)
+        return before == [table_bytes(node) for node in self.cluster]
+
     def shrink_disks(self, mebibytes, is_beyond_tables):
         flush_and_trim(self.cluster)
+        # A compaction or split that the load has started would go on in space that it was given before the shrinking.
+        wait_for(self.are_tables_steady, "the end of the load's compactions", STALL_SECONDS)
         for node in self.cluster:
             leave_free(node, mebibytes * MEBIBYTE + (table_bytes(node) if is_beyond_tables else 0))
         time.sleep(2)
