@@ -28,7 +28,7 @@ package struct MeetingFact: Job, Hashable {
     package let meeting: MeetingID
     /// A newly minted number, which distinguishes the facts of a meeting.
     package let number: UInt64
-    /// The user whose request it was. They are not notified.
+    /// The user whose request it was. Their own answers are not reported to them as the host.
     package let actor: UserID?
     /// The meeting's sequence after the change.
     package let sequence: UInt64

@@ -47,7 +47,7 @@ extension MeetingFact {
             case .reminder(let occurrence): toAll = message(.reminder, occurrence)
             case .feedbackDue(let occurrence): toAll = message(.feedback, occurrence)
             }
-            return try await MeetingFanOut(toAll, number: fact.number, except: fact.actor).plan(meeting, run)
+            return try await MeetingFanOut(toAll, number: fact.number).plan(meeting, run)
         }
     }
 
@@ -55,7 +55,7 @@ extension MeetingFact {
         let attendees: [Stored<MeetingAttendee>] = try await run.snapshot.records(
             at: ids.map { MeetingKeys.attendee($0, of: meeting) }
         )
-        return MeetingNoticeJob.schedule(message, to: attendees.map(\.record), except: actor, number: number, run)
+        return MeetingNoticeJob.schedule(message, to: attendees.map(\.record), number: number, run)
     }
 
     /// A host who is no longer an organizer must not learn who attends. Another organizer stands in for one
@@ -102,7 +102,6 @@ struct MeetingFanOut: Job {
     let message: MeetingMessage
     /// The fact's number.
     let number: UInt64
-    let actor: UserID?
     private var after: [UInt8]?
     private var page: UInt64 = 0
     var unknownFields = UnknownFields()
@@ -110,16 +109,15 @@ struct MeetingFanOut: Job {
     var subject: UInt64 { number }
     var revision: UInt64 { page }
 
-    init(_ message: MeetingMessage, number: UInt64, except actor: UserID?) {
+    init(_ message: MeetingMessage, number: UInt64) {
         self.message = message
         self.number = number
-        self.actor = actor
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         message = try reader.record(1)
         number = try reader.number(2)
-        actor = try reader.id(ifPresent: 3)
+        // Field 3 was a user to leave out.
         after = try reader.bytes(ifPresent: 4)
         page = try reader.number(5)
     }
@@ -127,7 +125,6 @@ struct MeetingFanOut: Job {
     func write(to writer: inout RecordWriter) {
         writer.record(1, message)
         writer.number(2, number)
-        writer.id(3, actor)
         writer.bytes(4, after)
         writer.number(5, page)
     }
@@ -163,7 +160,7 @@ struct MeetingFanOut: Job {
             )
             attendees = zip(attendees, given).filter { $1 == nil }.map(\.0)
         }
-        let notify = MeetingNoticeJob.schedule(message, to: attendees, except: actor, number: number, run)
+        let notify = MeetingNoticeJob.schedule(message, to: attendees, number: number, run)
         guard let next = found.next else { return notify }
         let rest = continuing(after: next)
         return { txn in

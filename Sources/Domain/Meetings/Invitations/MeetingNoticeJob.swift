@@ -43,15 +43,15 @@ struct MeetingNoticeJob: Job {
         writer.number(4, number)
     }
 
-    /// Returns the writes that schedule a job for each attendee but the one whose request it was.
+    /// Returns the writes that schedule a job for each attendee. An organizer who attends is notified of their own
+    /// changes too, because only the email updates their calendar.
     static func schedule(
         _ message: MeetingMessage,
         to attendees: [MeetingAttendee],
-        except actor: UserID?,
         number: UInt64,
         _ run: JobRun
     ) -> JobChanges {
-        let recipients = attendees.filter { !$0.isErased && (actor == nil || $0.user != actor) }
+        let recipients = attendees.filter { !$0.isErased }
         return { txn in
             for attendee in recipients {
                 let job = MeetingNoticeJob(message, to: attendee, number: number)

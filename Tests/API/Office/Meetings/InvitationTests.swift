@@ -37,9 +37,14 @@ import Testing
             expectEqual(cancelled.line("UID"), invitation.calendar.line("UID"))
             try await expectEqual(world.site.mails(to: Self.guest).count, 4)
             try await expectEqual(world.notices("changed", of: world.ada).count, 2)
-            for kind in ["invited", "changed", "cancelled"] {
-                expect(try await world.notices(kind, of: world.olga).isEmpty)
-            }
+
+            // Olga has invited herself, so her own changes must reach her calendar too.
+            let own = try await world.site.mails(to: "olga@example.org").compactMap { $0.calendar.line("SEQUENCE") }
+            expectEqual(own.count, 4)
+            try await expectEqual(
+                world.newest("cancelled", to: "olga@example.org").calendar.line("METHOD"),
+                "METHOD:CANCEL"
+            )
         }
     }
 
