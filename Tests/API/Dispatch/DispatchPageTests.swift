@@ -226,7 +226,8 @@ import Testing
 
             let adding = try await mia.open(api.scene + "/helpers/new").form()
             try await mia.send(adding, ["person": "rita@example.org"]).shows("No account has confirmed")
-            try await mia.send(adding, ["person": "rita", "skills": "lift; drive", "zone-Lake": "Lake"]).shows(
+            try await mia.send(adding, ["person": "Rita"]).shows("or a username with @ in front")
+            try await mia.send(adding, ["person": "@rita", "skills": "lift; drive", "zone-Lake": "Lake"]).shows(
                 "lift, drive; Lake"
             )
             for path in ["/helpers", "/helpers/\(api.rita.id)"] {

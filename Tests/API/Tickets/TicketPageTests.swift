@@ -99,10 +99,11 @@ import Testing
                 return try require(found.first { $0.hasSuffix(what) }, "\(page.text)")
             }
             let form = try await browser.open(link("pass-on")).form()
-            expect(
-                try await browser.send(form, ["username": "nobody"]).text.contains("There is no user named “nobody”.")
-            )
-            let passed = try await browser.send(form, ["username": "friend"])
+            // A bare word may be a first name, even if an account has it as its username.
+            for (typed, error) in [("@nobody", "There is no user named “@nobody”."), ("Friend", "one email address")] {
+                try await expectContains(browser.send(form, ["username": typed]).text, error)
+            }
+            let passed = try await browser.send(form, ["username": "@friend"])
             expectContains(passed.text, "The ticket has been transferred")
             let back = try await browser.open(link("give-back"))
             expectContains(back.text, "You will be refunded $12.00.")

@@ -176,10 +176,10 @@ def test_a_ticket_is_passed_on_and_another_given_back(scene):
     with scene.visitor(giver) as visitor:
         visitor.go("/me/tickets")
         visitor.follow("Transfer ticket")
-        visitor.page.get_by_label("Recipient").fill("nobody-of-this-name")
+        visitor.page.get_by_label("Recipient").fill("@nobody-of-this-name")
         visitor.press("Transfer ticket")
         visitor.sees("There is no user named")
-        visitor.page.get_by_label("Recipient").fill(friend.username)
+        visitor.page.get_by_label("Recipient").fill("@" + friend.username)
         visitor.press("Transfer ticket")
         visitor.sees("The ticket has been transferred")
         visitor.follow("Your tickets")

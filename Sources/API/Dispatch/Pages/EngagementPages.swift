@@ -9,14 +9,12 @@ internal import KVStore
 /// Lists, adds, changes and removes an organization's associates.
 struct EngagementPages: PlatformPageGroup {
     private let platform: Platform
-    private let accounts: Accounts
 
     private var database: Database { platform.services.database }
 
     init?(_ services: PageServices, _ platform: Platform) {
-        guard let users = services.users else { return nil }
+        guard services.users != nil else { return nil }
         self.platform = platform
-        accounts = users.accounts
     }
 
     var routes: [PageRoute] {
@@ -93,7 +91,7 @@ struct EngagementPages: PlatformPageGroup {
                 : LabelledField(
                     "person",
                     "Email address or username",
-                    hint: "As used for their account on this site",
+                    hint: "As used for their account on this site. Put @ before a username.",
                     mode: "email",
                     in: form
                 ),
@@ -155,18 +153,19 @@ struct EngagementPages: PlatformPageGroup {
         // Mail programs copy an address as `Ivo <ivo@example.org>`.
         let text = String(typed.split { $0 == "<" || $0 == ">" }.last ?? "").trimmed.replacing("mailto:", with: "")
         let snapshot = try await database.snapshot()
-        guard text.dropFirst().contains("@") else {
-            if let name = Username(String(text.drop { $0 == "@" })), let user = try await accounts.user(named: name) {
-                return user.record.id
-            }
+        if let name = Username(marked: text) {
+            if let user = try await snapshot.userID(named: name) { return user }
             throw form.rejecting("person", label, "No account has this username.")
+        }
+        guard text.contains("@") else {
+            throw form.rejecting("person", label, "Please enter an email address, or a username with @ in front.")
         }
         let address = FoldedAddress(text)
         let holder = text.utf8.count <= 254 ? try await snapshot.userID(confirmed: address) : nil
         guard let holder else {
             let advice =
                 "No account has confirmed this address. Ask the helper to open the link in our welcome email, "
-                + "or enter their username."
+                + "or enter their username with @ in front."
             throw form.rejecting("person", label, advice)
         }
         return holder

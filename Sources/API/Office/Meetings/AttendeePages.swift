@@ -28,6 +28,8 @@ struct AttendeePages: MeetingPageGroup {
         let head: MeetingHead
         let tally: String
         let canInvite: Bool
+        /// For a series, the day of the first date that an invitation discloses.
+        let readableFrom: String?
         let lacksMail: Bool
         let hasAttendees: Bool
         let dates: [MeetingForm.Option]
@@ -64,6 +66,7 @@ struct AttendeePages: MeetingPageGroup {
             head: MeetingHead(series, call),
             tally: try await answers(on: date),
             canInvite: series.current.meeting.status == .scheduled,
+            readableFrom: series.repeats ? series.current.meeting.start.date.inWords : nil,
             lacksMail: !platform.notifications.hasMail,
             hasAttendees: !page.items.isEmpty || filter.words != nil || call.query["date"] != nil
                 || filter.answer != nil || series.parts.count > 1,
@@ -163,7 +166,7 @@ struct AttendeePages: MeetingPageGroup {
     private static func sentence(_ fault: DomainError.Fault, _ invitees: [MeetingInvitee]) -> String {
         let position = fault.pointer.split(separator: "/").dropFirst().first.flatMap { Int($0) }
         switch position.map({ invitees[$0] }) {
-        case .user(let username): return "“\(username.prefix(80))” is neither a username nor an email address."
+        case .user(let username): return "No account has the username “\(username.prefix(80))”."
         case .guest(let email, let name):
             return "“\((fault.pointer.hasSuffix("/name") ? name : email).prefix(80))” \(fault.detail)."
         case nil: return "The list \(fault.detail)."

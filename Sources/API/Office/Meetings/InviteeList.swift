@@ -4,12 +4,10 @@ internal import DomainMeetings
 /// Parses the people to invite, as they are typed, or pasted from a mail program or a spreadsheet:
 ///
 ///     ada@example.org, Doe, Jo <jo@example.org>; Gus Grey gus@example.org, @dora
-///     berta
 ///     @carl@home
 ///
-/// A word with an `@` inside is an address, and one that begins with `@` is a username. A part of a name must not invite a
-/// stranger's account, so any other word is a username only if it is alone on its line, or is in lower case in a list
-/// without addresses.
+/// A word with an `@` inside is an address, and one that begins with `@` is a username. Any other word is never a
+/// username: it may be a part of a name, and would then invite a stranger's account.
 ///
 /// Addresses and usernames are not validated here: the service names those that it refuses.
 struct InviteeList {
@@ -18,13 +16,9 @@ struct InviteeList {
     private(set) var ambiguous: [String] = []
 
     init(_ text: String) {
-        let lines = text.split(whereSeparator: \.isNewline).map(Self.entries(in:))
-        let hasAddresses = lines.joined().contains { !$0.addresses.isEmpty }
-        for line in lines {
-            // A tab separates the cells of a spreadsheet, whose row may lack its address.
-            let hasSeveralParts = line.count > 1 || line[0].text.contains("\t")
-            for entry in Self.joiningNames(line) {
-                if hasSeveralParts, hasAddresses ? entry.isBare : entry.looksLikeName {
+        for line in text.split(whereSeparator: \.isNewline) {
+            for entry in Self.joiningNames(Self.entries(in: line)) {
+                if entry.isBare {
                     ambiguous.append(entry.name)
                 } else {
                     invitees += entry.invitees
@@ -87,10 +81,7 @@ private struct Entry {
     var isUnquotedNameAndAddress: Bool { text == unquoted && addresses.count == 1 && !name.isEmpty }
 
     var invitees: [MeetingInvitee] {
-        guard let last = addresses.last else {
-            // Several words are more likely a person's name without an address than a list of usernames.
-            return isBare ? [.user(username: name)] : words.map { .user(username: String($0.dropFirst())) }
-        }
+        guard let last = addresses.last else { return words.map { .user(username: String($0.dropFirst())) } }
         let named = MeetingInvitee.guest(email: last, name: String((name.isEmpty ? last : name).prefix(200)).trimmed)
         return addresses.dropLast().map { .guest(email: $0, name: String($0.prefix(200))) } + [named]
     }

@@ -83,7 +83,8 @@ extension Form {
     mutating func supportContact() -> SupportContact {
         SupportContact(
             required("requester", "Requester", SupportSchemas.contact),
-            name: optional("name", "Name", SupportSchemas.personName)
+            name: optional("name", "Name", SupportSchemas.personName),
+            usernames: .marked
         )
     }
 

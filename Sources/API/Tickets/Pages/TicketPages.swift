@@ -172,18 +172,17 @@ struct TicketPages: SimplePageGroup {
                 form.optional("receiver", tr("Their name"), .text(1...TicketAttendee.nameLimit))
             )
         }
-        let isAddress = typed.contains("@")
-        var members = [JSONInput.Member(name: isAddress ? "email" : "username", value: .string(typed))]
+        let username = Username(marked: typed)
+        let isAddress = username == nil
+        let recipient = username?.description ?? typed
+        var members = [JSONInput.Member(name: isAddress ? "email" : "username", value: .string(recipient))]
         if isAddress, let name { members.append(.init(name: "name", value: .string(name))) }
         let key = try call.key(for: .transferTicket.with(id), choosing: .object(members))
         let (holders, answer) = (platform.tickets.holders, { TicketSchemas.ticket.recorded($0, status: 200) })
         do {
             _ = try await call.runIdempotent {
-                if isAddress {
+                guard let username else {
                     return try await holders.give(id, toAddress: typed, name: name, once: key, answer: answer)
-                }
-                guard let username = Username(typed) else {
-                    throw DomainError(.absent, ProblemKind.unknownUser.code, "There is no such user.")
                 }
                 return try await holders.give(id, to: username, once: key, answer: answer)
             }

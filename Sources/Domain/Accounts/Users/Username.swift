@@ -22,6 +22,13 @@ public struct Username: Hashable, Sendable, CustomStringConvertible {
         description = text
     }
 
+    /// Reads `@name` from a field that also takes other ways to name a person. Returns nil without the `@`, because a
+    /// bare word may be a first name, which a stranger can have as their username.
+    package init?(marked text: String) {
+        guard text.hasPrefix("@") else { return nil }
+        self.init(String(text.dropFirst()))
+    }
+
     /// Validates a name for a new user. Also rejects all-digit names, which could be mistaken for user ids.
     public init?(new text: String) {
         guard !text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }) else { return nil }

@@ -21,10 +21,20 @@ package struct SupportContact: Sendable {
     private let text: String
     /// Ignored for a user.
     private let name: String?
+    private let spelling: UsernameSpelling
 
-    package init(_ text: String, name: String?) {
+    /// How `text` gives a username.
+    package enum UsernameSpelling: Sendable {
+        /// As it is, which programs send to the API.
+        case plain
+        /// With `@` in front, so that a caller's first name is not taken for a stranger's account.
+        case marked
+    }
+
+    package init(_ text: String, name: String?, usernames spelling: UsernameSpelling = .plain) {
         self.text = text
         self.name = name
+        self.spelling = spelling
     }
 
     func resolve(_ view: some RecordView) async throws -> SupportRequester {
@@ -35,13 +45,13 @@ package struct SupportContact: Sendable {
         if Profile.violatedRule(ofNewAddress: text) == nil {
             return SupportRequester(party: .mail(FoldedAddress(text).text), name: name)
         }
-        guard let username = Username(text), let user = try await view.userID(named: username),
-            try await !view.isErased(user)
-        else {
+        let username = spelling == .marked ? Username(marked: text) : Username(text)
+        guard let username, let user = try await view.userID(named: username), try await !view.isErased(user) else {
+            let account = spelling == .marked ? "an existing username with @ in front" : "an existing username"
             throw DomainError.invalid(
                 "/requester",
                 "unknown",
-                "must be an existing user name, a mail address or a telephone number"
+                "must be an email address, a telephone number or \(account)"
             )
         }
         return SupportRequester(party: .user(user))

@@ -27,7 +27,7 @@ import Testing
 
             let unknown = try await ada.send(attendees.form(), ["people": "Gus Grey <gus@example.org>, @nobody"])
             expectEqual(unknown.status, 422)
-            expectContains(unknown.text, "“nobody” is neither a username nor an email address")
+            expectContains(unknown.text, "No account has the username “nobody”")
             let invited = try await ada.send(unknown.form(), ["people": "Gus Grey <gus@example.org>"])
             expectContains(invited.text, "Gus Grey gus@example.org No answer")
 
@@ -113,11 +113,11 @@ import Testing
 
     @Test func inviteesAreReadAsPeopleWriteThem() {
         let text =
-            "berta\n\"Doe, Jo\" <jo@example.org>;\r\nGus Grey\tgus@example.org\n\n@carl@home\nmailto:a@b.c d@e.f\nJo Doe"
+            "@berta\n\"Doe, Jo\" <jo@example.org>;\r\nGus Grey\tgus@example.org\n\n@carl@home\nmailto:a@b.c d@e.f"
         let expected: [MeetingInvitee] = [
             .user(username: "berta"), .guest(email: "jo@example.org", name: "Doe, Jo"),
             .guest(email: "gus@example.org", name: "Gus Grey"), .user(username: "carl@home"),
-            .guest(email: "a@b.c", name: "a@b.c"), .guest(email: "d@e.f", name: "d@e.f"), .user(username: "Jo Doe"),
+            .guest(email: "a@b.c", name: "a@b.c"), .guest(email: "d@e.f", name: "d@e.f"),
         ]
         expectEqual(InviteeList(text).invitees, expected)
 

@@ -60,12 +60,11 @@ import Testing
         ]
         expectEqual(list.invitees, expected)
         expectEmpty(list.ambiguous)
-        expectEqual(InviteeList("berta, carl").invitees, [.user(username: "berta"), .user(username: "carl")])
     }
 
     @Test(arguments: [
         "Doe,Jo,jo@example.org", "jo@example.org;Doe;Jo", "Doe,\nJo <jo@example.org>", "Doe\t\nGus\tgus@example.org",
-        "Doe; Jo <jo@example.org>", "Doe, \"Grey, Gus\" <gus@example.org>",
+        "Doe; Jo <jo@example.org>", "Doe, \"Grey, Gus\" <gus@example.org>", "Doe\njo@example.org",
     ])
     func aWordAmongAddressesIsNotTakenForAUsername(text: String) {
         let list = InviteeList(text)
@@ -76,6 +75,25 @@ import Testing
     @Test func neitherAUsernameNorANameIsGuessed() {
         expectEqual(InviteeList("berta, Gus Grey <gus@example.org>").ambiguous, ["berta"])
         expectEqual(InviteeList("Doe, Jo").ambiguous, ["Doe", "Jo"])
+        expectEqual(InviteeList("berta, carl\nJo Doe").ambiguous, ["berta", "carl", "Jo Doe"])
+    }
+
+    @Test func theFormRefusesABareNameAndSaysWhatAnInvitationDiscloses() async throws {
+        try await InvitationSite.test(#", "recurrence": "FREQ=WEEKLY""#) { world in
+            let ann = try await world.client.user("ann")
+            let olga = try await world.browser()
+            let page = try await olga.open(world.page + "/attendees?date=2090-01-16T10:00")
+            page.text.expect(has: "all upcoming dates", "minutes and files of every date from 2 January 2090 on")
+
+            let refused = try await olga.send(page.form(), ["people": "Ann\nann.lee@example.org"])
+            refused.text.expect(has: "“Ann” has no email address")
+            try await expectEqual(world.client.send(.get, world.path, as: ann).status, 404)
+            _ = try await olga.send(refused.form(), ["people": "@Ann"])
+            try await expectEqual(world.client.send(.get, world.path, as: ann).status, 200)
+
+            let single = try await olga.open(world.another().page + "/attendees")
+            single.text.expect(has: "read this meeting’s agenda, minutes and files", lacks: "all upcoming dates")
+        }
     }
 
     @Test func anAddressInADisplayNameIsNotInvited() {

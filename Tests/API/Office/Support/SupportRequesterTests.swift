@@ -66,8 +66,9 @@ import Testing
             let (path, gil) = try await (scene.mail("Hello", from: joe), scene.browser(of: scene.gil))
             try await expectEqual(scene.get(path, as: scene.jo).status, 404)
             let form = try await gil.open(SupportScene.page(path)).form(SupportScene.page(path) + "?requester")
-            try await expectEqual(gil.send(form, ["requester": "nobody"]).status, 422)
-            _ = try await gil.send(form, ["requester": "joe"])
+            // A bare word may be a caller's first name, even if an account has it as its username.
+            for typed in ["@nobody", "Joe"] { try await expectEqual(gil.send(form, ["requester": typed]).status, 422) }
+            _ = try await gil.send(form, ["requester": "@joe"])
             try await scene.say("Kept", in: path, as: scene.gil)
             try await expectEqual(scene.list("text", path + "/messages", as: scene.jo), ["Hello", "Kept"])
             let body = #"{"requester": "\#(ada)"}"#
