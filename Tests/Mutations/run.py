@@ -48,6 +48,7 @@ SETS = {
     "backup": Set("backup and restore", "Backup/*.patch", "galasim run --workload backup", 200),
     "follower": Set("continuous backup", "Follower/*.patch", TESTS, None),
     "mixed": Set("meetings, support, reports and settings", "Mixed/*.patch", "galasim run --workload mixed", 200),
+    "series": Set("moves of a series of meetings", "Series/*.patch", TESTS, None),
     "dispatch": Set("dispatch", "Dispatch/*.patch", "galasim run --workload dispatch", 200),
     "dispatch-model": Set("its reports and notices", "Dispatch/Model/*.patch", TESTS, None),
     "books": Set("fees and two-part charges", "Books/*.patch", "galasim run --workload payments", 400),

@@ -21,6 +21,7 @@ from promises import (
     backups,
     books,
     closed,
+    dates,
     dispatch_jobs,
     homes,
     libraries,
@@ -50,6 +51,8 @@ STRICT_RELEASES = ["acea2bb1"]
 OLDEST_RELEASES = ["364f874", "f683285"]
 # It uses only these backups: the latest one without a key, and the latest encrypted one, which is of an earlier level.
 LATEST_BACKUPS = ["22e23611", "acea2bb1"]
+# What continues the series of meetings that a release has stored.
+STORED_SERIES = {split_series.RELEASE: split_series.results, dates.RELEASE: dates.results}
 
 
 def replay(folder, session):
@@ -143,8 +146,10 @@ def check_jobs(folder, player):
 
 
 def check_series(folder, player):
-    breaks, compared = yield from split_series.breaks(player)
-    return report(folder, "series", breaks), compared
+    yield
+    compared = list(STORED_SERIES[folder.path.name](player))
+    breaks = [(name, "result", f"{found} instead of {wanted}") for name, found, wanted in compared if found != wanted]
+    return report(folder, "series", breaks), f"{len(compared)} results"
 
 
 def check_payers(folder, player):
@@ -255,7 +260,7 @@ def applies(folder, name):
     if name == "jobs":
         return folder.path.name == dispatch_jobs.RELEASE
     if name == "series":
-        return folder.path.name == split_series.RELEASE
+        return folder.path.name in STORED_SERIES
     if name == "payers":
         return folder.path.name == payers.RELEASE
     if name == "sales":

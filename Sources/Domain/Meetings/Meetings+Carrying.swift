@@ -3,12 +3,14 @@ internal import DomainCalendar
 internal import DomainCore
 internal import KVStore
 
-/// Carries the changes of single occurrences over to a new rule. Notes and files are never deleted:
+/// Carries the changes of single occurrences over to a new rule. An occurrence never loses its notes, files,
+/// cancellation or own time unnoticed:
 ///
 /// 1. An occurrence whose day is in the new rule keeps everything.
-/// 2. Otherwise, the notes, location and link of the n-th occurrence go to the new n-th one, unless that has a change.
-///    So does its cancellation, if only the weekday differs.
-/// 3. Otherwise, an occurrence with notes remains as a cancelled one outside the rule.
+/// 2. It also keeps everything if the new n-th occurrence is the same date on another day.
+/// 3. Otherwise, a cancellation or an own time makes the edit fail, unless the edit only removes that occurrence.
+/// 4. The notes, location and link of the n-th occurrence go to the new n-th one, unless that has a change.
+/// 5. Otherwise, an occurrence with notes remains as a cancelled one outside the rule.
 extension Meetings {
     /// - Parameters:
     ///   - source: `target` before an edit, or its earlier part.
@@ -53,6 +55,7 @@ private struct DateMapping {
 
     private let before: MeetingTimetable
     private let source: Meeting
+    private let first: LocalDateTime
     private let target: Meeting
     private let series: OccurrenceSeries
     /// The new occurrence at the same position, for each changed one that has such a free counterpart.
@@ -61,6 +64,7 @@ private struct DateMapping {
     init(_ changes: [OccurrenceChange], of source: Meeting, from first: LocalDateTime, to target: Meeting) {
         before = MeetingTimetable(source)
         self.source = source
+        self.first = first
         self.target = target
         series = MeetingTimetable(target).series
         guard let last = changes.last?.occurrence, series.rule != nil else { return }
@@ -73,26 +77,25 @@ private struct DateMapping {
         }
     }
 
-    /// A cancellation must reach neither another week nor a day on which the series already met.
-    private func isNewWeekday(_ new: LocalDateTime, for old: LocalDateTime) -> Bool {
-        abs(new.date.daysSince1970 - old.date.daysSince1970) < 7 && !before.series.contains(source.slot(onDateOf: new))
-    }
-
     /// Returns the change under the new rule, or nil if nothing of it remains.
     func carried(_ old: OccurrenceChange, at now: Instant, level: FeatureLevel) throws -> OccurrenceChange? {
-        var new = old
-        new.occurrence = target.slot(onDateOf: old.occurrence)
-        if new.start == new.occurrence { new.start = nil }
+        var new = old.moved(to: target.slot(onDateOf: old.occurrence))
+        let wasInRule = before.series.contains(old.occurrence)
         if series.rule != nil, series.contains(new.occurrence) {
-            if !before.series.contains(old.occurrence) { (new.isCancelled, new.cancelReason) = (false, nil) }
+            if !wasInRule {
+                new.isCancelled = false
+                new.cancelReason = nil
+            }
             return new
         }
-        if let counterpart = counterparts[old.occurrence] {
+        let counterpart = counterparts[old.occurrence]
+        if let counterpart, isSameDate(counterpart, as: old.occurrence) { return old.moved(to: counterpart) }
+        if wasInRule, let refusal = refusal(toDrop: old) { throw refusal }
+        if let counterpart {
             var moved = OccurrenceChange(counterpart)
-            (moved.location, moved.link, moved.hasNotes) = (old.location, old.link, old.hasNotes)
-            if isNewWeekday(counterpart, for: old.occurrence) {
-                (moved.isCancelled, moved.cancelReason) = (old.isCancelled, old.cancelReason)
-            }
+            moved.location = old.location
+            moved.link = old.link
+            moved.hasNotes = old.hasNotes
             return moved
         }
         guard old.hasNotes else { return nil }
@@ -106,5 +109,58 @@ private struct DateMapping {
         }
         new.isCancelled = true
         return new
+    }
+
+    /// Returns whether people would take a new occurrence for an old one: it is on a day on which the series did not
+    /// meet, and is less than a week away or, in a monthly series, in the same month.
+    private func isSameDate(_ new: LocalDateTime, as old: LocalDateTime) -> Bool {
+        if before.series.contains(source.slot(onDateOf: new)) { return false }
+        if abs(new.date.daysSince1970 - old.date.daysSince1970) < 7 { return true }
+        let isMonthly = source.recurrence?.frequency == .monthly && target.recurrence?.frequency == .monthly
+        return isMonthly && new.date.start(of: .month) == old.date.start(of: .month)
+    }
+
+    /// Returns the error for an occurrence whose cancellation or own time has no date to go to.
+    private func refusal(toDrop old: OccurrenceChange) -> DomainError? {
+        if isCutOff(old.occurrence) { return nil }
+        let date = old.occurrence.date.inWords
+        if old.isCancelled {
+            guard addsDays else { return nil }
+            return .meetingStep(
+                "\(date) is cancelled, and no new date clearly takes its place. "
+                    + "Restore that date, change the series, and then cancel the new date if necessary."
+            )
+        }
+        guard old.start != nil || old.durationMinutes != nil else { return nil }
+        return .meetingStep(
+            "\(date) has its own time or length, and no new date clearly takes its place. "
+                + "Give that date the usual time and length, change the series, and then move the new date if necessary."
+        )
+    }
+
+    /// Returns whether the series keeps its days, and only ends before an occurrence.
+    private func isCutOff(_ old: LocalDateTime) -> Bool {
+        guard let rule = target.recurrence else { return old != first }
+        return target.start.date == first.date
+            && rule.pattern(from: first.date) == source.recurrence?.pattern(from: first.date)
+    }
+
+    /// Whether the new rule has a day that the old one lacks, whatever its end. Only on such a day could a cancelled
+    /// date come back. A single meeting counts as such a day, because it cannot keep the cancellation of one date.
+    private var addsDays: Bool {
+        guard series.rule != nil, let days = source.details.endlessSeries else { return true }
+        return series.occurrences().prefix(Self.maxPosition).contains {
+            !days.contains(source.slot(onDateOf: $0.local))
+        }
+    }
+}
+
+extension OccurrenceChange {
+    /// Returns this change for another occurrence. A start that equals that occurrence's is no longer an exception.
+    fileprivate func moved(to slot: LocalDateTime) -> OccurrenceChange {
+        var moved = self
+        moved.occurrence = slot
+        if start == slot { moved.start = nil }
+        return moved
     }
 }

@@ -120,12 +120,22 @@ struct SeriesEdit {
 
     /// Shifts a time as far as the start was shifted, and returns the nearest day of the new rule.
     private func movedDay(of local: LocalDateTime) -> CalendarDate {
-        let shifted = local.adding(minutes: new.start.minutesSince1970 - old.start.minutesSince1970)
+        let shifted = shifted(local)
         guard let series = new.endlessSeries else { return shifted.date }
         let earlier = series.last(before: series.zone.instant(of: shifted))
         let later = series.occurrences(from: shifted).first { _ in true }
         func distance(_ time: LocalDateTime) -> Int { abs(time.minutesSince1970 - shifted.minutesSince1970) }
         return ([later, earlier].compactMap { $0?.local }.min { distance($0) < distance($1) } ?? shifted).date
+    }
+
+    /// A series with one date a month is shifted by whole months. A later part may meet in another week of the month,
+    /// and a shift by days could then be nearer to the date of the next month.
+    private func shifted(_ local: LocalDateTime) -> LocalDateTime {
+        guard [old, new].allSatisfy({ $0.recurrence?.pattern(from: $0.start.date).monthlyDay != nil }) else {
+            return local.adding(minutes: new.start.minutesSince1970 - old.start.minutesSince1970)
+        }
+        let months = 12 * (local.date.year - old.start.date.year) + local.date.month - old.start.date.month
+        return LocalDateTime(new.start.date.adding(months, .month), minute: new.start.minuteOfDay)
     }
 }
 
@@ -134,7 +144,7 @@ extension MeetingDetails {
         try? OccurrenceSeries(start: start, zone: NamedTimeZone(storedOrUTC: timeZone), rule: recurrence)
     }
 
-    fileprivate var endlessSeries: OccurrenceSeries? {
+    var endlessSeries: OccurrenceSeries? {
         var endless = self
         endless.recurrence?.end = .never
         return endless.series

@@ -108,14 +108,55 @@ import Testing
         }
     }
 
-    @Test func aCancellationFollowsANewWeekdayButNotANewMonth() async throws {
+    /// A change of a series in which the third date is cancelled, or the second has moved to Saturday 13 March.
+    private struct Move {
+        let start: String
+        let rule: String?
+        /// The starts afterwards, or nil if the change must be refused.
+        let ifCancelled: [String]?
+        let ifMoved: [String]?
+    }
+
+    @Test func aMoveKeepsACancellationAndAnOwnTimeOrNamesTheDate() async throws {
+        let moves = [
+            Move(
+                start: "03-03",
+                rule: "FREQ=WEEKLY;COUNT=3",
+                ifCancelled: ["03-03T17:00", "03-10T17:00", "03-17T17:00x"],
+                ifMoved: ["03-03T17:00", "03-13T09:00", "03-17T17:00"]
+            ),
+            Move(start: "04-01", rule: "FREQ=WEEKLY;COUNT=3", ifCancelled: nil, ifMoved: nil),
+            Move(start: "03-03", rule: "FREQ=WEEKLY;COUNT=1", ifCancelled: nil, ifMoved: nil),
+            // These changes add no day, so the cancelled date cannot come back.
+            Move(
+                start: "03-02",
+                rule: "FREQ=WEEKLY;INTERVAL=3;COUNT=2",
+                ifCancelled: ["03-02T17:00", "03-23T17:00"],
+                ifMoved: nil
+            ),
+            Move(start: "03-02", rule: "FREQ=WEEKLY;COUNT=1", ifCancelled: ["03-02T17:00"], ifMoved: ["03-02T17:00"]),
+            Move(start: "03-02", rule: nil, ifCancelled: ["03-02T17:00"], ifMoved: ["03-02T17:00"]),
+        ]
         try await World.run { world in
-            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
-            try await world.change(second, of: id) { $0.isCancelled = true }
-            try await world.change(id) { $0.start = World.local("2027-03-03T18:00") }
-            try await expectEqual(world.starts(of: id), ["03-03T17:00", "03-10T17:00x", "03-17T17:00"])
-            try await world.change(id) { $0.start = World.local("2027-04-01T18:00") }
-            try await expectEqual(world.starts(of: id), ["04-01T16:00", "04-08T16:00", "04-15T16:00"])
+            for move in moves {
+                for (date, expected) in [(third, move.ifCancelled), (second, move.ifMoved)] {
+                    let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
+                    try await world.change(date, of: id) {
+                        if date == third { $0.isCancelled = true } else { $0.start = World.local("2027-03-13T10:00") }
+                    }
+                    let rule = try move.rule.map { try RecurrenceRule(parsing: $0) }
+                    do {
+                        try await world.change(id) {
+                            $0.start = World.local("2027-\(move.start)T18:00")
+                            $0.recurrence = rule
+                        }
+                        try await expectEqual(world.starts(of: id), expected, "\(move)")
+                    } catch let error as DomainError {
+                        expectNil(expected, "\(move)")
+                        expect(error.detail.hasPrefix(World.local(date).date.inWords), "\(error)")
+                    }
+                }
+            }
         }
     }
 

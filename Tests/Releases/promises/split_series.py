@@ -44,11 +44,3 @@ def results(player):
     yield "a date of the later part", (moved["agenda"], moved["location"]), ("Budget", "Library")
     send("tess", "POST", first + "/cancel?scope=series")
     yield "the later part after a cancellation", read(later)["status"], "cancelled"
-
-
-def breaks(player):
-    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
-    yield
-    compared = list(results(player))
-    wrong = [(name, "result", f"{found} instead of {wanted}") for name, found, wanted in compared if found != wanted]
-    return wrong, f"{len(compared)} results"

@@ -108,6 +108,25 @@ import Testing
         }
     }
 
+    @Test func aMonthlyBoardMovesToAnotherWeekWithItsCancelledAndMovedDates() async throws {
+        try await InvitationSite.test { first async throws in
+            let rule = #", "recurrence": "FREQ=MONTHLY;BYDAY=2TU;COUNT=3""#
+            let world = try await first.another(start: "2090-04-11T19:00", rule)
+            let saturday = #"{"start": "2090-05-13T10:00", "durationMinutes": 180, "location": "Town hall"}"#
+            try await world.changeDate("2090-05-09T19:00", saturday)
+            try await world.changeDate("2090-06-13T19:00", #"{"cancelled": true}"#)
+            let olga = try await world.browser()
+            let refused = try await olga.send(olga.open(world.page + "/edit").form(), ["start": "2090-07-18T19:00"])
+            expectEqual(refused.status, 409)
+            refused.text.expect(has: "9 May 2090 has its own time")
+
+            try await olga.submit(world.page + "/edit", ["start": "2090-04-18T19:00"])
+            let may = try await olga.open(world.page + "/dates/2090-05-16T19:00").text
+            may.expect(has: "Saturday 13 May 2090, 10 am to 1 pm", "Town hall")
+            try await olga.open(world.page + "/dates/2090-06-20T19:00").text.expect(has: "This date is cancelled")
+        }
+    }
+
     @Test func minutesKeepAColleaguesAgendaAndSurviveCancellingTheDate() async throws {
         try await InvitationSite.test(Self.weekly) { world async throws in
             let (olga, editor) = (try await world.browser(), world.page + date(2) + "/edit")

@@ -56,19 +56,22 @@ extension SchedulingMessage {
         }
     }
 
-    /// Expands a weekly rule with an end.
+    /// Expands a weekly rule, or a monthly one for a weekday, that has an end.
     private func ruleStarts() throws -> [WallTime] {
         guard let first = master.time("DTSTART") else { return [] }
         guard let text = master["RRULE"] else { return [first] }
         let pairs = text.split(separator: ";").map { $0.split(separator: "=").map(String.init) }
         var rule = Dictionary(uniqueKeysWithValues: pairs.map { ($0[0], $0[1]) })
-        let weekday = rule.removeValue(forKey: "BYDAY") ?? first.weekday
+        let rhythm: Rhythm = rule["FREQ"] == "MONTHLY" ? .monthly : .weekly
+        let day = (rhythm == .monthly ? "\(first.weekOfMonth)" : "") + first.weekday
+        let days = rule.removeValue(forKey: "BYDAY") ?? first.weekday
         let count = rule.removeValue(forKey: "COUNT").flatMap { Int($0) }
         let until = rule.removeValue(forKey: "UNTIL").map { WallTime($0) }
-        try require(weekday == first.weekday, "DTSTART is an instance of the rule")
-        try require(rule == ["FREQ": "WEEKLY"] && (count == nil) != (until == nil), "\(text) is weekly, with one end")
-        let weeks = Swift.sequence(first: first) { $0.adding(days: 7) }
-        return Array(weeks.prefix(count ?? .max).prefix { $0 <= until ?? $0 })
+        try require(days == day, "DTSTART is an instance of the rule")
+        try require(rule == ["FREQ": rhythm == .monthly ? "MONTHLY" : "WEEKLY"], "\(text) is weekly or monthly")
+        try require((count == nil) != (until == nil), "\(text) has one end")
+        let starts = Swift.sequence(first: first) { rhythm.slot(after: $0) }
+        return Array(starts.prefix(count ?? .max).prefix { $0 <= until ?? $0 })
     }
 
     /// Returns the mail with which a calendar answers this invitation, for one instance or for all.

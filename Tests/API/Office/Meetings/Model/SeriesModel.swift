@@ -1,4 +1,4 @@
-/// A weekly series as its users think of it: a list of dates, each with all of its own values. It has no rules,
+/// A series as its users think of it: a list of dates, each with all of its own values. It has no rules,
 /// exceptions or sequences.
 struct SeriesModel {
     enum Answer: String, CaseIterable {
@@ -31,6 +31,7 @@ struct SeriesModel {
         var start: WallTime { ownStart ?? slot }
         var location: String? { ownLocation ?? seriesLocation }
         var agenda: String? { ownAgenda ?? seriesAgenda }
+        var isCancelledOrMoved: Bool { isCancelled || ownStart != nil }
         /// The texts and files that no change of the series may lose.
         var notes: [String] { [ownAgenda, minutes].compactMap(\.self) + files.map(\.name) }
     }
@@ -49,8 +50,8 @@ struct SeriesModel {
     var dates: [Date]
     private(set) var parts: [String: Part]
 
-    init(id: String, start: WallTime, weeks: Int) {
-        dates = (0..<weeks).map { Date(part: id, slot: start.adding(days: 7 * $0)) }
+    init(id: String, slots: [WallTime]) {
+        dates = slots.map { Date(part: id, slot: $0) }
         parts = [id: Part()]
     }
 

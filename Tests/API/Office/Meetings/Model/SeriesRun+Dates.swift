@@ -66,8 +66,8 @@ extension SeriesRun {
     }
 
     func changeFollowing(_ step: Step) async throws -> Bool {
-        guard let first = pick(model.coming),
-            let (members, change) = followingChange(step, from: model.dates[first].slot)
+        guard let first = pick(step == .changeRule ? datesBeforeCancelledAndMoved : model.coming),
+            let (members, change) = try await followingChange(step, from: first)
         else { return false }
         let date = model.dates[first]
         let reached = model.coming.filter {
@@ -81,8 +81,20 @@ extension SeriesRun {
         return true
     }
 
+    /// The coming dates from which a change reaches both a cancelled date and a moved one.
+    private var datesBeforeCancelledAndMoved: [Int] {
+        guard let cancelled = model.coming.last(where: { model.dates[$0].isCancelled }),
+            let moved = model.coming.last(where: { !model.dates[$0].isCancelled && model.dates[$0].ownStart != nil })
+        else { return [] }
+        return model.coming.filter { $0 <= min(cancelled, moved) }
+    }
+
     /// Returns the members of a request, and what they mean for each date that it reaches.
-    private func followingChange(_ step: Step, from slot: WallTime) -> (String, (inout SeriesModel.Date) -> Void)? {
+    private func followingChange(
+        _ step: Step,
+        from first: Int
+    ) async throws -> (String, (inout SeriesModel.Date) -> Void)? {
+        let slot = model.dates[first].slot
         switch step {
         case .moveTimeOfDay:
             let minutes = 600 + 5 * number
@@ -90,21 +102,51 @@ extension SeriesRun {
                 (date.slot, date.answers) = (WallTime(minutes: date.slot.day * 1_440 + minutes), [:])
             }
             return (#""start": "\#(WallTime(minutes: slot.day * 1_440 + minutes))""#, move)
-        case .moveWeekday:
-            let shifts = [-1, 1].filter { ["MO", "TU", "WE", "TH"].contains(slot.adding(days: $0).weekday) }
-            guard let days = pick(shifts) else { return nil }
-            let start = slot.adding(days: days)
+        case .moveWeekday, .changeRule:
+            let otherWeek = step == .changeRule ? rhythm.otherWeek(for: slot) : nil
+            guard let start = otherWeek ?? pick(rhythm.otherWeekdays(for: slot)) else { return nil }
             func move(_ date: inout SeriesModel.Date) {
-                let shift = (-3...3).first { date.slot.adding(days: $0).weekday == start.weekday } ?? 0
-                if shift == 0 { return }
-                date.slot = date.slot.adding(days: shift)
-                (date.ownStart, date.answers, date.answeredAlone) = (nil, [:], [])
+                let moved = rhythm.slot(date.slot, movedLike: start)
+                if moved == date.slot { return }
+                date.slot = moved
+                date.answers = [:]
+                date.answeredAlone = []
             }
-            return (#""start": "\#(start)""#, move)
+            // A weekly rule takes its day from the start.
+            if rhythm == .weekly { return (#""start": "\#(start)""#, move) }
+            let end = try await ruleEnd(from: first)
+            return (#""start": "\#(start)", "recurrence": "\#(rhythm.rule(from: start));\#(end)""#, move)
         default:
             let room = marker("room")
             return (#""location": "\#(room)""#, { $0.seriesLocation = room })
         }
+    }
+
+    /// Returns the end of a part's rule, as the form for one of its dates and the following has it.
+    private func ruleEnd(from first: Int) async throws -> String {
+        let part = model.dates[first].part
+        let rule = try await client.send(.get, "/v1/meetings/" + part, as: organizer).json["recurrence"].string
+        if let until = rule?.split(separator: ";").first(where: { $0.hasPrefix("UNTIL") }) { return String(until) }
+        return "COUNT=\(model.indices(of: part).count { $0 >= first && !model.dates[$0].isDropped })"
+    }
+
+    /// Moves dates to another weekday two weeks or months later. No new date is then the same as a cancelled or moved
+    /// one, so the request must name the first of those, and change nothing.
+    func postponeInVain() async throws -> Bool {
+        let exceptions = model.coming.filter { model.dates[$0].isCancelledOrMoved }
+        guard let exception = pick(exceptions),
+            let first = pick(
+                model.coming.filter { $0 <= exception && model.dates[$0].part == model.dates[exception].part }
+            ),
+            let named = exceptions.first(where: { $0 >= first }),
+            let start = pick(rhythm.otherWeekdays(for: rhythm.slot(after: rhythm.slot(after: model.dates[first].slot))))
+        else { return false }
+        let date = model.dates[first]
+        let members = #""start": "\#(start)", "recurrence": "\#(rhythm.rule(from: start));COUNT=8""#
+        let path = "/occurrences/\(date.slot)/following"
+        let detail = try await send(.patch, date.part, path, members, expecting: 409...409).json["detail"].string ?? ""
+        try require(detail.hasPrefix(model.dates[named].slot.dayInWords), true, "the date in “\(detail)”")
+        return true
     }
 
     func cancel(_ step: Step) async throws -> Bool {

@@ -11,9 +11,11 @@ final class SeriesRun {
     enum Step: CaseIterable {
         case moveDate, editDate, writeMinutes, attachFile, cancelDate, restoreDate
         case editSeries, editFollowing, editRestOfPart, moveTimeOfDay, moveWeekday, cancelFollowing, cancelSeries
+        /// Each of these comes after the cancellation of one date and the move of another.
+        case changeRule, postponeInVain
         case invite, inviteToPart, remove, removeFromPart
         case answerDateByLink, answerAllByLink, answerDateByMail, answerAllByMail
-        case passWeek
+        case passDate
     }
 
     struct Difference: Error, CustomStringConvertible { let description: String }
@@ -27,10 +29,11 @@ final class SeriesRun {
     }
 
     static let guests = ["ann@example.org", "ben@example.org", "cem@example.org"]
-    private static let stepCount = 36
+    private static let stepCount = 42
 
     let site: MailedSite
     let client: TestServer.Client
+    let rhythm: Rhythm
     var model: SeriesModel
     var mailboxes: [String: Mailbox] = [:]
     private(set) var organizer: TestUser
@@ -40,20 +43,24 @@ final class SeriesRun {
     /// Grows with each step, which makes that step's texts and times unique.
     private(set) var number = 0
     private var random: SeededGenerator
-    /// Steps happen on Sundays, and dates on the other days. The clocks go back two weeks after the first step.
-    private var today = WallTime("2025-10-12T12:00")
+    private var today: WallTime
 
     init(_ site: MailedSite, _ client: TestServer.Client, seed: UInt64) async throws {
+        let rhythm: Rhythm = (seed / 2).isMultiple(of: 2) ? .weekly : .monthly
         // The site's clock starts on Sunday, 15 June 2025.
-        try await site.advance(seconds: 17 * 7 * 86_400)
+        try await site.advance(seconds: Int64(rhythm.firstDay.day - WallTime("2025-06-15T12:00").day) * 86_400)
         let organizer = try await client.signedUp("olga", email: "olga@example.org")
         let start = WallTime("2025-10-14T10:00")
-        let end = seed.isMultiple(of: 2) ? "COUNT=8" : "UNTIL=20251207T000000Z"
+        let end = seed.isMultiple(of: 2) ? "COUNT=8" : "UNTIL=" + rhythm.until
         let members = [
-            "name": "Board", "start": "\(start)", "timeZone": WallTime.zoneName, "recurrence": "FREQ=WEEKLY;" + end,
+            "name": "Board", "start": "\(start)", "timeZone": WallTime.zoneName,
+            "recurrence": "\(rhythm.rule(from: start));\(end)",
         ]
         let id = try await client.post("/v1/meetings", strings: members, as: organizer).json["id"].string
-        model = SeriesModel(id: try #require(id), start: start, weeks: 8)
+        let slots = sequence(first: start) { rhythm.slot(after: $0) }.prefix(8)
+        model = SeriesModel(id: try #require(id), slots: Array(slots))
+        self.rhythm = rhythm
+        today = rhythm.firstDay
         (self.site, self.client, self.organizer) = (site, client, organizer)
         organizersBrowser = Browser(client.client)
         random = SeededGenerator(seed: seed)
@@ -62,12 +69,17 @@ final class SeriesRun {
     func run() async throws {
         try await signIn()
         try await take(.invite)
-        let usual = Step.allCases.filter { $0 != .cancelSeries } + [.invite, .invite, .passWeek]
+        let usual = Step.allCases.filter { $0 != .cancelSeries } + [.invite, .invite, .passDate]
         while number < Self.stepCount, !model.coming.isEmpty {
             let steps = usual.filter { $0 != .cancelFollowing || number > Self.stepCount / 2 }
             // Half of the steps are of a kind that this run still lacks.
             let lacking = steps.filter { !taken.contains($0) }
-            try await take(pick([lacking, steps]).flatMap { pick($0) } ?? .passWeek)
+            let step = pick([lacking, steps]).flatMap { pick($0) } ?? .passDate
+            if step == .changeRule || step == .postponeInVain {
+                try await take(.cancelDate)
+                try await take(.moveDate)
+            }
+            try await take(step)
         }
         try await compareAllPages()
         try await take(.cancelSeries)
@@ -92,18 +104,20 @@ final class SeriesRun {
         case .moveDate, .editDate, .cancelDate, .restoreDate: try await changeDate(step)
         case .writeMinutes, .attachFile: try await addNotes(step)
         case .editSeries: try await editSeries()
-        case .editFollowing, .editRestOfPart, .moveTimeOfDay, .moveWeekday: try await changeFollowing(step)
+        case .editFollowing, .editRestOfPart, .moveTimeOfDay, .moveWeekday, .changeRule: try await changeFollowing(step)
+        case .postponeInVain: try await postponeInVain()
         case .cancelFollowing, .cancelSeries: try await cancel(step)
         case .invite, .inviteToPart: try await invite(step)
         case .remove, .removeFromPart: try await remove(step)
         case .answerDateByLink, .answerAllByLink, .answerDateByMail, .answerAllByMail: try await answer(step)
-        case .passWeek: try await passWeek()
+        case .passDate: try await passDate()
         }
     }
 
-    private func passWeek() async throws -> Bool {
-        try await site.advance(seconds: 7 * 86_400)
-        today = today.adding(days: 7)
+    private func passDate() async throws -> Bool {
+        let next = rhythm.stepDay(after: today)
+        try await site.advance(seconds: Int64(next.day - today.day) * 86_400)
+        today = next
         model.advance(to: today)
         try await signIn()
         return true
@@ -127,20 +141,21 @@ final class SeriesRun {
 
     func note(_ line: String) { log.append("    " + line) }
 
-    /// Sends the organizer's request for a path below a part, which must succeed.
+    /// Sends the organizer's request for a path below a part, whose status must be in `statuses`.
     @discardableResult
     func send(
         _ method: HTTPRequest.Method,
         _ part: String,
         _ path: String,
-        _ members: String? = nil
+        _ members: String? = nil,
+        expecting statuses: ClosedRange<Int> = 200...299
     ) async throws -> APIResponse {
         note("\(method) \(part)\(path) \(members ?? "")")
         let base = "/v1/meetings/" + part
         let tag = try await client.send(.get, base, as: organizer).headers[.eTag]
         let body = members.map { "{\($0)}" }
         let response = try await client.send(method, base + path, as: organizer, ifMatch: tag, body: body)
-        guard response.status < 300 else { throw Difference(description: response.text) }
+        guard statuses.contains(Int(response.status)) else { throw Difference(description: response.text) }
         return response
     }
 

@@ -39,6 +39,13 @@ struct WallTime: Hashable, Comparable, CustomStringConvertible {
     /// Since 1970-01-01.
     var day: Int { minutes / 1_440 }
     var dayOfMonth: Int { Self.calendar.component(.day, from: date) }
+    /// 2 for the second Tuesday.
+    var weekOfMonth: Int { (dayOfMonth + 6) / 7 }
+    /// For example `14 October`.
+    var dayInWords: String {
+        let months = "January February March April May June July August September October November December"
+        return "\(dayOfMonth) " + months.split(separator: " ")[Self.calendar.component(.month, from: date) - 1]
+    }
     var weekday: String { ["TH", "FR", "SA", "SU", "MO", "TU", "WE"][day % 7] }
 
     var description: String { String(date.ISO8601Format().prefix(16)) }
@@ -47,6 +54,8 @@ struct WallTime: Hashable, Comparable, CustomStringConvertible {
     func adding(days: Int = 0, minutes: Int = 0) -> WallTime {
         WallTime(minutes: self.minutes + days * 1_440 + minutes)
     }
+
+    func on(dayOfMonth day: Int) -> WallTime { adding(days: day - dayOfMonth) }
 
     static func < (a: WallTime, b: WallTime) -> Bool { a.minutes < b.minutes }
 }
