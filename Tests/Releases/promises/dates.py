@@ -1,6 +1,7 @@
 """Steps for single dates of a series: one was held, one is cancelled, and one has moved.
 
-The recorded steps keep its weekday, because later releases carry the dates differently if that changes. `results` moves it.
+The recorded steps keep its weekday, because later releases carry the dates differently if that changes.
+`results` moves it.
 """
 import json
 
