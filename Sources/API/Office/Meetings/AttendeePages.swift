@@ -132,7 +132,9 @@ struct AttendeePages: MeetingPageGroup {
         let text = call.form.text("people") ?? ""
         let list = InviteeList(text)
         if let entry = list.ambiguous.first {
-            let advice = "Put @ before a username, or write a guest as Jo Doe <jo@example.org>."
+            let advice =
+                "Write a name and its address on one line, as in Jo Doe <jo@example.org>. "
+                + "Only if this is their username on this site, put @ before it."
             throw Self.rejection(["“\(entry.prefix(80))” has no email address. \(advice)"], call)
         }
         let invitees = list.invitees
