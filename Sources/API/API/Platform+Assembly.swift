@@ -35,6 +35,8 @@ extension Platform {
         requestMetrics: RequestMetrics? = nil,
         namespaces: NamespaceService.Options = NamespaceService.Options()
     ) {
+        var settings = settings
+        settings.receivesMail = !inboundSecrets.isEmpty
         let name = settings.sender.name.isEmpty ? "Gala" : settings.sender.name
         let letterheads = DocumentLetterheads(services.database, unnamed: name, site: settings.siteURL)
         let mailPrinters = MailPrinters()

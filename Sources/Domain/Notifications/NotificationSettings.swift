@@ -57,6 +57,8 @@ public struct NotificationSettings: Hashable, Sendable {
     package var mailConnections = 4
     /// Whether text messages go to the transport's Twilio account, in place of ``sms``.
     package var usesTwilio = false
+    /// Whether a mail server forwards incoming email to the cluster, so that a signed reply address works.
+    package var receivesMail = false
     /// The daily limit of Twilio messages to one user.
     @Adjustable package var textsPerUser = 200
     /// The daily limit of Twilio messages to all unconfirmed numbers together, including codes.

@@ -32,9 +32,7 @@ struct MeetingMail {
         if own.uses(Notices.meetingMessage) { return try await own.relayedMessage(page: page) }
         guard own.isRelevant, try await !mail.snapshot.isBlocked(attendee: own.attendee) else { return nil }
         if !own.isWithheld { content.organization = own.meeting.organization }
-        content.replyTo =
-            try await mail.snapshot.profile(of: own.meeting.organization)?.contactEmail
-            ?? mail.tokens.address(CalendarEntry.replyPurpose, [id.rawValue, own.attendee.id.rawValue])
+        content.replyTo = try await own.replyAddress()
         let entry = try await CalendarEntry(own.meeting, sender: mail.settings.sender.address, in: mail.snapshot)
         // Users get the same link as guests, so that they can answer without signing in.
         let token = mail.tokens.sign("rsvp", [id.rawValue, own.attendee.id.rawValue])
@@ -94,6 +92,14 @@ struct MeetingMail {
         if mail.text(MeetingMessage.Argument.scope) == MeetingMessage.Ending.continued.name { return "/dates" }
         // The page follows a date that has since gone to a later part.
         return mail.occurrence.map { "/dates/\($0)" } ?? ""
+    }
+
+    /// Returns the invitation's own address, from which a reply goes to the organizers. The organization's contact
+    /// address may be read by others, so it is used only on a site that cannot receive the reply.
+    private func replyAddress() async throws -> String? {
+        let own = mail.tokens.address(CalendarEntry.replyPurpose, [meeting.id.rawValue, attendee.id.rawValue])
+        if mail.settings.receivesMail { return own }
+        return try await mail.snapshot.profile(of: meeting.organization)?.contactEmail ?? own
     }
 
     /// Returns the mail that gives an organizer an attendee's message, unless it was erased or the role has ended.

@@ -21,8 +21,12 @@ struct InvitationSite: Sendable {
     let path: String
 
     /// - Parameter members: More members of the meeting, each with a leading comma.
-    static func test(_ members: String = "", _ script: @Sendable (InvitationSite) async throws -> Void) async throws {
-        let site = try await MailedSite()
+    static func test(
+        _ members: String = "",
+        receivesMail: Bool = true,
+        _ script: @Sendable (InvitationSite) async throws -> Void
+    ) async throws {
+        let site = try await MailedSite(receivesMail: receivesMail)
         try await site.test { client in
             let olga = try await client.signedUp("olga", email: "olga@example.org")
             let ada = try await client.signedUp("ada", email: adasAddress)

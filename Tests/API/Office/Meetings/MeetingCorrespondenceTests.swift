@@ -40,8 +40,9 @@ import Testing
         }
     }
 
-    @Test func repliesGoToTheContactAddressIfThereIsOne() async throws {
-        try await InvitationSite.test { world in
+    @Test(arguments: [true, false])
+    func repliesGoToTheContactAddressOnlyIfTheSiteReceivesNoMail(receivesMail: Bool) async throws {
+        try await InvitationSite.test(receivesMail: receivesMail) { world in
             let club = try await world.client.post("/v1/organizations", strings: ["name": "Club"], as: world.olga)
             let id = try require(club.json["id"].string)
             _ = try await world.client.send(
@@ -50,10 +51,13 @@ import Testing
                 as: world.olga,
                 body: CharityWorld.profile
             )
-            try await world.another(#", "organizationId": "\#(id)""#).invite(#"{"email": "jo@example.org"}"#)
-            expect(
-                try await world.newest("invited", to: "jo@example.org").text.contains("Reply-To: <help@river.example>")
-            )
+            let board = try await world.another(#", "organizationId": "\#(id)""#)
+            try await board.invite(#"{"email": "jo@example.org"}"#)
+            let invitation = try await world.newest("invited", to: "jo@example.org")
+            let address = try require(invitation.text.firstMatch(of: #/Reply-To: <([^>]+)>/#)).1
+            guard receivesMail else { return expectEqual(address, "help@river.example") }
+            try await world.client.deliverReply("From: jo@example.org\r\nTo: \(address)\r\n\r\nI will be late\r\n")
+            try await expectEqual(board.items("messages").map { $0["text"].string }, ["I will be late"])
         }
     }
 

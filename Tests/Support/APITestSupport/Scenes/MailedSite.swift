@@ -54,7 +54,8 @@ struct MailedSite: Sendable {
         _ policy: SecurityPolicy = SecurityPolicy(),
         failuresPerMinute: Int = 120,
         options: HTTPOptions = HTTPOptions(host: "127.0.0.1", port: 0),
-        sandbox: SandboxWorld? = nil
+        sandbox: SandboxWorld? = nil,
+        receivesMail: Bool = true
     ) async throws {
         let sms = NotificationSettings.Provider(url: "http://127.0.0.1/sms", key: [1])
         server = try await TestServer(
@@ -73,7 +74,8 @@ struct MailedSite: Sendable {
             organizers: server.users.organizations,
             settings: NotificationSettings(hasMail: true, sms: sms, linkKeys: [[7]]),
             policy: policy,
-            outside: outbox
+            outside: outbox,
+            inboundSecrets: receivesMail ? [TestServer.inboundSecret] : []
         )
         senderSettings = sender.registry[ClusterSettings.self]
         workers = JobWorkers(sender.services, JobHandlers(sender.registry.jobHandlers), .init(sleep: { _ in }))
