@@ -93,7 +93,6 @@ final class FollowerFixture {
         let folder = FolderStorage(root + "/settings")
         try folder.write(Array(#"{"secret": "\#(secret)"}"#.utf8), to: SettingsArchive.nodeFile)
         options.settingsFolder = folder.location
-        cluster.advance(seconds: 60)
     }
 
     // MARK: The cluster's view

@@ -82,6 +82,24 @@ import Testing
         expect(try fixture.reaches(last, fixture.restore()))
     }
 
+    @Test func theNextCheckpointHasChangedSettings() async throws {
+        let follower = fixture.follower()
+        try await settle(follower)
+        try fixture.changeSettings(to: "second")
+        try await fixture.step(follower, writes: 1)
+        try expectEqual(fixture.restoreSettings(), "second")
+    }
+
+    @Test func aReplacedKeyOpensNoLaterSettings() async throws {
+        let follower = fixture.follower()
+        try await settle(follower)
+        try root.write([UInt8](repeating: UInt8(ascii: "a"), count: 64), to: "key")
+        try fixture.changeSettings(to: "second")
+        try await settle(follower)
+        try await follower.step(isLast: true)
+        try expectEqual(fixture.restoreSettings(), "first")
+    }
+
     @Test func verifyNamesACutFileOfSettings() async throws {
         try await settle(fixture.follower())
         let verify = try BackupVerify.parse(fixture.arguments)

@@ -6,8 +6,6 @@ extension BackupFollower {
     /// The first one that exists is reported.
     enum Obstacle: CaseIterable { case key, listing, readBack, settings }
 
-    private static let settingsInterval = Duration.seconds(60)
-
     /// - Parameter text: Nil if the obstacle is gone.
     func note(_ obstacle: Obstacle, _ text: String?) {
         if let text, text != obstacles[obstacle] { notice("The backup goes on, but is not verified: \(text).") }
@@ -15,16 +13,26 @@ extension BackupFollower {
     }
 
     /// Returns the settings if they differ from the newest stored version, which is read again with each listing.
-    func checkKeyAndSettings(_ reading: Reading, readsStored: Bool) async -> SettingsArchive? {
-        guard let key, let known = session,
-            readsStored || reading.hasPassed(Self.settingsInterval, since: known.settingsRead)
-        else { return nil }
-        session?.settingsRead = reading.now
+    ///
+    /// Each checkpoint calls this after it has taken its timestamp, so no restore has older settings than data.
+    func checkKeyAndSettings(readsStored: Bool) async -> SettingsArchive? {
+        guard let key, let known = session else { return nil }
+        let changed = await changedSettings(in: known.history, key: key, readsStored: readsStored)
+        // The settings include the key file, so the old key would reveal its successor and all new secrets. The file
+        // is checked last, in case it was replaced while the folder was read.
         await checkKeyFile()
+        return obstacles[.key] == nil ? changed : nil
+    }
+
+    private func changedSettings(
+        in history: BackupHistory,
+        key: SymmetricKey,
+        readsStored: Bool
+    ) async -> SettingsArchive? {
         guard let folder = options.settingsFolder else { return nil }
         do {
             if readsStored {
-                let stored: SettingsArchive? = try await blocking { [history = known.history] in
+                let stored: SettingsArchive? = try await blocking {
                     guard let version = try history.settingsVersions().last else { return nil }
                     return try Failure.unlessDamaged { try history.settings(version: version, key: key) }
                 }

@@ -125,7 +125,7 @@ package actor BackupFollower {
         var changes = try await readChanges(reading, of: known)
         let isListingDue =
             reading.hasPassed(options.listInterval, since: known.listed) || reading.status.level != known.listedLevel
-        let settings = await checkKeyAndSettings(reading, readsStored: isListingDue)
+        let settings = await checkKeyAndSettings(readsStored: isListingDue)
         let isIdle =
             changes?.isIdle == true && !reading.hasPassed(Self.idleInterval, since: known.cursor ?? 0)
             && !isLast && !isListingDue && settings == nil && !isFullDue(reading)

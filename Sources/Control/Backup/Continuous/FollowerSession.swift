@@ -34,9 +34,8 @@ struct FollowerSession {
     var readBackRefused: UInt64 = 0
     /// Set until a later full backup has been read back.
     private(set) var damage: String?
-    /// When the destination was last listed and the settings were last read; zero if that is due.
+    /// When the destination was last listed; zero if that is due.
     var listed: UInt64 = 0
-    var settingsRead: UInt64 = 0
     /// The feature level for which the header was last checked.
     var listedLevel = 0
     /// The newest stored settings; nil until they have been compared with the destination.
