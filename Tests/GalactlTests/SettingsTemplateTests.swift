@@ -155,6 +155,46 @@ import Testing
         expectEqual((files["backup/settings@other"] != nil), runsBackup)
     }
 
+    @Test func aStandbyGivesUpABackupKeyThatALostDiskHolds() throws {
+        try fixture.write("BACKUP_KEY_FILE=" + BackupKey.file, to: "backup/settings", on: fixture.first)
+        try fixture.export().apply(to: fixture.second)
+        try fixture.write("own place", to: "backup/settings", on: fixture.second)
+        fixture.enabledUnits = ["gala-backup-follow"]
+        let exposed = try ExposedSecrets(allOf: fixture.first)
+        try fixture.first.changeState { $0.exposedSecrets = exposed }
+        try fixture.write("new key", to: "backup/key", on: fixture.first)
+        try fixture.export().apply(to: fixture.second)
+        let files = try fixture.folder("2/etc/gala").files
+        expectEqual(files["backup/key"], .init(text: "new key"))
+        expectEqual(files["backup/settings"], .init(text: "own place"))
+    }
+
+    @Test func eachExposedSecretIsNamedUntilItIsReplaced() throws {
+        let machine = fixture.first
+        try machine.changeSettings { $0["notifications", "secrets"] = .text(MailStep.secretsFile) }
+        let secrets = [
+            (
+                "notifications.json", "mail in notifications.secrets",
+                #"{"mail": {"username": "gala", "password": "VALUE"}}"#
+            ),
+            ("twilio.json", "authToken in twilio.secrets", #"{"authToken": "VALUE"}"#),
+            (
+                "backup/settings@far", "the S3 access key in /etc/gala/backup/settings@far",
+                "AWS_SECRET_ACCESS_KEY=VALUE"
+            ),
+            ("ca.pem", "the certificate authority in /etc/gala/ca.pem", "-----BEGIN CERTIFICATE-----VALUE"),
+        ]
+        for (file, _, text) in secrets { try fixture.write(text, to: file, on: machine) }
+        let exposed = try ExposedSecrets(allOf: machine)
+        var expected = Set(secrets.map(\.1))
+        for (file, name, text) in secrets {
+            try expectEqual(exposed.namesInUse(machine), expected.sorted())
+            try fixture.write(text.replacing("VALUE", with: "OTHER"), to: file, on: machine)
+            expected.remove(name)
+        }
+        try expectEmpty(exposed.namesInUse(machine))
+    }
+
     // MARK: Restoring
 
     @Test func aClustersBackupRestoresToOneMachineThatCaddyCanReach() throws {

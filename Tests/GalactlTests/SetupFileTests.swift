@@ -29,11 +29,20 @@ import Testing
             for name in ["engine", "log"] { try installation.write("rehearsal", to: "/var/lib/gala/" + name) }
         }
 
-        func setUpBackups(_ arguments: String...) throws {
+        /// - Parameter terminal: Nil for a script.
+        func setUpBackups(_ arguments: String..., terminal: Dialogue.Terminal? = nil) throws {
             commands = []
-            try BackupStep.parse(arguments).run(Dialogue(terminal: nil) { _ in }, installation, level: 5) { _, _ in
+            try BackupStep.parse(arguments).run(Dialogue(terminal: terminal) { _ in }, installation, level: 5) { _, _ in
                 FolderStorage(self.root + "/destination")
             }
+        }
+
+        /// Returns the key file of the first destination, and of the second if there is one.
+        func backupKeys() throws -> [String?] { try BackupServices.all(installation).map(\.keyFile) }
+
+        /// Returns the names of `doctor`'s warnings about secrets.
+        func warnings() throws -> [String] {
+            try Doctor.secretFindings(of: installation).map { String($0.text.prefix { $0 != ":" }) }
         }
 
         deinit { try? FileManager.default.removeItem(atPath: root) }
@@ -210,6 +219,46 @@ import Testing
         expectEqual(settings["AWS_SECRET_ACCESS_KEY"], "secret")
         _ = try BackupCipher.key(inFile: machine.root + require(settings["BACKUP_KEY_FILE"]))
         #expect(!machine.commands.contains { $0.suffix(2) == ["unfollow", "s3://b/p"] })
+    }
+
+    @Test func aNewDestinationGetsAKeyWhoseCopyMustBeConfirmed() throws {
+        let machine = try Machine()
+        machine.fails = { $0.contains("is-active") }
+        try machine.setUpBackups("--second-backup", "/srv/b")
+        try expectEqual(machine.backupKeys(), [BackupKey.file, BackupKey.file])
+        let key = try machine.installation.text(BackupKey.file)
+        for (answer, warnings) in [("no", ["backup-key"]), ("yes", []), ("no", [])] {
+            try machine.setUpBackups(terminal: { prompt, _ in prompt.contains("copy of the key") ? answer : "" })
+            try expectEqual(machine.warnings(), warnings)
+        }
+        try expectEqual(machine.installation.text(BackupKey.file), key)
+    }
+
+    @Test func anUnencryptedDestinationStaysSoUntilTheOperatorAsks() throws {
+        let machine = try Machine()
+        for folder in [BackupStep.folder, "/srv/old"] { try machine.installation.createFolder(folder) }
+        try machine.installation.write("BACKUP_DESTINATION=/srv/old\n", to: BackupStep.folder + "/settings")
+        try machine.setUpBackups("--second-backup", "/srv/new", "--backup-key-copied")
+        try expectEqual(machine.backupKeys(), [nil, BackupKey.file])
+        try expectEqual(machine.warnings(), ["backup-encryption"])
+        try machine.setUpBackups("--encrypt-backups")
+        try expectEqual(machine.backupKeys(), [BackupKey.file, BackupKey.file])
+        try expectEmpty(machine.warnings())
+    }
+
+    @Test func aFolderWhoseDiskMayNotBeMountedIsNotCreated() throws {
+        let machine = try Machine()
+        try machine.setUpBackups("--backup", "/mnt/nas/gala")
+        try machine.installation.run("rm", "-r", machine.root + "/mnt/nas")
+        let failures = [
+            expectThrows(Failure.self) { try machine.setUpBackups() },
+            expectThrows(Failure.self) { try machine.setUpBackups("--backup", "/mnt/nas/gala") },
+            expectThrows(Failure.self) {
+                try machine.setUpBackups("--backup", "/mnt/nas/other", terminal: { _, _ in "" })
+            },
+        ]
+        for failure in failures { expectEqual(failure?.description.hasSuffix("create it, or mount its disk"), true) }
+        expect(!machine.installation.exists("/mnt/nas"))
     }
 
     @Test func theClusterStopsExpectingExactlyTheDestinationsThatAreGivenUp() throws {

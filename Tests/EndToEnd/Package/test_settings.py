@@ -1,20 +1,23 @@
 """A cluster keeps its present settings through every procedure that makes a node, with the manual's commands.
 
-Three machines get new secrets and rules. Then a fourth joins, the one with the backup is lost and replaced, and the
-cluster is restored to one machine and to three. After each procedure, on every machine:
+Three machines get new secrets and rules. Then a fourth joins, the one with the backup is lost and replaced, the
+secrets of its disk are replaced, and the cluster is restored to one machine and to three. After each procedure, on
+every machine:
 
   - all shared settings and files are those that the operator has chosen, and no private key is another machine's;
   - the old password, a revoked token, a token of the old key and the lost machines' API keys fail;
   - a gift by card succeeds through Caddy, and reaches the encrypted backup in its old folder.
 """
 
+import base64
 import json
 import re
+import shutil
 
 import pytest
 from fleet import BACKUPS, Fleet, copy
 from harness import PASSWORD, check, eventually, gift, manual, random_key, say, wait_for
-from machine import base_system, do
+from machine import base_system, do, run
 from node_api import Site
 from outside import GATEWAY, MAIL_RELAY
 from server import CADDY_AUTHORITY, SITE, URL, fetch_services
@@ -26,6 +29,9 @@ OWN_FILES = re.compile(r"node\.(json|pem|key)|ca\.pem|admin\.json|order|setup/.*
 NEW_KEY = "(umask 077; openssl rand -hex 32 > /etc/gala/backup/key)"
 LOGIN_RULES = {"staffLogins": "strict", "operatorLogin": "direct", "secondFactor": "admins"}
 AMOUNT = 1250
+CONFIRMATIONS = {"can be revoked": "yes", "copy of the key": "yes"}
+# The PKCS #8 encoding of an Ed25519 private key, up to its 32 bytes.
+ED25519_KEY_PREFIX = bytes.fromhex("302e020100300506032b657004220420")
 
 
 def documented(heading, replacements=None):
@@ -55,6 +61,50 @@ def log_in(site, username, password):
     return site.ask("POST", "/v1/sessions", {"username": username, "password": password})
 
 
+def histories(machine):
+    entries = json.loads(do(machine, f"galactl backup list {BACKUPS} --output json"))
+    return {entry["history"] for entry in entries}
+
+
+def answer(machine, command, answers):
+    """Runs a command at a terminal, and returns its screen. A question that is not in `answers` gets its default."""
+    user = Terminal(machine, command)
+
+    def answer_until_done():
+        if re.search(r"\]: $", shown := user.read()):
+            assert "!!" not in shown or "can be revoked" in shown, user.screen
+            user.position += len(shown)
+            question = shown.splitlines()[-1]
+            user.type(next((text for words, text in answers.items() if words in question), "") + "\n")
+        return user.process.poll() is not None
+
+    wait_for(answer_until_done, f"{command} ends", 300)
+    return user.finish()
+
+
+def sign_again(token, token_keys, directory):
+    """Returns a token with the same claims, signed with the first key of a token-keys.json."""
+
+    def decode(text):
+        return base64.urlsafe_b64decode(text + "==")
+
+    def encode(data):
+        return base64.urlsafe_b64encode(data).decode().rstrip("=")
+
+    key = token_keys["keys"][0]
+    header, claims, _ = token.split(".")
+    header = encode(json.dumps(json.loads(decode(header)) | {"kid": key["kid"]}).encode())
+    (directory / "message").write_text(f"{header}.{claims}")
+    (directory / "key.der").write_bytes(ED25519_KEY_PREFIX + decode(key["d"]))
+    run(*"openssl pkeyutl -sign -rawin -keyform DER -inkey key.der -in message -out signature".split(), cwd=directory)
+    return f"{header}.{claims}.{encode((directory / 'signature').read_bytes())}"
+
+
+def exposed_secrets(machine):
+    findings = json.loads(machine.call("galactl doctor --output json").stdout)
+    return [finding["text"] for finding in findings if finding["text"].startswith("exposed-secrets")]
+
+
 class Operator:
     """Follows the manual, and remembers which credentials must work and which must fail."""
 
@@ -63,6 +113,8 @@ class Operator:
         self.fleet, self.main = fleet, None
         self.old_password = self.password = self.expected = self.cause = None
         self.old_tokens, self.lost_keys, self.gifts = [], [], 0
+        # A copy of the first machine's /etc/gala.
+        self.lost_disk = fleet.directory / "lost-disk"
 
     def form_cluster(self):
         self.main, *_ = [self.fleet.add(number) for number in (1, 2, 3)]
@@ -71,8 +123,7 @@ class Operator:
         for number, machine in self.fleet.machines.items():
             copy(self.main, f"/root/cluster/{number}", machine)
             do(machine, " && ".join(installation).replace(" 1/", f" {number}/"))
-        do(self.main, f"cp cluster/admin.json /etc/gala && install -d -m 700 /etc/gala/backup && {NEW_KEY}")
-        do(self.main, "echo BACKUP_KEY_FILE=/etc/gala/backup/key > /etc/gala/backup/settings")
+        do(self.main, "cp cluster/admin.json /etc/gala")
         self.fleet.start_gateway("sk_live_old")
         do(self.main, f"echo sk_live_old > live.key; echo '{PASSWORD}' > password")
         self.await_nodes()
@@ -97,21 +148,12 @@ class Operator:
                 do(machine, command)
         self.await_nodes()
 
-    def repeat_set_up(self):
-        """Accepts the saved answers, and agrees to revoke the lost machine's keys."""
-        user = Terminal(self.main, "galactl setup")
-
-        def answer_until_done():
-            if re.search(r"\]: $", shown := user.read()):
-                assert "!!" not in shown or "can be revoked" in shown, user.screen
-                user.position += len(shown)
-                user.type("yes\n" if "can be revoked" in shown else "\n")
-            return user.process.poll() is not None
-
-        wait_for(answer_until_done, "the set-up ends", 300)
-        screen = user.finish()
+    def repeat_set_up(self, command="galactl setup", answers=None):
+        """Accepts the other saved answers, and agrees to revoke the lost machine's keys."""
+        screen = answer(self.main, command, CONFIRMATIONS | (answers or {}))
         check(screen.count("is revoked") == len(self.lost_keys), f"{len(self.lost_keys)} keys are revoked", screen)
         self.old_tokens += self.lost_keys
+        self.lost_keys = []
         self.apply_elsewhere()
 
     def change_credentials(self):
@@ -175,6 +217,7 @@ class Operator:
     def replace_first_machine(self):
         copy(self.main, "/root/cluster", self.fleet[2])
         copy(self.main, "/etc/gala/admin.json", self.fleet[2], "/etc/gala")
+        shutil.copytree(self.main.root / "etc/gala", self.lost_disk)
         self.lose(1)
         self.main = self.fleet[2]
         wait_for(lambda: " down " in self.main.call("galactl status").stdout, "node 1 is down")
@@ -183,14 +226,98 @@ class Operator:
         self.start_new_node(1, order)
         self.repeat_set_up()
 
+    def replace_secrets(self):
+        main, earlier = self.main, histories(self.main)
+        commands = documented("Replace the secrets", {"/mnt/nas/gala": BACKUPS})
+        replace, set_up, status, listing, prune, *inspections = commands
+        self.old_tokens += do(main, "cat /etc/gala/*/api-key").split()
+        assert self.lost_secrets_that_work() == {"password", "token keys", "backup key"}
+        say(answer(main, replace, CONFIRMATIONS))
+        self.apply_elsewhere()
+        left = exposed_secrets(main)
+        check(len(left) == 4, "doctor names the authority, both Stripe secrets and that of inbound mail", left)
+        self.replace_authority()
+        self.fleet.start_gateway("sk_live_newest")
+        write(main, "inbound.json", {"secrets": [random_key()]})
+        self.repeat_set_up(set_up, {"Restricted key": "sk_live_newest"})
+        self.old_password, self.password = self.password, read(main, "admin.json")["password"]
+        self.expected = shared_settings(main)
+
+        assert self.verified_history() not in earlier
+        do(main, f"{status} && {listing}")
+        for history in earlier:
+            self.check_earlier_history(history)
+            do(main, prune.replace("5f0c21d7a3b8", history))
+        for command in inspections:
+            do(main, command)
+        left = self.lost_secrets_that_work()
+        check(not left, "the lost disk's password, token keys and backup key all fail", left)
+        left = exposed_secrets(main) + self.secrets_of(self.lost_disk)
+        check(not left, "no secret of the lost disk is in use", left)
+
+    def replace_authority(self):
+        _, install = documented("Renew certificates")
+        for step in documented("Replace the authority"):
+            do(self.main, step)
+            for machine in self.fleet.machines.values():
+                source, target = self.main.root / "root/cluster", machine.root / "root/renewed"
+                shutil.copytree(source, target, ignore=shutil.ignore_patterns("*ca.key"), dirs_exist_ok=True)
+                do(machine, install.replace("--from N", "--from renewed"))
+            # Nodes reload their files by themselves, but not at once.
+            wait_for(lambda: self.main.call("galactl doctor").returncode == 0, "all nodes can be reached")
+
+    def lost_secrets_that_work(self):
+        """Tries the lost disk's secrets on every node, and on the present history of the backup."""
+        main, directory, working = self.main, self.fleet.directory, set()
+        password = json.loads((self.lost_disk / "admin.json").read_text())["password"]
+        token = log_in(Site(main, *NODE), "admin", read(main, "admin.json")["password"])["accessToken"]
+        forged = sign_again(token, json.loads((self.lost_disk / "token-keys.json").read_text()), directory)
+        for machine in self.fleet.machines.values():
+            node = Site(machine, *NODE)
+            if log_in(node, "admin", password).get("status") != 401:
+                working.add("password")
+            if node.ask("GET", "/v1/cluster", token=forged).get("status") != 401:
+                working.add("token keys")
+        shutil.copy(self.lost_disk / "backup/key", main.root / "root/lost.key")
+        backup = f"{BACKUPS} --history {self.verified_history()} --key-file lost.key"
+        for command in (f"verify {backup}", f"restore-settings {backup} --to $(mktemp -d)"):
+            if "encrypted with another key" not in main.call(f"galactl backup {command}").stderr:
+                working.add("backup key")
+        return working
+
+    def secrets_of(self, folder):
+        """Returns the names of the cluster's present secrets that are somewhere in a folder."""
+        main = self.main
+        gateway = read(main, "gateway.json")
+        secrets = {
+            "password": read(main, "admin.json")["password"],
+            "token key": read(main, "token-keys.json")["keys"][-1]["d"],
+            "link key": read(main, "notifications.json")["linkKeys"][-1],
+            "Stripe key": gateway["apiKey"],
+            "signing secret": gateway["callbackSecrets"][-1],
+            "backup key": do(main, "cat /etc/gala/backup/key").strip(),
+        }
+        text = "".join(path.read_text() for path in folder.rglob("*") if path.is_file()).replace("\\/", "/")
+        return [name for name, secret in secrets.items() if secret in text]
+
+    def check_earlier_history(self, history):
+        """The lost key opens the history that was current, which must have ended before any secret changed."""
+        command = f"galactl backup restore-settings {BACKUPS} --history {history} --key-file lost.key --to {history}"
+        result = self.main.call(command)
+        assert result.returncode == 0 or "another key" in result.stderr, result
+        found = self.secrets_of(self.main.root / "root" / history)
+        check(not found, f"history {history} reveals no new secret", found)
+
     def restore(self, *numbers):
         old_id, history = read(self.main, "node.json")["cluster"]["id"], self.verified_history()
+        backup = BACKUPS if histories(self.main) == {history} else f"{BACKUPS} --history {history}"
         self.lose(*self.fleet.machines)
         machines = [self.fleet.add(number) for number in numbers]
         main = self.main = machines[0]
         do(main, "umask 077; cat > key", self.expected["backup/key"])
-        commands = documented("Restore a lost cluster", {"s3://backups/gala": f"{BACKUPS} --history {history}"})
-        stop, set_aside, for_one, for_several, install, start, restore, verify, reconcile, _, release, _ = commands
+        commands = documented("Restore a lost cluster", {"s3://backups/gala": backup})
+        stop, set_aside, for_one, for_several, install, start, *commands = commands
+        restore, verify, reconcile, set_up, release, doctor = commands
         for machine in machines:
             do(machine, f"{stop} && {set_aside}")
         do(main, for_one if len(machines) == 1 else for_several)
@@ -201,10 +328,11 @@ class Operator:
             do(machine, start)
         for command in (restore, verify, reconcile):
             do(main, command)
-        self.repeat_set_up()
+        self.repeat_set_up(set_up)
         view = json.loads(do(main, "galactl status --output json"))
         check(view["cluster"] != old_id and view["effects"] == "hold", "the cluster is new, and holds effects", view)
         do(main, release)
+        do(main, doctor)
 
     def verified_history(self):
         def status():
@@ -269,6 +397,7 @@ def test_every_procedure_keeps_the_present_settings(operator):
     procedures = {
         "a node joins": operator.join,
         "the first machine is replaced": operator.replace_first_machine,
+        "the lost disk's secrets are replaced": operator.replace_secrets,
         "the cluster is restored to one machine": lambda: operator.restore(4),
         "the cluster is restored to three machines": lambda: operator.restore(1, 2, 3),
     }

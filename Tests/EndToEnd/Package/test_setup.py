@@ -3,7 +3,8 @@
   one     at a terminal, each wrong answer is explained at once; the printed link leads to a listed cause, and a guest's
           gift brings the charity's receipt; a repetition changes nothing; going live survives an interruption
           an owner's password changes no bank account; a promotion is mailed and logged; a lost phone is replaced
-  without the site, it asks for no mail server or Stripe key
+  without the site, it asks for no mail server or Stripe key; the default backup has a key, whose copy doctor asks for;
+          a folder of an earlier release stays unencrypted; a single node's secrets are replaced
   backups two destinations run side by side and are drilled; a bucket's rules are checked; a former one is not expected
           the services use API keys, which the set-up replaces once they are revoked
   three   a cluster goes live through options and the file for the other nodes
@@ -140,12 +141,13 @@ def set_up(machine):
     answer_stripe(user, machine)
     answer_admin(user)
     # Stands for a second disk.
-    do(machine, "mount -t tmpfs none /srv")
+    do(machine, "mount -t tmpfs none /srv && mkdir /srv/backups")
     user.answer("Folder or s3", "/home/backups")
-    user.answer("Folder or s3", "/proc/backups", after="an absolute path outside")
-    user.answer("Folder or s3", "/srv/backups", after="/proc/backups failed")
+    user.answer("Folder or s3", "/mnt/nas/gala", after="an absolute path outside")
+    user.answer("Folder or s3", "/srv/backups", after="create it, or mount its disk")
     user.answer("Second destination", "/srv/backups/")
     user.answer("Second destination", after="other than the first")
+    user.answer("Is a copy of the key kept off this machine?", "yes")
     user.expect("needs Stripe's approval")
     screen = user.finish()
     say(screen)
@@ -283,6 +285,41 @@ def test_one_server(own_host, base, package):
         network.remove()
 
 
+def backup_warnings(machine):
+    findings = json.loads(do(machine, "galactl doctor --output json"))
+    return [name for finding in findings if (name := finding["text"].split(":")[0]).startswith("backup-")]
+
+
+def check_backup_key(machine):
+    """The set-up has run without a terminal, and with the default destination."""
+    folder = "/var/backups/gala"
+    expect_backups(machine, folder)
+    do(machine, f"cp /etc/gala/backup/key . && galactl backup restore-settings {folder} --key-file key --to saved")
+    do(machine, "cmp saved/accounts.json /etc/gala/accounts.json")
+    check(backup_warnings(machine) == ["backup-key"], "the backup has the settings, and doctor asks for the key's copy")
+    say(do(machine, "galactl setup --replace-secrets --backup-key-copied"))
+    expect_backups(machine, folder)
+    check(not backup_warnings(machine), "a single node goes on with new secrets")
+    for name in ("backup/key", "token-keys.json", "admin.json"):
+        assert do(machine, f"cat saved/{name}") != do(machine, f"cat /etc/gala/{name}"), name
+
+
+def check_unencrypted_folder(machine):
+    """The settings are as an earlier release has written them."""
+    do(machine, "echo BACKUP_DESTINATION=/srv/old > /etc/gala/backup/settings")
+    do(machine, "systemctl stop gala-backup-follow && galactl backup unfollow")
+    result = machine.call("galactl setup")
+    check("create it, or mount its disk" in result.stderr, "a saved folder that is missing is refused", result)
+    do(machine, "mkdir /srv/old && galactl setup")
+    expect_backups(machine, "/srv/old")
+    do(machine, "galactl backup verify /srv/old")
+    check(backup_warnings(machine) == ["backup-encryption"], "an unencrypted backup goes on, and doctor warns of it")
+    do(machine, "galactl setup --encrypt-backups")
+    expect_backups(machine, "/srv/old")
+    do(machine, "galactl backup verify /srv/old --key-file /etc/gala/backup/key")
+    check(not backup_warnings(machine), "it gets the key on request")
+
+
 def test_a_server_without_the_site(own_host, base, package):
     network = Network("gala-setup", 1)
     machine = Machine(base, own_host.directory, "gala-setup", network.path(1))
@@ -299,6 +336,8 @@ def test_a_server_without_the_site(own_host, base, package):
         check(machine.call(f"curl -sf {URL}/sign-in").returncode == 0, "admins can sign in")
         check(machine.call(f"curl -sf {URL}/sign-up").returncode == 22, "nobody can sign up")
         check("without the site" in do(machine, "galactl setup"), "a repetition keeps the choice")
+        check_backup_key(machine)
+        check_unencrypted_folder(machine)
     finally:
         machine.end()
         network.remove()
@@ -384,7 +423,7 @@ def test_backups(own_host, base, package, weed):
         check(refusal.returncode == 1 and "SignatureDoesNotMatch" in refusal.stderr, "a wrong secret fails", refusal)
 
         configure("versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
-        screen = do(machine, f"galactl setup --second-backup {bucket} {s3} s3.secret")
+        screen = do(machine, f"galactl setup --second-backup {bucket} {s3} s3.secret --backup-key-copied")
         say(screen)
         check("Add a lifecycle rule" in screen, "a bucket with versions needs a rule")
         expect_backups(machine, "/srv/one", bucket)
@@ -402,7 +441,7 @@ def test_backups(own_host, base, package, weed):
 
         page = (ROOT / "docs/operating/backup-s3.md").read_text()
         configure("lifecycle", re.search(r"```xml\n(.*?)```", page, re.DOTALL)[1])
-        screen = do(machine, "galactl setup --backup /srv/two")
+        screen = do(machine, "mkdir /srv/two && galactl setup --backup /srv/two")
         check("Warning" not in screen.split("Backups")[1], "the manual's rule satisfies the set-up", screen)
         expect_backups(machine, "/srv/two", bucket)
         do(machine, "systemctl stop gala && ! systemctl is-active gala-backup-follow@second && systemctl start gala")

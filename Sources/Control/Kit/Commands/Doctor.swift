@@ -69,32 +69,10 @@ struct Doctor: AsyncParsableCommand {
             if views.isEmpty { return findings }
             findings += compareTimeZones(in: findings)
             let waiting = await cluster.pendingWork().lines
-            let keys = await serviceKeys(areCheckable: findings.allSatisfy(\.isGood))
+            let machine = await machineFindings(canCheckKeys: findings.allSatisfy(\.isGood))
             return findings + compare(views) + waiting.map { Finding(subject: "jobs", isGood: false, text: $0) }
-                + merged(setup, nodeCount: views.count) + keys
+                + merged(setup, nodeCount: views.count) + machine
         }
-    }
-
-    /// The nodes do not know which credentials this machine's services use.
-    ///
-    /// - Parameter areCheckable: Checking a key needs the store, and would only wait during an outage.
-    private func serviceKeys(areCheckable: Bool) async -> [Finding] {
-        guard connection.endpoint == nil, let credentials = Credentials.find(),
-            credentials.path == Installation.credentialsFile
-        else { return [] }
-        func warning(_ text: String, isAdvice: Bool) -> Finding {
-            let text = "service-keys: " + text
-            return Finding(subject: "this machine", isGood: true, text: text, isWarning: true, isAdvice: isAdvice)
-        }
-        var findings: [Finding] = []
-        for key in ServiceKey.all {
-            if credentials.password != nil, let text = key.advice(for: Installation()) {
-                findings.append(warning(text, isAdvice: true))
-            } else if areCheckable, let text = await key.refusal(for: Installation()) {
-                findings.append(warning(text, isAdvice: false))
-            }
-        }
-        return findings
     }
 
     func run() async throws {

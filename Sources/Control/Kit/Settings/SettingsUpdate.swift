@@ -6,6 +6,7 @@ struct SettingsUpdate {
     static let replacedKeyInfix = ".replaced-"
     private static let backupFolder = "backup/"
     private static let backupSettings = backupFolder + "settings"
+    private static let backupKey = backupFolder + "key"
 
     private let installation: Installation
     private let old: NodeFolder
@@ -35,17 +36,28 @@ struct SettingsUpdate {
         }
     }
 
-    /// A machine that runs a backup keeps its destinations and keys. The others store the cluster's, to take over.
+    /// A machine that runs a backup keeps its destinations and keys, except a key that a lost disk may hold, with which
+    /// it would back up the new secrets. The others store the cluster's, to take over.
     private mutating func planBackupFiles() {
         let destinations = old.files.keys.filter { $0.hasPrefix(Self.backupSettings) }
         let suffixes = Set(destinations.map { String($0.dropFirst(Self.backupSettings.count)) } + [""])
         let units = suffixes.flatMap { ["gala-backup-follow\($0)", "gala-backup\($0).timer"] }
         if units.contains(where: installation.isEnabled) {
-            keepsOtherBackup = changedFiles.contains { $0.hasPrefix(Self.backupFolder) }
-            new.files = new.files.filter { !$0.key.hasPrefix(Self.backupFolder) }
+            let takesKey = isBackupKeyExposed
+            let isKept = { (name: String) in name.hasPrefix(Self.backupFolder) && !(takesKey && name == Self.backupKey)
+            }
+            keepsOtherBackup = changedFiles.contains(where: isKept)
+            new.files = new.files.filter { !isKept($0.key) }
         } else if new.files[Self.backupSettings] != nil {
             obsoleteFiles = destinations.filter { new.files[$0] == nil }
         }
+    }
+
+    private var isBackupKeyExposed: Bool {
+        guard let key = old.files[Self.backupKey],
+            let exposed = new.files[NodeFolder.stateName]?.decoded(Installation.State.self)?.exposedSecrets
+        else { return false }
+        return exposed.contains(String(decoding: key.content, as: UTF8.self))
     }
 
     private var changedFiles: [String] {
@@ -89,9 +101,14 @@ struct SettingsUpdate {
         guard name.hasPrefix(Self.backupFolder), !name.hasPrefix(Self.backupSettings), let key = old.files[name] else {
             return
         }
-        let copy = name + Self.replacedKeyInfix + UUID().uuidString.prefix(8).lowercased()
+        let copy = Self.pathOfReplacedKey(name)
         try key.write(to: path(of: copy))
         say("The previous \(name) is kept as \(NodeFolder.installed)/\(copy).")
+    }
+
+    /// Returns a new path for the copy of a backup key.
+    static func pathOfReplacedKey(_ path: String) -> String {
+        path + replacedKeyInfix + UUID().uuidString.prefix(8).lowercased()
     }
 
     private func path(of name: String) -> String { "\(installation.root)\(NodeFolder.installed)/\(name)" }

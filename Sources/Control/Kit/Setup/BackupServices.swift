@@ -1,7 +1,9 @@
 /// The settings file and the systemd units of one backup destination.
 struct BackupServices {
+    static let keyVariable = "BACKUP_KEY_FILE"
+    static let secretVariable = "AWS_SECRET_ACCESS_KEY"
     private static let variables = [
-        "AWS_ENDPOINT_URL", "AWS_REGION", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN",
+        "AWS_ENDPOINT_URL", "AWS_REGION", "AWS_ACCESS_KEY_ID", secretVariable, "AWS_SESSION_TOKEN",
     ]
 
     let installation: Installation
@@ -9,7 +11,7 @@ struct BackupServices {
     var settings: EnvironmentFile
     /// The destination before this run.
     private(set) var former: String?
-    private let file: String
+    let file: String
     private let nightly: String
     private let follower: String
     private let drill: String
@@ -28,14 +30,27 @@ struct BackupServices {
         if former == nil, instance == nil, installation.isRunning(follower) { former = BackupStep.localDestination }
     }
 
+    /// Returns the first destination's services, and those of each further settings file.
+    static func all(_ installation: Installation) throws -> [Self] {
+        let names = try FolderStorage(installation.root + BackupStep.folder).names().sorted()
+        let instances = names.compactMap { $0.wholeMatch(of: #/settings@([\w-]+)/#).map { String($0.1) } }
+        return try ([nil] + instances).map { try Self(instance: $0, installation, Dialogue(terminal: nil)) }
+    }
+
+    var destination: String? { settings["BACKUP_DESTINATION"] }
+
+    /// Nil if the backups are not encrypted.
+    var keyFile: String? { settings[Self.keyVariable] }
+
+    var isEnabled: Bool { [follower, nightly + ".timer"].contains(where: installation.isEnabled) }
+
+    func save() throws { try installation.write(settings.text, to: file) }
+
     /// Saves the settings if a full backup can be made with them.
     ///
     /// - Parameter keepsBackup: A follower would never remove that backup, and its personal data with it.
     mutating func tryOut(_ destination: String, keepsBackup: Bool, _ open: BackupStep.Opener) throws {
         settings.set("BACKUP_DESTINATION", destination)
-        if !destination.hasPrefix(S3Storage.scheme), !installation.exists(destination) {
-            try installation.createFolder(destination)
-        }
         var environment: [String: String] = [:]
         for name in Self.variables { environment[name] = settings[name] }
         let storage = try open(destination, environment)
@@ -43,7 +58,7 @@ struct BackupServices {
         let before: Set<String>
         do {
             before = Set(try storage.names())
-            try installation.write(settings.text, to: file)
+            try save()
             try installation.restart(nightly)
         } catch {
             try installation.write(saved, to: file)
@@ -71,7 +86,7 @@ struct BackupServices {
 
     /// Starts what the cluster's feature level allows.
     func start(level: Int) throws {
-        let destination = settings["BACKUP_DESTINATION"] ?? ""
+        let destination = destination ?? ""
         guard level >= BackupStatus.continuousLevel else {
             try installation.run("systemctl", "enable", "--now", nightly + ".timer")
             return dialogue.say("ok A backup is in \(destination). Every night, another is made.")

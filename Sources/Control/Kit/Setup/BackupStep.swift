@@ -1,6 +1,5 @@
 import ArgumentParser
 import BackupFormat
-import Crypto
 
 /// Sets up one or two destinations, each with a follower and a monthly drill.
 ///
@@ -26,6 +25,10 @@ struct BackupStep: ParsableArguments {
     var secondKeyID: String?
     @Option(name: .customLong("second-s3-secret-file"), help: ArgumentHelp("Its secret.", valueName: "file"))
     var secondSecretFile: String?
+    @Flag(help: "Confirm that a copy of the backups' key is kept off this machine.")
+    var backupKeyCopied = false
+    @Flag(help: "Also encrypt the destinations that were set up without a key. New ones always get one.")
+    var encryptBackups = false
 
     typealias Opener = (_ destination: String, _ environment: [String: String]) throws -> any BackupStorage
 
@@ -39,7 +42,6 @@ struct BackupStep: ParsableArguments {
 
     private static let none = "none"
     static let folder = "/etc/gala/backup"
-    private static let keyFile = folder + "/key"
     static let localDestination = "/var/backups/gala"
     /// The service cannot write there, or its files would disappear.
     private static let unusable = [
@@ -51,6 +53,7 @@ struct BackupStep: ParsableArguments {
     func run(_ dialogue: Dialogue, _ installation: Installation, level: Int, open: Opener = Self.open) throws {
         var first = try BackupServices(instance: nil, installation, dialogue)
         var second = try BackupServices(instance: "second", installation, dialogue)
+        let saved = [first, second]
         let destination = try dialogue.ask(
             "Folder or s3://BUCKET/PREFIX",
             "--backup",
@@ -63,6 +66,7 @@ struct BackupStep: ParsableArguments {
         if destination.hasPrefix(S3Storage.scheme) {
             try Self.askS3(&first, "--s3", (s3Endpoint, s3Region, s3KeyID, s3SecretFile))
         }
+        try prepare(destination, for: &first, saved: saved)
         let hasSeveral = level >= BackupStatus.destinationsLevel
         if !hasSeveral, secondBackup ?? Self.none != Self.none {
             dialogue.say("Warning: --second-backup has no effect before `galactl upgrade finalize`.")
@@ -76,7 +80,7 @@ struct BackupStep: ParsableArguments {
             dialogue.say("That is this machine's disk: choose a second destination, or copy the backups elsewhere.")
         }
         if hasSeveral {
-            try setUp(&second, beside: first, level: level, open)
+            try setUp(&second, beside: first, saved: saved, level: level, open)
             dialogue.say("Each month, a drill restores each backup. Keep three times the data's size free in /var/tmp.")
             dialogue.say(
                 try installation.settings()["mail", "url"] == nil
@@ -87,16 +91,22 @@ struct BackupStep: ParsableArguments {
             dialogue.say("For checked backups and monthly drills, run `galactl upgrade finalize`, and then the set-up.")
         }
         dialogue.say("The ledger is verified every night.")
-        if let key = first.settings["BACKUP_KEY_FILE"] ?? second.settings["BACKUP_KEY_FILE"] {
-            dialogue.say("Keep a copy of \(key) elsewhere: without it, nobody can read the encrypted backups.")
-        } else {
-            dialogue.say("Without a key, backups hold no settings or secrets: keep a copy of /etc/gala elsewhere.")
+        for destination in [first, second].filter({ $0.keyFile == nil }).compactMap(\.destination) {
+            dialogue.say("Warning: " + BackupKey.missingKeyWarning(for: destination))
+        }
+        if let key = first.keyFile ?? second.keyFile {
+            try BackupKey.confirmCopy(of: key, isCopied: backupKeyCopied, dialogue, installation)
         }
     }
 
-    private func setUp(_ second: inout BackupServices, beside first: BackupServices, level: Int, _ open: Opener) throws
-    {
-        let taken = first.settings["BACKUP_DESTINATION"]
+    private func setUp(
+        _ second: inout BackupServices,
+        beside first: BackupServices,
+        saved: [BackupServices],
+        level: Int,
+        _ open: Opener
+    ) throws {
+        let taken = first.destination
         let destination: String = try second.dialogue.ask(
             "Second destination, or none",
             "--second-backup",
@@ -105,14 +115,43 @@ struct BackupStep: ParsableArguments {
             rule: "none, or other than the first: " + Self.rule
         ) { answer in answer == Self.none ? answer : Self.destination(answer).flatMap { $0 == taken ? nil : $0 } }
         guard destination != Self.none else { return try second.end(unless: taken) }
-        if second.settings["BACKUP_KEY_FILE"] == nil, let key = first.settings["BACKUP_KEY_FILE"] {
-            second.settings.set("BACKUP_KEY_FILE", key)
-        }
         if destination.hasPrefix(S3Storage.scheme) {
             try Self.askS3(&second, "--second-s3", (secondEndpoint, secondRegion, secondKeyID, secondSecretFile))
         }
+        try prepare(destination, for: &second, saved: saved)
         try second.tryOut(destination, keepsBackup: false, open)
         try second.start(level: level)
+    }
+
+    /// Checks a destination's folder, and chooses its key.
+    ///
+    /// - Parameter saved: The services as they were before this run.
+    private func prepare(_ destination: String, for services: inout BackupServices, saved: [BackupServices]) throws {
+        let known = saved.first { $0.former == destination }
+        let isFolder = !destination.hasPrefix(S3Storage.scheme)
+        if isFolder { try Self.requireFolder(destination, isNew: known == nil, services) }
+        if let known, known.keyFile == nil, services.keyFile == nil {
+            // A key would begin a new history, which the operator's present way to restore could not read.
+            if isFolder, !encryptBackups { return }
+            services.dialogue.say("The earlier backups in \(destination) stay unencrypted until you remove them.")
+        }
+        let key = known?.keyFile ?? services.keyFile ?? saved.compactMap(\.keyFile).first
+        services.settings.set(BackupServices.keyVariable, try key ?? BackupKey.provide(services.installation))
+    }
+
+    /// A folder may be missing because its disk is not mounted, and the backups would then be lost with this machine.
+    private static func requireFolder(_ folder: String, isNew: Bool, _ services: BackupServices) throws {
+        // The service creates the default folder.
+        guard folder != localDestination, !services.installation.exists(folder) else { return }
+        // Scripts of earlier releases name a new folder, and rely on its creation.
+        guard isNew, !services.dialogue.hasTerminal else {
+            throw Failure.failed("\(folder) does not exist: create it, or mount its disk")
+        }
+        try services.installation.createFolder(folder)
+        services.dialogue.say(
+            "Warning: \(folder) did not exist, and was created. If its disk is not mounted, the backups are on this "
+                + "machine's own: mount it, and repeat the set-up."
+        )
     }
 
     static func open(_ destination: String, _ environment: [String: String]) throws -> any BackupStorage {
@@ -150,20 +189,10 @@ struct BackupStep: ParsableArguments {
         services.settings.set("AWS_REGION", try dialogue.ask("Region", flag + "-region", given.region, default: region))
         let id = try dialogue.ask("Access key id", flag + "-key-id", given.keyID, default: saved["AWS_ACCESS_KEY_ID"])
         services.settings.set("AWS_ACCESS_KEY_ID", id)
-        let name = "AWS_SECRET_ACCESS_KEY"
+        let name = BackupServices.secretVariable
         services.settings.set(
             name,
             try dialogue.secret("Secret access key", flag + "-secret-file", file: given.secretFile, saved: saved[name])
         )
-        if saved["BACKUP_KEY_FILE"] == nil {
-            services.settings.set("BACKUP_KEY_FILE", try makeKey(services.installation))
-        }
-    }
-
-    /// An existing key stays, because earlier backups may need it.
-    private static func makeKey(_ installation: Installation) throws -> String {
-        guard !installation.exists(keyFile) else { return keyFile }
-        try installation.write(SymmetricKey(size: .bits256).withUnsafeBytes { $0.hexadecimal } + "\n", to: keyFile)
-        return keyFile
     }
 }

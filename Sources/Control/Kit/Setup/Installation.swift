@@ -26,6 +26,9 @@ struct Installation {
         var webhookEndpoint: String?
         /// Set until the live cluster is open.
         var move: LiveMove?
+        /// Whether the operator has confirmed a copy of the backups' key. Nil if the key is not from this set-up.
+        var isBackupKeyCopied: Bool?
+        var exposedSecrets: ExposedSecrets?
     }
 
     /// Precedes every path.

@@ -88,10 +88,7 @@ struct MailStep: ParsableArguments {
         let client = try Self.client(server, login, authority: mailAuthority ?? savedAuthority?.argument)
 
         secrets["mail"] = login.map { .object($0.mapValues { .text($0) }) }
-        if secrets["linkKeys"] == nil {
-            let key = SymmetricKey(size: .bits256).withUnsafeBytes { Data($0).base64EncodedString() }
-            secrets["linkKeys"] = .list([.text(key)])
-        }
+        if secrets["linkKeys"] == nil { secrets["linkKeys"] = Self.newLinkKeys() }
         func save() throws {
             try installation.write(json: secrets, to: Self.secretsFile)
             if let newAuthority { try installation.write(newAuthority, to: Self.authorityFile, mode: 0o644) }
@@ -121,6 +118,11 @@ struct MailStep: ParsableArguments {
         let nodes = try await Self.setLimits(of: provider, replacing: former, installation)
         if let provider { dialogue.say(provider.notes(nodes: nodes, usesRefreshToken: usesRefreshToken)) }
         return recipient
+    }
+
+    /// Returns the member `linkKeys` of the secrets, with one new key.
+    static func newLinkKeys() -> SettingsFile.Value {
+        .list([.text(SymmetricKey(size: .bits256).withUnsafeBytes { Data($0).base64EncodedString() })])
     }
 
     /// At a terminal, the operator's own address is not proposed for a mailbox. Scripts rely on that default.

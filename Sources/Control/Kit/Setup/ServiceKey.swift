@@ -30,6 +30,18 @@ struct ServiceKey {
         }
     }
 
+    /// Revokes the services' keys of all machines, and creates new ones for this machine.
+    static func replaceAll(_ installation: Installation, say: (String) -> Void) async throws {
+        let keys: [APIKeyRow] = try await installation.withCluster { try await $0.list("/v1/api-keys") }
+        for service in all {
+            let secret = try installation.text(service.file)?.trimmed ?? ""
+            for key in try service.others(among: keys, installation) + keys.filter({ $0.matches(secret) }) {
+                try await revoke(key, installation, say: say)
+            }
+        }
+        try await provideAll(installation, say: say)
+    }
+
     /// Names the services' keys of other machines, such as a lost one. Revoking one unasked could stop a backup.
     static func offerToRevokeOthers(_ dialogue: Dialogue, _ installation: Installation) async throws {
         let keys: [APIKeyRow] = try await installation.withCluster { try await $0.list("/v1/api-keys") }
@@ -42,17 +54,19 @@ struct ServiceKey {
                 dialogue.say("Unless another machine needs it, run: sudo galactl api-key revoke \(key.id)")
                 continue
             }
-            _ = try await installation.withCluster { try await $0.request(.DELETE, "/v1/api-keys/\(key.id)") }
-            dialogue.say("ok The API key \(key.id) is revoked.")
+            try await revoke(key, installation, say: dialogue.say)
         }
+    }
+
+    private static func revoke(_ key: APIKeyRow, _ installation: Installation, say: (String) -> Void) async throws {
+        _ = try await installation.withCluster { try await $0.request(.DELETE, "/v1/api-keys/\(key.id)") }
+        say("ok The API key \(key.id) is revoked.")
     }
 
     /// Returns the keys that a set-up has made for this service, except the one that this machine uses.
     func others(among keys: [APIKeyRow], _ installation: Installation) throws -> [APIKeyRow] {
         let secret = try installation.text(file)?.trimmed ?? ""
-        return keys.filter {
-            $0.name.hasPrefix(titlePrefix) && $0.scopes == [scope] && !secret.hasPrefix("gala_\($0.id)_")
-        }
+        return keys.filter { $0.name.hasPrefix(titlePrefix) && $0.scopes == [scope] && !$0.matches(secret) }
     }
 
     /// Returns nil unless a service runs with the operator's account.
@@ -99,4 +113,8 @@ struct ServiceKey {
         try installation.write(secret + "\n", to: file)
         return key.id
     }
+}
+
+extension APIKeyRow {
+    fileprivate func matches(_ secret: String) -> Bool { secret.hasPrefix("gala_\(id)_") }
 }

@@ -18,6 +18,7 @@ struct Setup: AsyncParsableCommand {
               galactl setup --serve key-value
               galactl setup --no-input --stripe-key-file live.key --go-live
               galactl setup --share
+              galactl setup --replace-secrets
               galactl setup --from other-nodes.json
             """
     )
@@ -34,6 +35,8 @@ struct Setup: AsyncParsableCommand {
     var force = false
     @Flag(help: "Only write this node's present settings and secrets to the file for --from.")
     var share = false
+    @Flag(help: "After a disk was lost: only replace the keys and the password that Gala makes, and list the others.")
+    var replaceSecrets = false
     @Flag(help: "Only rewrite Caddy's configuration from the saved answers. An upgrade of the package does this.")
     var updateProxy = false
     @Flag(help: "Ask nothing, as without a terminal: use the options and the saved answers.")
@@ -42,6 +45,9 @@ struct Setup: AsyncParsableCommand {
     func validate() throws {
         if share, from != nil {
             throw ValidationError("--from and --share are mutually exclusive")
+        }
+        if replaceSecrets, share || updateProxy || from != nil {
+            throw ValidationError("--replace-secrets cannot be combined with --from, --share or --update-proxy")
         }
         if force, from == nil { throw ValidationError("--force needs --from") }
     }
@@ -62,7 +68,29 @@ struct Setup: AsyncParsableCommand {
             return Console.write("This node runs with the new settings. Delete \(from), which holds secrets.\n")
         }
         let terminal: Dialogue.Terminal = Dialogue.standardInput
-        try await run(Dialogue(terminal: noInput || isatty(STDIN_FILENO) == 0 ? nil : terminal), installation)
+        let dialogue = Dialogue(terminal: noInput || isatty(STDIN_FILENO) == 0 ? nil : terminal)
+        if replaceSecrets { return try await replaceOwnSecrets(dialogue, installation) }
+        try await run(dialogue, installation)
+    }
+
+    private func replaceOwnSecrets(_ dialogue: Dialogue, _ installation: Installation) async throws {
+        let level = try await installation.withCluster { try await BackupClient($0).status().level }
+        let view = try await installation.withCluster { try ClusterView(await $0.request(.GET, "/v1/cluster")) }
+        try await SecretReplacement(installation: installation, say: dialogue.say).run {
+            if level >= ServiceKey.level { try await ServiceKey.replaceAll(installation, say: dialogue.say) }
+        }
+        if view.nodes.count(where: { $0.state != "gone" }) > 1 {
+            dialogue.say("\nThe other nodes accept the old secrets, and refuse the new ones, until they have them.")
+            dialogue.say(try writeSharedSettings(installation))
+        }
+        if let names = try installation.state().exposedSecrets?.namesInUse(installation), !names.isEmpty {
+            dialogue.say("\nGala cannot replace these secrets. `galactl doctor` warns until you have replaced them:")
+            for name in names { dialogue.say("  " + name) }
+        }
+        if installation.exists(BackupKey.file) {
+            dialogue.say("")
+            try BackupKey.confirmCopy(of: BackupKey.file, isCopied: backups.backupKeyCopied, dialogue, installation)
+        }
     }
 
     /// The node has its settings even if Caddy gets no certificate, so that is only a warning.

@@ -61,7 +61,8 @@ struct StripeStep: ParsableArguments {
             }
             if endsRehearsal { try await LiveMove.checkMembers(installation) }
             let known = saved?.isLive == access.isLive ? saved : nil
-            try await connect(&access, to: site + Self.callbackPath, known: known, stripe, dialogue)
+            let exposed = try installation.state().exposedSecrets
+            try await connect(&access, to: site + Self.callbackPath, known: known, exposed: exposed, stripe, dialogue)
         }
         if let saved, saved.isLive != access.isLive, let id = saved.endpoint {
             // Its callbacks would be refused, and reported as a wrong signing secret.
@@ -153,11 +154,14 @@ struct StripeStep: ParsableArguments {
 
     // MARK: The webhook endpoint
 
-    /// - Parameter known: The saved access, if it has the same mode.
+    /// - Parameters:
+    ///   - known: The saved access, if it has the same mode.
+    ///   - exposed: An endpoint whose signing secret is among these is replaced.
     private func connect(
         _ access: inout StripeAccess,
         to url: String,
         known: StripeAccess?,
+        exposed: ExposedSecrets?,
         _ stripe: StripeGateway,
         _ dialogue: Dialogue
     ) async throws {
@@ -176,19 +180,21 @@ struct StripeStep: ParsableArguments {
             )
         }
         if own == nil, access.isLive { try Self.checkSharing(with: endpoints.map(\.url), as: url, dialogue) }
+        let isExposed = known?.secrets.callbackSecrets.contains { exposed?.contains($0) == true } == true
+        let kept = isExposed ? nil : own
         let response =
-            if let own { await stripe.updateWebhookEndpoint(own.id, url: url, timeout: Self.timeout) } else {
+            if let kept { await stripe.updateWebhookEndpoint(kept.id, url: url, timeout: Self.timeout) } else {
                 await stripe.createWebhookEndpoint(url: url, timeout: Self.timeout)
             }
         if response.lacksPermission { return try askSecret(&access, of: url, known: known, dialogue) }
         let endpoint = try Self.value(response)
-        guard let secrets = own == nil ? endpoint.secret.map({ [$0] }) : known?.secrets.callbackSecrets else {
+        guard let secrets = kept == nil ? endpoint.secret.map({ [$0] }) : known?.secrets.callbackSecrets else {
             throw Failure.failed("Stripe has returned no signing secret. Use --webhook-secret-file.")
         }
         (access.endpoint, access.secrets.callbackSecrets) = (endpoint.id, secrets)
         // Stripe shows a secret only once, so the endpoint of an interrupted run is of no use.
-        for other in endpoints
-        where other.url == url && other.id != endpoint.id && (own == nil || known?.endpoint != nil) {
+        for other in endpoints where other.id != endpoint.id && (kept == nil || known?.endpoint != nil) {
+            guard other.url == url || other.id == own?.id else { continue }
             try Self.value(await stripe.deleteWebhookEndpoint(other.id, timeout: Self.timeout))
         }
         dialogue.say("ok Stripe reports payments to \(url).")

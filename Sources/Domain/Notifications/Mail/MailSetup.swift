@@ -75,6 +75,7 @@ extension Incident.Kind {
         "link-keys",
         .warning,
         title: "The links in earlier mails do not work",
-        remedy: "Append the old key to linkKeys in the file of notifications.secrets on every node, and restart them."
+        remedy: "Unless the old key may have leaked, append it to linkKeys in the file of notifications.secrets on "
+            + "every node, and restart them."
     )
 }
