@@ -83,13 +83,27 @@ final class MailCalls: Sendable {
         _ time: CallDeadline,
         _ transcript: MailTranscript?
     ) throws(MailConnection.Lost) -> MailConnection {
-        guard let tokens else { return try MailConnection(server, nil, time, transcript: transcript) }
+        guard let tokens else { return try logInWithoutToken(time, transcript) }
         let token = try tokens.token(time)
         do throws(MailConnection.Lost) { return try MailConnection(server, token, time, transcript: transcript) } catch
         {
             // A cached token may have been revoked.
             guard MailDeferral(error.reason).isAboutLogin, token.fetchedAt < time.start else { throw error }
             return try MailConnection(server, tokens.token(replacing: token, time), time, transcript: transcript)
+        }
+    }
+
+    /// libcurl needs the allowed mechanisms before the server has named its own. A server that offers neither PLAIN nor
+    /// LOGIN therefore takes a second connection.
+    private func logInWithoutToken(
+        _ time: CallDeadline,
+        _ transcript: MailTranscript?
+    ) throws(MailConnection.Lost) -> MailConnection {
+        do throws(MailConnection.Lost) {
+            return try MailConnection(server, nil, time, transcript: transcript)
+        } catch {
+            guard error.offersOtherMechanisms else { throw error }
+            return try MailConnection(server, nil, time, mechanisms: .any, transcript: transcript)
         }
     }
 

@@ -9,6 +9,18 @@ final class MailConnection {
     /// An error that makes the connection unusable.
     struct Lost: Error {
         let reason: String
+        /// Whether the server offers a login, but by none of the allowed mechanisms. No credentials were sent.
+        var offersOtherMechanisms = false
+    }
+
+    /// The SASL mechanisms by which a password may be sent, as values of `CURLOPT_LOGIN_OPTIONS`.
+    ///
+    /// Of those that the server offers, libcurl prefers GSSAPI, DIGEST-MD5, CRAM-MD5 and NTLM, and does not try another
+    /// after a refusal. Many servers offer these although they cannot check a password with them. PLAIN and LOGIN are safe
+    /// here, because the connection has TLS or stays on this machine.
+    enum Mechanisms: String {
+        case plainOrLogin = "AUTH=PLAIN;AUTH=LOGIN"
+        case any = "AUTH=*"
     }
 
     /// The number of mails after which a connection is replaced, since many servers impose a limit.
@@ -37,6 +49,7 @@ final class MailConnection {
         _ server: MailServer,
         _ token: MailAccessTokens.Token?,
         _ time: CallDeadline,
+        mechanisms: Mechanisms = .plainOrLogin,
         transcript: MailTranscript?
     ) throws(Lost) {
         let secret = token?.value ?? server.login?.password
@@ -65,6 +78,7 @@ final class MailConnection {
         } else if let login = server.login {
             handle.set(CURLOPT_USERNAME, login.username)
             handle.set(CURLOPT_PASSWORD, login.password)
+            handle.set(CURLOPT_LOGIN_OPTIONS, mechanisms.rawValue)
         }
         handle.set(CURLOPT_TIMEOUT_MS, max(1, time.milliseconds(isAllSent: false)))
         let code = withExtendedLifetime((rule, handshake)) { curl_easy_perform(handle.raw) }
@@ -77,7 +91,10 @@ final class MailConnection {
                     reason: "\(refused) is no loopback address, and the mail server is to be reached without TLS"
                 )
             }
-            throw Lost(reason: Self.reason(code, handle, handshake).hiding(secret))
+            throw Lost(
+                reason: Self.reason(code, handle, handshake).hiding(secret),
+                offersOtherMechanisms: code == CURLE_LOGIN_DENIED && handshake.unusedOffer != nil
+            )
         }
         var socket: curl_socket_t = -1
         guard gala_curl_get_socket(handle.raw, &socket) == CURLE_OK, socket >= 0 else {
@@ -223,12 +240,11 @@ private final class Handshake {
     /// The last line, if it rejects the connection or `EHLO`.
     var refusal: String? { lines.last.flatMap { $0.hasPrefix("4") || $0.hasPrefix("5") ? $0 : nil } }
 
-    var loginRefusal: String {
-        // libcurl sends no `AUTH` if no mechanism fits the credentials.
-        guard lines.last?.hasPrefix("250") == true, let offer = extensions.first(where: { $0.hasPrefix("AUTH") }) else {
-            return lines.last ?? ""
-        }
-        return "it offers only \(offer)"
+    var loginRefusal: String { unusedOffer.map { "it offers only \($0)" } ?? lines.last ?? "" }
+
+    /// The server's `AUTH` extension, if libcurl has sent no `AUTH` command because no mechanism fits.
+    var unusedOffer: String? {
+        lines.last?.hasPrefix("250") == true ? extensions.first { $0.hasPrefix("AUTH") } : nil
     }
 
     /// Only the last `EHLO` reply counts: anything received before STARTTLS is untrusted.

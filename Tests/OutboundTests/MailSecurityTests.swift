@@ -47,14 +47,15 @@ import Testing
     private func send(
         _ server: ScriptedServer,
         _ security: MailServer.Security,
-        _ authority: String?
+        _ authority: String?,
+        username: String = "gala"
     ) async -> CallResult {
         let mailServer = MailServer(
             host: "127.0.0.1",
             port: server.port,
             security: security,
             authority: authority,
-            login: MailServer.Login(username: "gala", password: "secret")
+            login: MailServer.Login(username: username, password: "secret")
         )
         let outbound = CurlTransport(OutboundOptions(mail: mailServer, allowsPrivateAddresses: false))
         let message = Array("x: y\r\n\r\nz\r\n".utf8)
@@ -112,6 +113,23 @@ import Testing
         await expectEqual(send(server, .tls, authority), .done)
     }
 
+    /// libcurl considers GSSAPI only for a user name with a domain. The server rejects any unexpected mechanism.
+    @Test(arguments: [
+        ("GSSAPI NTLM LOGIN", "LOGIN"), ("GSSAPI PLAIN", "PLAIN"), ("CRAM-MD5 PLAIN", "PLAIN"),
+        ("DIGEST-MD5 CRAM-MD5 LOGIN", "LOGIN"), ("CRAM-MD5", "CRAM-MD5"),
+    ])
+    func theLoginUsesPlainOrLoginIfEitherIsOffered(offer: String, mechanism: String) async throws {
+        let (authority, context) = try certificate()
+        let challenge: Script = [.say("334 PDFAaGVyZT4=\r\n"), .expect("\r\n")]
+        var script = Self.upgrade + [.expect("EHLO"), .expect("\r\n"), .say("250-here\r\n250 AUTH \(offer)\r\n")]
+        script += [.require("AUTH \(mechanism)\r\n", else: "535 5.7.8 cannot check that\r\n")] + challenge
+        if mechanism == "LOGIN" { script += challenge }
+        script += [.say("235 hello gala\r\n")] + Self.mail
+        let server = try await ScriptedServer.start(script, tls: context)
+        await expectEqual(send(server, .startTLS, authority, username: "gala@example.org"), .done)
+        expectEqual(server.seen.connections, mechanism == "CRAM-MD5" ? 2 : 1)
+    }
+
     /// A wrong password is a configuration error, so the mail stays queued.
     @Test func aRejectedLoginIsReportedAndRetryable() async throws {
         let (authority, context) = try certificate()
@@ -119,6 +137,7 @@ import Testing
         let server = try await ScriptedServer.start(script, tls: context)
         let expected = CallResult.refusedForNow(reason: "the mail server refuses the login: 535 5.7.8 wrong password")
         await expectEqual(send(server, .startTLS, authority), expected)
+        expectEqual(server.seen.connections, 1, "a second attempt would count towards the server's lockout")
     }
 
     @Test func aServerFromAnotherAuthorityGetsNothing() async throws {

@@ -9,6 +9,8 @@ final class ScriptedServer: Sendable {
         case say(String)
         /// Waits for this text and discards the input up to its end.
         case expect(String)
+        /// Waits for the next line. If that is not this one, sends the reply and closes the connection.
+        case require(String, else: String)
         case stopReading
         case startTLS
         /// The script is over, and the connection stays.
@@ -104,6 +106,13 @@ private final class ScriptHandler: ChannelInboundHandler {
             case .expect(let text):
                 guard let range = received.firstRange(of: Array(text.utf8)) else { return }
                 received.removeFirst(range.upperBound)
+            case .require(let line, let reply):
+                guard received.contains(UInt8(ascii: "\n")) else { return }
+                guard received.starts(with: line.utf8) else {
+                    script = [.say(reply), .close]
+                    continue
+                }
+                received.removeFirst(line.utf8.count)
             case .stopReading:
                 context.channel.setOption(.autoRead, value: false).assumeIsolated().whenComplete { _ in }
             case .startTLS:
