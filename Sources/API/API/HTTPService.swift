@@ -120,7 +120,11 @@ public struct HTTPService: Service {
             platform: platform,
             hasSite: options.hasSite
         )
-        let declared = RouteCatalog.routes(of: RouteCatalog.all + Pages.routeGroups, services)
+        let dependencies = RouteDependencies(
+            bodies: bodies,
+            timestamps: platform.map { TimestampResolver(database: $0.services.database) }
+        )
+        let declared = RouteCatalog.routes(of: RouteCatalog.all + Pages.routeGroups, services, dependencies)
         chapters = declared.chapters
         let authentication = sessions.authentication.admittingGuests(to: declared.routes)
         let table = RouteTable(middleware: middleware)
@@ -144,14 +148,14 @@ public struct HTTPService: Service {
             groups: declared.groups
         )
         health.add(to: router, operators: platform?.policy.metricsRequireToken == true ? admins : nil)
-        RouterGroups(nobody: router, optional: open, users: authenticated, admins: admins)
-            .add(
-                declared.routes,
-                RouteDependencies(
-                    bodies: bodies,
-                    timestamps: platform.map { TimestampResolver(database: $0.services.database) }
-                )
-            )
+        let replaying = declared.replays.map { authenticated.adding($0) } ?? authenticated
+        RouterGroups(
+            nobody: router,
+            optional: open,
+            users: replaying,
+            admins: replaying.adding(RequiredRole(role: .admin))
+        )
+        .add(declared.routes, dependencies)
         apiPaths = table.paths
         pageServices = PageServices(
             api: services,

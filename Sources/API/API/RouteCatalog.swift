@@ -1,4 +1,4 @@
-package import APIKit
+internal import APIKit
 internal import Domain
 
 /// The route groups of all capabilities, in the order of the documentation's chapters.
@@ -8,17 +8,25 @@ package enum RouteCatalog {
 
     /// Groups that belong to no single domain capability.
     private static let shared: [any RouteGroup.Type] = [
-        FeedRoutes.self, OutcomeRoutes.self, JobRoutes.self, ConfigRoutes.self, NamespaceRoutes.self,
-        KeyValueOperations.self,
+        FeedRoutes.self, JobRoutes.self, ConfigRoutes.self, NamespaceRoutes.self, KeyValueOperations.self,
         OperatorOperations.self, BackupRoutes.self, ClockRoutes.self, BackfillRoutes.self, ComparisonRoutes.self,
         RecoveryRoutes.self,
     ]
 
-    /// Returns the routes and documentation chapters of the capabilities that this node supports.
-    package static func routes(
+    /// The parts of the API that a node supports.
+    struct Declared {
+        let routes: [Route]
+        let chapters: [APIChapter]
+        let groups: [any RouteGroup]
+        /// Nil on a node without a platform, which stores no responses.
+        let replays: ReplayMiddleware?
+    }
+
+    static func routes(
         of groups: [any RouteGroup.Type],
-        _ services: APIServices
-    ) -> (routes: [Route], chapters: [APIChapter], groups: [any RouteGroup]) {
+        _ services: APIServices,
+        _ dependencies: RouteDependencies
+    ) -> Declared {
         var routes: [Route] = []
         var chapters: [APIChapter] = []
         var supported: [any RouteGroup] = []
@@ -30,13 +38,26 @@ package enum RouteCatalog {
             routes += found
             chapters.append(APIChapter(type(of: group).title, type(of: group).about, found))
         }
+        var replays: ReplayMiddleware?
         if let platform = services.platform {
+            let stored = StoredResponses(routes, dependencies)
+            replays = ReplayMiddleware(routes, stored, platform, dependencies)
+            if services.hasSite {
+                let outcomes = OutcomeRoutes(lookup: OutcomeLookup(platform: platform), stored: stored).routes
+                routes += outcomes
+                chapters.append(APIChapter(OutcomeRoutes.title, OutcomeRoutes.about, outcomes))
+            }
             let found = SetupRoutes(platform: platform, groups: supported, hasSite: services.hasSite).routes
             routes += found
             chapters.append(APIChapter(SetupRoutes.title, SetupRoutes.about, found))
             chapters.append(WebhookSchemas.chapter)
         }
         let documentation = DocumentationRoutes(chapters)
-        return (routes + documentation.routes, documentation.chapters, supported)
+        return Declared(
+            routes: routes + documentation.routes,
+            chapters: documentation.chapters,
+            groups: supported,
+            replays: replays
+        )
     }
 }

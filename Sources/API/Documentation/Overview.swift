@@ -63,7 +63,8 @@ enum Overview {
                 it for every retry. The request then takes effect once, and each retry gets the original response \
                 with `Idempotent-Replayed: true`. A key is scoped to the caller and the route, and is kept for at \
                 least 48 hours. Reusing it with a different body fails with `idempotency-key-reused`. Routes that \
-                move money require a key.
+                move money require a key. If the caller may no longer read the resource, a retry has the original \
+                status and `Location`, but placeholders in its body, except for `id` and `status`.
                 """
         ),
         Section(

@@ -55,7 +55,7 @@ package struct Teams: Sendable {
     ) async throws -> IdempotentResult {
         if let rule = Profile.violatedRule(ofNewAddress: email) { throw DomainError.invalid("/email", "invalid", rule) }
         let (number, secret): (TeamInvitationID, _) = (try await services.ids.mint(), secrets.random(16))
-        let result = try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
+        return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             try await services.requireOwner(of: id, actor, txn)
             try await txn.requireNotHidden(id)
             let open = try await txn.allRecords(TeamInvitation.self, under: TeamInvitation.keys(of: id)).map(\.record)
@@ -75,9 +75,6 @@ package struct Teams: Sendable {
             )
             return answer(new)
         }
-        // The recorded response has the token.
-        if result.isReplay { try await services.requireLogin(for: .invited(role)) }
-        return result
     }
 
     /// Returns the open invitations, oldest first. Requires an owner, because they hold the caller's tokens.

@@ -298,6 +298,18 @@ struct CommitmentRoutes: SimpleRouteGroup {
     }
 }
 
+extension CommitmentsCapability: StoredResponseProvider {
+    package static let storedResponseRules = [
+        // Clerks can list commitments too, but do not see how they were settled. Only organizers list the promisers.
+        StoredResponseRule(CommitmentSchemas.commitment.schema) { commitment in
+            let clerkStatuses: [String?] = [Commitment.Status.open.name, Commitment.Status.undone.name]
+            let isForClerks =
+                clerkStatuses.contains(commitment.text(of: "status")) && commitment.value(of: "gifts") == .array([])
+            return isForClerks ? .usual : .path("/v1/events/{event}/promisers")
+        }
+    ]
+}
+
 extension CommitmentsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [CommitmentRoutes.self]
 }

@@ -46,7 +46,7 @@ struct FeedbackRoutes: SimpleRouteGroup {
                 reply: .recorded(Self.feedback),
                 problems: [.alreadyRated, .feedbackClosed]
             ) { call in
-                try await DispatchResponses.feedback.run(for: call.actor(), platform, storing: OrderSchemas.rated) {
+                try await DispatchResponses.feedback.run(platform, storing: OrderSchemas.rated) {
                     try await feedbacks.give(
                         rating: call.body.rating,
                         comment: call.body.comment,

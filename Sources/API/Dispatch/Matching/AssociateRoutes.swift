@@ -119,7 +119,7 @@ struct AssociateRoutes: PlatformRouteGroup {
                 reply: .recorded(OrderSchemas.order, statuses: [200]),
                 problems: [.illegalTransition]
             ) { call in
-                try await DispatchResponses.order.run(for: call.actor(), platform, storing: AssociateSchemas.accepted) {
+                try await DispatchResponses.order.run(platform, storing: AssociateSchemas.accepted) {
                     try await offers.accept(
                         call.id("offer"),
                         by: call.user(),

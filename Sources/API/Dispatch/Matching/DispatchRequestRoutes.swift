@@ -44,7 +44,6 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
                 ]
             ) { call in
                 try await DispatchResponses.request.run(
-                    for: call.actor(),
                     platform,
                     storing: DispatchRequestSchemas.created
                 ) {
@@ -91,7 +90,6 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
                 problems: [.illegalTransition]
             ) { call in
                 try await DispatchResponses.request.run(
-                    for: call.actor(),
                     platform,
                     storing: DispatchRequestSchemas.cancelled
                 ) {

@@ -193,7 +193,7 @@ struct OrderRoutes: PlatformRouteGroup {
         tappedAt: Instant? = nil,
         _ call: Call<some Sendable>
     ) async throws -> IdempotentResult {
-        try await DispatchResponses.order.run(for: call.actor(), platform, storing: OrderSchemas.changed) {
+        try await DispatchResponses.order.run(platform, storing: OrderSchemas.changed) {
             try await orders.take(
                 step,
                 on: call.id("order"),

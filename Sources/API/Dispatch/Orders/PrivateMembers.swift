@@ -17,19 +17,17 @@ struct PrivateMembers<View: Sendable>: Sendable {
     let schema: ResponseSchema<View>
     /// By JSON pointer.
     let placeholders: [String: JSONInput]
-    /// Reads the subject of a stored response as a caller sees it now. May throw `not-found`.
-    let read: @Sendable (_ stored: JSONInput, Actor, Platform) async throws -> View?
 
     /// Returns the response to store.
     func recorded(_ view: View, status: Int = 201, location: String? = nil) -> RecordedResponse {
         filling(schema.recorded(view, status: status, location: location), from: nil)
     }
 
-    /// Runs an operation, and returns its result with the private members. Only a replay needs another read.
+    /// Runs an operation, and returns its result with the private members. A replay keeps its placeholders, which
+    /// ``rule(reading:itemWithSame:)`` fills.
     ///
     /// - Parameter record: Builds the response with ``recorded(_:status:location:)``.
     func run(
-        for actor: Actor,
         _ platform: Platform,
         storing record: @escaping (View) -> RecordedResponse,
         _ operation: (_ answer: @escaping (View) -> RecordedResponse) async throws -> IdempotentResult
@@ -38,33 +36,33 @@ struct PrivateMembers<View: Sendable>: Sendable {
         var view: View?
         let result = try await operation { answered in
             view = answered
-            return storesPlaceholders ? record(answered) : filling(record(answered), from: answered)
+            return storesPlaceholders ? record(answered) : filling(record(answered), from: json(answered))
         }
         guard case .answered(let stored) = result.conclusion else { return result }
-        if result.isReplay || view == nil {
-            // Any other error would tell the caller that the request had no effect.
-            do { view = try await subject(of: stored, for: actor, platform) } catch { throw TransactionError.unknown }
+        guard !result.isReplay, let view else {
+            return IdempotentResult(result.conclusion, isReplay: true, at: result.at)
         }
-        return IdempotentResult(.answered(filling(stored, from: view)), isReplay: result.isReplay, at: result.at)
+        return IdempotentResult(.answered(filling(stored, from: json(view))), isReplay: false, at: result.at)
     }
 
-    func disclosing(_ stored: RecordedResponse, to actor: Actor, _ platform: Platform) async throws -> RecordedResponse
-    {
-        filling(stored, from: try await subject(of: stored, for: actor, platform))
-    }
-
-    private func subject(of stored: RecordedResponse, for actor: Actor, _ platform: Platform) async throws -> View? {
-        do {
-            return try await read(JSONParser.parse(ByteBuffer(bytes: stored.content)), actor, platform)
-        } catch let error as DomainError where error.kind == .absent || error.kind == .forbidden {
-            return nil
+    /// Returns the rule that fills a stored response from a resource.
+    ///
+    /// - Parameter member: If the resource is a list, the member that identifies the item with the values.
+    func rule(reading path: String, itemWithSame member: String? = nil) -> StoredResponseRule {
+        let fill: StoredResponseRule.Revision = { stored, body, resource in
+            guard let member, case .array(let items)? = resource.value(of: "items") else {
+                return filling(stored, from: resource)
+            }
+            return filling(stored, from: items.first { $0.value(of: member) == body.value(of: member) })
         }
+        return StoredResponseRule(schema.schema, revise: fill) { _ in .path(path) }
     }
 
-    private func filling(_ response: RecordedResponse, from view: View?) -> RecordedResponse {
-        // Both texts come from the schema. One that cannot be parsed discloses nothing.
+    private func json(_ view: View) -> JSONInput? { try? JSONParser.parse(schema.text(view)) }
+
+    private func filling(_ response: RecordedResponse, from source: JSONInput?) -> RecordedResponse {
+        // The text comes from the schema. If it cannot be parsed, nothing is disclosed.
         let body = (try? JSONParser.parse(ByteBuffer(bytes: response.content))) ?? .null
-        let source = view.flatMap { try? JSONParser.parse(schema.text($0)) }
         let filled = JSON(filling(body, at: "", from: source))
         return RecordedResponse(filled, status: response.status, location: response.location)
     }
@@ -82,21 +80,6 @@ struct PrivateMembers<View: Sendable>: Sendable {
                 return JSONInput.Member(name: member.name, value: filled)
             }
         )
-    }
-}
-
-extension JSONInput {
-    fileprivate func value(of name: String) -> JSONInput? {
-        guard case .object(let members) = self else { return nil }
-        return members.first { $0.name == name }?.value
-    }
-
-    /// Returns an id in a stored response.
-    func storedID<ID: Identifier>(_ name: String) throws(TransactionError) -> ID {
-        guard case .string(let text)? = value(of: name), let number = UInt64(text) else {
-            throw .unreadable("a stored response has no \(name)")
-        }
-        return ID(number)
     }
 }
 

@@ -44,10 +44,9 @@ package struct ResponseCompression: RouterMiddleware {
             || path.hasPrefix("/assets/") && response.headers[.cacheControl]?.hasSuffix("immutable") == true
         var compressed = isStatic ? staticBodies.withLockedValue { $0[path] } : nil
         if compressed == nil {
-            let collector = BodyCollector()
-            try await response.body.write(collector)
+            let body = try await response.body.collected()
             let padding = !isStatic && request.headers.contains(.cookie) ? Int.random(in: Self.paddingBytes) : 0
-            compressed = Gzip.compress(collector.buffer, level: isStatic ? .smallest : .fastest, paddingBytes: padding)
+            compressed = Gzip.compress(body, level: isStatic ? .smallest : .fastest, paddingBytes: padding)
             if isStatic, let compressed {
                 staticBodies.withLockedValue { if $0.count < Self.staticBodiesLimit { $0[path] = compressed } }
             }
@@ -81,16 +80,6 @@ package struct ResponseCompression: RouterMiddleware {
         let site = request.headers[.fetchSite] ?? "none"
         return site != "same-origin" && site != "none" || response.headers[.cacheControl] == "no-store"
     }
-}
-
-private final class BodyCollector: ResponseBodyWriter {
-    private(set) var buffer = ByteBuffer()
-
-    func write(_ part: ByteBuffer) {
-        if buffer.readableBytes == 0 { buffer = part } else { buffer.writeImmutableBuffer(part) }
-    }
-
-    func finish(_ trailingHeaders: HTTPFields?) {}
 }
 
 extension HTTPField.Name {

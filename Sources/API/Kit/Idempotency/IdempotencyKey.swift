@@ -53,5 +53,5 @@ extension Problem {
 
 extension HTTPField.Name {
     package static let idempotencyKey = HTTPField.Name("Idempotency-Key") ?? .server
-    static let idempotentReplayed = HTTPField.Name("Idempotent-Replayed") ?? .server
+    package static let idempotentReplayed = HTTPField.Name("Idempotent-Replayed") ?? .server
 }

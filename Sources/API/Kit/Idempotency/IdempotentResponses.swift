@@ -4,7 +4,7 @@ package import Hummingbird
 internal import KVStore
 internal import NIOCore
 
-/// Builds responses from idempotent results. A replay is identical to the original, except for `Idempotent-Replayed`.
+/// Builds responses from idempotent results. A replay has the header `Idempotent-Replayed`.
 package enum IdempotentResponses {
     /// Returns the response for a completed request.
     ///

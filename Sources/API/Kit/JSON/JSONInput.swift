@@ -37,6 +37,17 @@ package enum JSONInput: Hashable, Sendable {
         }
     }
 
+    /// Returns a member, or nil if this is not an object that has it.
+    package func value(of name: String) -> JSONInput? {
+        guard case .object(let members) = self else { return nil }
+        return members.first { $0.name == name }?.value
+    }
+
+    /// Returns a member that is a string.
+    package func text(of name: String) -> String? {
+        if case .string(let text)? = value(of: name) { text } else { nil }
+    }
+
     /// Appends the canonical form: members sorted by the bytes of their names, and no whitespace.
     ///
     /// Two values have the same canonical form if and only if they are equivalent.

@@ -7,7 +7,7 @@ internal import KVStore
 /// Validates a request against its route's declaration, except for the body's members. The order is fixed: rate limit,
 /// caller, path, version, query, body, idempotency key.
 struct RequestValidator: Sendable {
-    private static let emptyBodyBytesLimit = 16 << 10
+    static let emptyBodyBytesLimit = 16 << 10
 
     private let access: Access
     private let limiter: RateLimiter?

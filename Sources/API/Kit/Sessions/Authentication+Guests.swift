@@ -26,7 +26,11 @@ extension Authentication {
             try await snapshot.isValid(pass)
         else { throw Problem.invalidToken }
         guard let access = guestAccess(request, context), access.admits(pass) else { throw Problem.forbidden }
-        guard try await access.reaches(pass, context, snapshot) else { throw Problem.notFound() }
+        if try await access.reaches(pass, context, snapshot) { return Caller(pass) }
+        // A guest who has given a ticket away may repeat that request. Its record prevents any further effect.
+        guard let key = try? IdempotencyKey.optional(request, pass.user, nil),
+            try await snapshot.record(RequestRecord.self, at: key.scoped(to: pass.mark).place) != nil
+        else { throw Problem.notFound() }
         return Caller(pass)
     }
 

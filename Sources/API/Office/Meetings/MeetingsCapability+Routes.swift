@@ -1,9 +1,20 @@
+package import APIKit
 package import APIPlatform
 package import DomainMeetings
 
 extension MeetingsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         MeetingRoutes.self, AttendeeRoutes.self, CalendarRoutes.self,
+    ]
+}
+
+extension MeetingsCapability: StoredResponseProvider {
+    package static let storedResponseRules = [
+        // Other staff can read a meeting too, but without its minutes and files. Only organizers list its attendees.
+        StoredResponseRule(MeetingSchemas.meeting.schema) { meeting in
+            let isRestricted = meeting.text(of: "minutes") != nil || meeting.value(of: "attachmentIds") != .array([])
+            return .path(isRestricted ? "/v1/meetings/{id}/attendees" : "/v1/meetings/{id}")
+        }
     ]
 }
 

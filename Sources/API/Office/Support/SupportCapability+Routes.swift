@@ -12,6 +12,21 @@ extension SupportCapability: RouteProvider, ProblemProvider {
     ]
 }
 
+extension SupportCapability: StoredResponseProvider {
+    package static let storedResponseRules = [
+        // A requester can list a case's messages too. Only agents see internal ones, and the history.
+        StoredResponseRule(SupportSchemas.message.schema) { message in
+            message.value(of: "internal") == .bool(true) ? .path("/v1/support/cases/{caseId}/history") : .usual
+        },
+        // A case's subject changes only if its author is erased. Agents can still read the rest of that case.
+        StoredResponseRule(
+            SupportSchemas.supportCase.schema,
+            revise: { stored, body, current in body.text(of: "subject") == current.text(of: "subject") ? stored : nil },
+            resource: { _ in .path("/v1/support/cases/{id}") }
+        ),
+    ]
+}
+
 extension Platform {
     package var supportCases: SupportCases { registry[SupportCases.self] }
     package var supportTeams: SupportTeams { registry[SupportTeams.self] }

@@ -113,6 +113,11 @@ extension AttachmentsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [AttachmentRoutes.self]
 }
 
+extension AttachmentsCapability: StoredResponseProvider {
+    /// The response only describes the file that the caller has sent, and the usual check would download it.
+    package static let storedResponseRules = [StoredResponseRule(AttachmentSchemas.file.schema) { _ in .own }]
+}
+
 extension Platform {
     package var attachments: Attachments { registry[Attachments.self] }
 

@@ -1,3 +1,4 @@
+package import APIKit
 package import APIPlatform
 
 extension TicketsCapability: RouteProvider {
@@ -5,5 +6,12 @@ extension TicketsCapability: RouteProvider {
         TicketTypeRoutes.self, PromoCodeRoutes.self, ReservationRoutes.self, WaitlistRoutes.self, TicketRoutes.self,
         TicketGuestRoutes.self, GuestChangeRoutes.self,
         AddedGiftRoutes.self, StaffOrderRoutes.self, SaleRoutes.self, SeatingRoutes.self, EventCopyRoutes.self,
+    ]
+}
+
+extension TicketsCapability: StoredResponseProvider {
+    package static let storedResponseRules = [
+        // The response to a transfer shows the caller's former ticket, without the new code.
+        StoredResponseRule(TicketSchemas.ticket.schema) { _ in .own }
     ]
 }

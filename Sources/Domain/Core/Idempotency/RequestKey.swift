@@ -31,7 +31,7 @@ public struct RequestKey: Hashable, Sendable {
         return RequestKey(caller: caller, route: route + guest.keyScope, key: key, fingerprint: fingerprint)
     }
 
-    func matches(_ record: RequestRecord) -> Bool {
+    package func matches(_ record: RequestRecord) -> Bool {
         record.fingerprint == fingerprint || record.fingerprint == legacyFingerprint
     }
 

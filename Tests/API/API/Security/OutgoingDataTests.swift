@@ -42,10 +42,10 @@ import Testing
             let outcome = OutcomeURL.path(
                 RequestKey(caller: owner, route: "POST " + path, key: "once", fingerprint: [])
             )
-            for uri in [path, outcome] {
-                try await expectEqual(client.send(.get, uri, as: old.user).code, "recent-login-needed", "\(uri)")
-            }
-            try await expectEqual(client.send(.post, path, headers, body: body).code, "recent-login-needed")
+            try await expectEqual(client.send(.get, path, as: old.user).code, "recent-login-needed")
+            let stored = try await client.send(.get, outcome, as: old.user).json["response"]["body"]
+            expectEqual(stored["token"].string, "[withheld]")
+            try await expectEqual(client.send(.post, path, headers, body: body).json["token"].string, "[withheld]")
             let team = try await old.browser.open(home + "/team")
             expectContains(team.text, "new@example.org")
             expectNotContains(team.html, token)
@@ -54,6 +54,8 @@ import Testing
             _ = try await old.browser.send(question.form("/sign-in/confirm"), ["password": old.user.password])
             expect(try await old.browser.open(home + "/team?links=1").html.contains(token))
             try await expectEqual(scene.log().first?["action"].string, "invitations-read")
+            let recent = try await client.again("olga", id: old.user.id)
+            try await expectContains(client.send(.get, outcome, as: recent).text, token)
         }
     }
 

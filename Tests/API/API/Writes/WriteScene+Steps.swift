@@ -19,6 +19,7 @@ extension WriteScene {
         let (target, body) = (try filled(step.target), try filled(step.body))
         let now = Int64(backend.estimatedNow.milliseconds)
         var result = ReadJSON.null
+        sent = nil
         switch step.verb {
         case "owner": try await makeOwner(kind)
         case "user": try await signUp(target)
@@ -107,7 +108,7 @@ extension WriteScene {
 
     // MARK: Requests
 
-    private func send(_ step: WriteStep, to uri: String, _ text: String) async throws -> ReadJSON {
+    private mutating func send(_ step: WriteStep, to uri: String, _ text: String) async throws -> ReadJSON {
         let operation = writes.operation(of: step)
         let caller = step.caller ?? (operation?.access == .admins ? "admin" : "owner")
         let token = if let own = variables[caller + "Token"] { own } else { try await site.server.adminToken() }
@@ -123,6 +124,7 @@ extension WriteScene {
         let response = try await client.send(method, uri, headers, body: body)
         expectComparison(response.status, <, 500, "\(step.origin): \(response.text)")
         guard response.status < 300 else { throw Refusal(text: response.text) }
+        sent = SentRequest(method: method, uri: uri, headers: headers, body: body, response: response)
         return response.json
     }
 

@@ -19,6 +19,8 @@ struct WriteScene: Sendable {
     let sandbox: SandboxWorld
     let writes: WriteOperations
     var variables: [String: String] = [:]
+    /// The request of the last step, if it has succeeded.
+    var sent: SentRequest?
     private var ownerKind = OwnerKind.organization
 
     enum OwnerKind: String, CaseIterable {
@@ -50,8 +52,7 @@ struct WriteScene: Sendable {
     }
 
     func explore(_ step: WriteStep) async throws {
-        let kinds = step.verb != "owner" ? [ownerKind] : OwnerKind(rawValue: step.target).map { [$0] }
-        for kind in kinds ?? OwnerKind.allCases {
+        for kind in step.ownerKinds(below: ownerKind) {
             var scene = self
             scene.ownerKind = kind
             let start = try await database.snapshot().timestamp
@@ -98,5 +99,13 @@ struct WriteScene: Sendable {
             }
         }
         return hasSucceeded
+    }
+}
+
+extension WriteStep {
+    /// Returns the kinds of owner for which the step runs, if its parent has run for `parent`.
+    func ownerKinds(below parent: WriteScene.OwnerKind) -> [WriteScene.OwnerKind] {
+        guard verb == "owner" else { return [parent] }
+        return WriteScene.OwnerKind(rawValue: target).map { [$0] } ?? WriteScene.OwnerKind.allCases
     }
 }

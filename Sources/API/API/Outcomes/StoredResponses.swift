@@ -1,0 +1,128 @@
+internal import APIKit
+internal import Domain
+internal import HTTPTypes
+internal import Hummingbird
+internal import KVStore
+internal import NIOCore
+
+/// Decides what a caller gets of a stored response, for both replays and `/v1/outcomes`.
+///
+/// A response is stored for two days, and its caller may lose a role in that time. Before the response is returned, this
+/// type runs the `GET` route of the resource that the response shows, as the same caller:
+///
+///     the read succeeds   →  the stored bytes, with their placeholders filled
+///     the read is refused →  the stored status and `Location`, with a placeholder for the body
+///
+/// The access rule is therefore that of the read, and is not written a second time. The resource follows from the
+/// request's path and the response, so nothing more is stored, and the responses of earlier releases get the same check.
+/// A `StoredResponseRule` names another resource if the usual one shows some of its readers less than the response has.
+final class StoredResponses: Sendable {
+    private static let rules = Assembly.parts(as: (any StoredResponseProvider.Type).self)
+        .flatMap { $0.storedResponseRules }
+
+    private let reads: RouteMatcher
+    private let writes: RouteMatcher
+    private let dependencies: RouteDependencies
+
+    init(_ routes: [Route], _ dependencies: RouteDependencies) {
+        reads = RouteMatcher(routes.filter(\.operation.isRead))
+        writes = RouteMatcher(routes.filter(\.operation.storesResponses))
+        self.dependencies = dependencies
+    }
+
+    /// Returns a stored response as the caller may read it now.
+    ///
+    /// - Parameter scope: The scope of its idempotency key, such as `POST /v1/meetings`.
+    /// - Throws: An error of the read that does not tell whether the caller has access.
+    func disclose(_ stored: RecordedResponse, scope: String, _ context: APIContext) async throws -> RecordedResponse {
+        // A guest's scope has a third word. Some forms have a scope without a route.
+        let path = String(scope.split(separator: " ").dropFirst().first ?? "")
+        let write = writes.match(path)
+        let schema = write?.route.operation.responses.first?.schema
+        let body = (try? JSONParser.parse(ByteBuffer(bytes: stored.content))) ?? .null
+        if write?.route.operation.access == .admins {
+            return context.caller?.role == .admin ? stored : Self.withholding(stored, body, schema)
+        }
+
+        let rule = Self.rules.first { $0.schemaName == schema?.name }
+        let candidates: [String?]
+        switch rule?.resource(body) ?? .usual {
+        case .own: return stored
+        case .path(let template): candidates = [Self.filling(template, write?.parameters, body)]
+        case .usual: candidates = [stored.location] + (write == nil ? [] : Self.enclosingPaths(of: path))
+        }
+        guard let read = candidates.compactMap({ $0.flatMap(reads.match) }).first,
+            let resource = try await response(of: read, context)
+        else { return Self.withholding(stored, body, schema) }
+        guard let revise = rule?.revise else { return stored }
+        let current = try JSONParser.parse(await resource.body.collected())
+        return revise(stored, body, current) ?? Self.withholding(stored, body, schema)
+    }
+
+    /// Runs a `GET` route as the caller. Returns nil if the route refuses them.
+    private func response(of read: RouteMatcher.Match, _ context: APIContext) async throws -> Response? {
+        guard read.route.operation.access != .admins || context.caller?.role == .admin else { return nil }
+        var context = context
+        context.coreContext.parameters = read.parameters
+        let head = HTTPRequest(method: .get, scheme: nil, authority: nil, path: read.target)
+        let request = Request(head: head, body: RequestBody(buffer: ByteBuffer()))
+        do {
+            // The hook of an admin's write must not log the read as that write.
+            return try await Database.$commitHook.withValue(nil) {
+                try await read.route.respond?(request, context, dependencies)
+            }
+        } catch  where error.deniesAccess {
+            return nil
+        }
+    }
+
+    /// Returns a path and those above it, nearest first. A collection such as `/v1/events` is open to all users, so
+    /// the list ends before it.
+    private static func enclosingPaths(of path: String) -> [String?] {
+        let segments = path.split(separator: "/")
+        return stride(from: segments.count, through: 3, by: -1).map {
+            "/" + segments.prefix($0).joined(separator: "/")
+        }
+    }
+
+    /// Returns nil if the template has a name that is neither a parameter nor a member of the body.
+    private static func filling(_ template: String, _ parameters: Parameters?, _ body: JSONInput) -> String? {
+        var path = ""
+        for segment in template.split(separator: "/") {
+            let name = String(segment.dropFirst().dropLast())
+            let value = segment.hasPrefix("{") ? parameters?.get(name) ?? body.text(of: name) : String(segment)
+            guard let value else { return nil }
+            path += "/" + value
+        }
+        return path
+    }
+
+    /// Replaces the body. It keeps `id` and `status`, which tell a client what became of its request.
+    private static func withholding(
+        _ stored: RecordedResponse,
+        _ body: JSONInput,
+        _ schema: Schema?
+    )
+        -> RecordedResponse
+    {
+        var members: [(name: String, value: JSON)] = []
+        if case .object(let placeholders)? = schema?.placeholder { members = placeholders }
+        for (index, member) in members.enumerated() where member.name == "id" || member.name == "status" {
+            if let text = body.text(of: member.name) { members[index].value = .string(text) }
+        }
+        return RecordedResponse(.object(members), status: stored.status, location: stored.location)
+    }
+}
+
+extension APIKit.Operation {
+    /// Whether the operation stores its response under an authenticated caller's idempotency key.
+    var storesResponses: Bool { key == .optional || key == .required }
+}
+
+extension Error {
+    /// Whether a route responds to this error with 403 or 404.
+    var deniesAccess: Bool {
+        let problem = self as? Problem ?? (self as? DomainError).map { Problem($0) }
+        return problem?.status == .forbidden || problem?.status == .notFound
+    }
+}

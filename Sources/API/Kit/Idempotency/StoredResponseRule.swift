@@ -1,0 +1,35 @@
+package import DomainCore
+
+/// A capability with stored responses for which the usual access check is too strict or too lenient.
+package protocol StoredResponseProvider: Capability {
+    static var storedResponseRules: [StoredResponseRule] { get }
+}
+
+/// Names the resource that a caller must be able to read in order to get a stored response of one schema.
+package struct StoredResponseRule: Sendable {
+    package enum Resource: Sendable {
+        /// The response's `Location`, or else the nearest resource at or above the request's path.
+        case usual
+        /// The path of a `GET` route. A name in braces is a parameter of the request's path, or else a member of the
+        /// stored body.
+        case path(String)
+        /// The response has only the caller's own data, so it needs no check.
+        case own
+    }
+
+    package typealias Revision =
+        @Sendable (_ stored: RecordedResponse, _ body: JSONInput, _ resource: JSONInput) -> RecordedResponse?
+
+    package let schemaName: String?
+    /// Chooses the resource for a stored body.
+    package let resource: @Sendable (JSONInput) -> Resource
+    /// Adapts a stored response to the resource as the caller sees it now, for example by filling its placeholders.
+    /// Returns nil to withhold the response.
+    package let revise: Revision?
+
+    package init(_ schema: Schema, revise: Revision? = nil, resource: @escaping @Sendable (JSONInput) -> Resource) {
+        schemaName = schema.name
+        self.resource = resource
+        self.revise = revise
+    }
+}
