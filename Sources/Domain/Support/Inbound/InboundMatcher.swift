@@ -22,6 +22,8 @@ struct InboundMatcher: Sendable {
         let caseID: SupportCaseID
         let author: SupportParty
         var kind = SupportMessage.Kind.request
+        /// For an agent's answer, the requester whom its guards have checked.
+        var reviewedRequester: SupportParty?
     }
 
     /// Returns the cases whose tokens are in the recipients or the references.

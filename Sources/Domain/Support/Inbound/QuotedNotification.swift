@@ -15,7 +15,8 @@ struct QuotedNotification {
     let isUnchanged: Bool
     /// The person for whom the agent wrote, or nil if that is uncertain.
     ///
-    /// A notification does not name the requester. Once a case has had several, only a quoted request identifies one.
+    /// A notification does not name the requester. Once a case has had several, only a quoted request identifies one:
+    /// the first, or one since the last change. Any other may be that of a correspondent who became the requester later.
     private(set) var requester: SupportParty?
 
     /// - Parameter found: The case of the reply address, even if it has been merged since.
@@ -35,23 +36,43 @@ struct QuotedNotification {
         // A logged call begins at the first revision.
         var firstRevision: UInt64 = 0
         var authors: Set<SupportParty> = []
+        var firstMessage: SupportMessageID?
+        var oldestMatch = UInt64.max
         let messages = snapshot.all(SupportMessage.self, under: SupportKeys.messages(of: found.id, internal: false))
         for try await stored in messages {
             let message = stored.record
+            firstMessage = firstMessage ?? message.id
             if message.envelope?.loggedBy != nil { firstRevision = 1 }
             if isWithoutMessage { break }
             let rest = body.reading(message.text)
             guard rest.isMatching else { continue }
             let files = try await snapshot.attachments(message.attachments)
             let links = files.flatMap { [[$0.name], ["\(settings.siteURL)/files/\($0.id)"]] }
-            if rest.skipping(links + footer).isAtEnd { authors.insert(message.author) }
+            guard rest.skipping(links + footer).isAtEnd else { continue }
+            authors.insert(message.author)
+            if message.id != firstMessage { oldestMatch = min(oldestMatch, message.position) }
         }
         isUnchanged = isWithoutMessage || !authors.isEmpty
         if found.requesterRevision == firstRevision {
             requester = found.requester
-        } else if authors.count == 1 {
+        } else if authors.count == 1, try await !Self.hasRequesterChanged(of: found, after: oldestMatch, snapshot) {
             requester = authors.first
         }
+    }
+
+    /// - Parameter position: A ``SupportMessage/position``, which is a timestamp.
+    private static func hasRequesterChanged(
+        of found: SupportCase,
+        after position: UInt64,
+        _ snapshot: Snapshot
+    ) async throws -> Bool {
+        // The change of a merged case is recorded in the history of its target.
+        for id in [found.id, found.mergedInto].compactMap(\.self) {
+            let history = try await snapshot.allRecords(SupportHistoryEntry.self, under: SupportKeys.history(of: id))
+            let changes = history.filter { $0.version.rawValue > position }.flatMap(\.record.changes)
+            if changes.contains(where: { $0.field == "requesterId" }) { return true }
+        }
+        return false
     }
 
     /// Returns the parts below the message, in each language.

@@ -42,6 +42,7 @@ extension SupportInbound {
         else { return reply }
         let quoted = try await QuotedNotification(message.agentReply.quotation, about: found, mailSettings, snapshot)
         reply.message.hasChangedQuotation = !quoted.isUnchanged
+        reply.match.reviewedRequester = target.requester
         let agents = [match.author.user, colleague].compactMap(\.self)
         reply.objection =
             target.objection(toAnswerFor: quoted.requester?.identity, knowing: agents)
@@ -53,6 +54,8 @@ extension SupportInbound {
     /// Returns the objections that the page's form makes impossible.
     private func objection(toMail message: InboundMessage, as match: InboundMatcher.Match) -> SupportAnswerObjection? {
         guard message.isAddressedOnly(toTagOf: ownMailbox) else { return .otherAddressees }
+        // Such a reply is held with its quotation, and the agent then chooses the text.
+        if message.hasChangedQuotation { return nil }
         let content = InboundContent(
             message.fromAgent(as: .answer),
             joining: match,

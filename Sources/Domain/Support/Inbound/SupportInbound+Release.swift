@@ -49,10 +49,13 @@ extension SupportInbound {
                 message = reply.message.fromAgent(as: kind)
                 if let text = release.text { message.replyText = text }
                 match = InboundMatcher.Match(caseID: found.id, author: .user(actor.user), kind: kind)
+                match?.reviewedRequester = found.requester
             } else if textKey != nil {
                 throw DomainError.notFound
             } else if held.reason == .spam {
                 match = try await matcher.match(message, snapshot)
+                // Nobody has reviewed it as an answer.
+                if match?.kind == .answer { match?.kind = .note }
             }
             try await replace(held, with: message, joining: match, textKey: textKey)
         }

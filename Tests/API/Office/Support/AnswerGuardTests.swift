@@ -16,6 +16,7 @@ import Testing
     enum Change: Sendable {
         case unaWrites
         case vicWrites
+        case vicWritesAsCorrespondent
         case givenToVic
         case givenToUna
         case mergedIntoVics
@@ -38,6 +39,8 @@ import Testing
     private static let taken = (page: "Name of hana took this case first", email: "Another agent has this case.")
 
     private static let rows = [
+        // This row needs an acknowledgement, of which an address gets only a few.
+        Row(before: [.vicWritesAsCorrespondent], after: [.givenToVic]),
         Row(recipient: Desk.una),
         Row(after: [.unaWrites], recipient: Desk.una),
         Row(after: [.assignedToGil], recipient: Desk.una),
@@ -206,6 +209,10 @@ private struct Desk {
     func apply(_ change: AnswerGuardTests.Change, to path: String) async throws {
         switch change {
         case .unaWrites: try await write(in: path, from: Self.una)
+        case .vicWritesAsCorrespondent:
+            let thread = try require(try await scene.lastMail(to: Self.una).replyTo?.address)
+            try await write(in: path, from: Self.una, "Cc: \(Self.vic)\n")
+            try await write(in: path, from: Self.vic, "To: \(thread)\n")
         case .vicWrites: try await write(in: path, from: Self.vic)
         case .givenToVic: try await send(.put, path + "/requester", #"{"requester": "\#(Self.vic)"}"#)
         case .givenToUna: try await send(.put, path + "/requester", #"{"requester": "\#(Self.una)"}"#)
@@ -235,11 +242,11 @@ private struct Desk {
         try await expectEqual(scene.patch(path, as: scene.hana, #"{"assigneeId": "\#(agent.id)"}"#).status, 200)
     }
 
-    private func write(in path: String, from sender: String) async throws {
+    private func write(in path: String, from sender: String, _ headers: String = "") async throws {
         guard case .int(let number) = try await scene.get(path, as: scene.hana).json["number"] else {
             return expect(false, "\(path) has no number")
         }
-        let result = try await scene.receive("From: \(sender)\nSubject: [#\(number)]\n\nThis is \(sender).")
+        let result = try await scene.receive("From: \(sender)\n\(headers)Subject: [#\(number)]\n\nThis is \(sender).")
         expectEqual(result.json["caseId"].string, SupportScene.id(in: path))
     }
 
