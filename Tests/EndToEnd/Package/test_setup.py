@@ -297,7 +297,7 @@ def check_backup_key(machine):
     do(machine, f"cp /etc/gala/backup/key . && galactl backup restore-settings {folder} --key-file key --to saved")
     do(machine, "cmp saved/accounts.json /etc/gala/accounts.json")
     check(backup_warnings(machine) == ["backup-key"], "the backup has the settings, and doctor asks for the key's copy")
-    say(do(machine, "galactl setup --replace-secrets --backup-key-copied"))
+    say(do(machine, "galactl setup --replace-secrets && galactl setup --backup-key-copied"))
     expect_backups(machine, folder)
     check(not backup_warnings(machine), "a single node goes on with new secrets")
     for name in ("backup/key", "token-keys.json", "admin.json"):

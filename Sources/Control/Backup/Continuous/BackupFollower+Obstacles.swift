@@ -20,8 +20,8 @@ extension BackupFollower {
         let changed = await changedSettings(in: known.history, key: key, readsStored: readsStored)
         // The settings include the key file, so the old key would reveal its successor and all new secrets. The file
         // is checked last, in case it was replaced while the folder was read.
-        await checkKeyFile()
-        return obstacles[.key] == nil ? changed : nil
+        let present = await checkKeyFile()
+        return present == nil || present == key ? changed : nil
     }
 
     private func changedSettings(
@@ -61,10 +61,12 @@ extension BackupFollower {
     }
 
     /// The follower keeps its key, because the operator's copy is of that one if the change was a mistake.
-    private func checkKeyFile() async {
-        guard let file = options.keyFile else { return }
+    /// Returns the key that the file holds now, if any.
+    private func checkKeyFile() async -> SymmetricKey? {
+        guard let file = options.keyFile else { return nil }
         let present = try? await blocking { try BackupCipher.key(inFile: file) }
         let remedy = "put it back, or save a copy of the new key and restart the follower"
         note(.key, present == key ? nil : "\(file) no longer holds this backup's key: \(remedy)")
+        return present
     }
 }

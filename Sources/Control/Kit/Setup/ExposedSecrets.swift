@@ -18,9 +18,11 @@ struct ExposedSecrets: Codable {
 
     private let digests: [String]
 
-    /// Records all secrets that this machine has now.
+    /// Records all secrets that this machine has now, and those of an earlier run, which another machine may still use.
     init(allOf installation: Installation) throws {
-        digests = try Self.secrets(of: installation).map { Self.digest($0.value) }
+        let earlier = try installation.state().exposedSecrets?.digests ?? []
+        let present = try Self.secrets(of: installation).map { Self.digest($0.value) }
+        digests = Set(earlier + present).sorted()
     }
 
     func contains(_ secret: String) -> Bool { digests.contains(Self.digest(secret)) }

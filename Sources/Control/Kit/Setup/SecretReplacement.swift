@@ -23,13 +23,18 @@ struct SecretReplacement {
         try installation.changeState { $0.exposedSecrets = exposed }
 
         try installation.run("systemctl", "stop", "gala-backup*.service")
-        try BackupKey.replace(installation, say: say)
-        try await replaceServiceKeys()
-        if let file = settings["notifications", "secrets"]?.argument { try replaceLinkKeys(in: file) }
-        try replaceTokenKeys(in: tokenKeys)
-        try replacePassword(in: accounts)
-        // The enabled followers start with the node.
-        try installation.restart("gala")
+        do {
+            try BackupKey.replace(installation, say: say)
+            try await replaceServiceKeys()
+            if let file = settings["notifications", "secrets"]?.argument { try replaceLinkKeys(in: file) }
+            try replaceTokenKeys(in: tokenKeys)
+            try replacePassword(in: accounts)
+            // The enabled followers start with the node.
+            try installation.restart("gala")
+        } catch {
+            say("!! The backups are stopped until this command has succeeded. Run it again.")
+            throw error
+        }
     }
 
     /// No old key may stay in the list, because it could sign a link that resets a password.

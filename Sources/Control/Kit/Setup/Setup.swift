@@ -49,6 +49,9 @@ struct Setup: AsyncParsableCommand {
         if replaceSecrets, share || updateProxy || from != nil {
             throw ValidationError("--replace-secrets cannot be combined with --from, --share or --update-proxy")
         }
+        if replaceSecrets, backups.backupKeyCopied {
+            throw ValidationError("--replace-secrets makes a new key: copy it, and use --backup-key-copied afterwards")
+        }
         if force, from == nil { throw ValidationError("--force needs --from") }
     }
 
@@ -89,7 +92,7 @@ struct Setup: AsyncParsableCommand {
         }
         if installation.exists(BackupKey.file) {
             dialogue.say("")
-            try BackupKey.confirmCopy(of: BackupKey.file, isCopied: backups.backupKeyCopied, dialogue, installation)
+            try BackupKey.confirmCopy(of: BackupKey.file, isCopied: false, dialogue, installation)
         }
     }
 

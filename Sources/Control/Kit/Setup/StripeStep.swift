@@ -173,14 +173,16 @@ struct StripeStep: ParsableArguments {
         let own = known.flatMap { known in
             endpoints.first { known.endpoint == nil ? $0.url == url : $0.id == known.endpoint }
         }
-        if own == nil, !access.isNewLedger, let known, known.secrets.apiKey != access.secrets.apiKey {
+        let isExposed = known?.secrets.callbackSecrets.contains { exposed?.contains($0) == true } == true
+        // An interrupted run may have replaced the exposed endpoint without saving its successor.
+        let hasEndpoint = own != nil || isExposed && endpoints.contains { $0.url == url }
+        if !hasEndpoint, !access.isNewLedger, let known, known.secrets.apiKey != access.secrets.apiKey {
             throw Failure.failed(
                 "This key's account lacks the site's webhook endpoint, so it may not be the account that holds the "
                     + "payments. If it is, create the endpoint there and use --webhook-secret-file."
             )
         }
         if own == nil, access.isLive { try Self.checkSharing(with: endpoints.map(\.url), as: url, dialogue) }
-        let isExposed = known?.secrets.callbackSecrets.contains { exposed?.contains($0) == true } == true
         let kept = isExposed ? nil : own
         let response =
             if let kept { await stripe.updateWebhookEndpoint(kept.id, url: url, timeout: Self.timeout) } else {
