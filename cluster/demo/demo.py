@@ -36,7 +36,6 @@ NODES = (1, 2, 3)
 PORTS = {node: 7000 + node for node in NODES}
 PASSWORD = "correct horse battery"
 ORGANIZER = "demo-organizer"
-AGENT = "demo-agent"
 SITE = f"http://127.0.0.1:{PORTS[1]}"
 # A killed node closes its connections at once. Repeating a request that is only slow would add to the load.
 TIMEOUT_SECONDS = 120
@@ -291,22 +290,22 @@ def administrator():
     return Person(account["username"], account["password"])
 
 
-def support_agent(admin):
-    agent = Person(AGENT, name="Demo Agent")
-    path = f"/v1/users/{agent.id}"
+def make_agent(user, admin):
+    path = f"/v1/users/{user.id}"
     roles = admin.get(path)["roles"]
     if "agent" not in roles:
         version = {"If-Match": admin.version(path)}
         status, answer = admin.ask("PUT", f"{path}/roles", {"roles": [*roles, "agent"]}, headers=version)
         if status != 200:
-            raise Trouble(f"{AGENT} cannot become an agent: {answer}")
-        agent.log_in()
-    return agent
+            raise Trouble(f"{user.username} cannot become an agent: {answer}")
+        user.log_in()
+    return user
 
 
 def cast(crowd):
     scene, admin = crowd.scene, administrator()
-    agent = admin and support_agent(admin)
+    # The organizer also answers support cases, so that one account serves for the tour of the site.
+    agent = admin and make_agent(scene.organizer, admin)
     return Demo(scene.organizer, admin, agent, crowd.donors, scene.organization, scene.causes, scene.events)
 
 
@@ -472,6 +471,8 @@ def main():
     parser.add_argument("--seconds", type=float, default=5, help="time to observe before and after the kill (default: 5)")
     parser.add_argument("--all-links", action="store_true", help="print the pages of every sample")
     options = parser.parse_args()
+    # galactl must act as the administrator, also in a shell that has exported an application's key.
+    os.environ.pop("GALA_TOKEN", None)
     try:
         show(options.pause, options.all_links) if options.what == "run" else fail_over(options.seconds)
     except Trouble as trouble:

@@ -43,4 +43,7 @@ def create(demo: Demo) -> dict[str, str]:
         for donor, (rating, comment) in zip(demo.donors[:-1], ratings, strict=False):
             feedback = {"rating": rating, "comment": comment, "occurrence": first}
             donor.ask("PUT", f"/v1/meetings/{series}/feedback", feedback)
+    # The tour changes the organizer's own answer.
+    if demo.organizer.ask("GET", f"/v1/meetings/{series}/rsvp")[0] != 200:
+        demo.organizer.post(f"/v1/meetings/{series}/attendees", {"attendees": [{"username": demo.organizer.username}]})
     return {"meeting": f"/meetings/{series}"}

@@ -24,7 +24,7 @@ class Stop:
 
 
 def stops(demo: Demo, pages: Mapping[str, str]) -> list[Stop]:
-    organizer, donor = demo.organizer.username, demo.donors[0].username
+    organizer = demo.organizer.username
     return [
         Stop(
             "donations",
@@ -38,22 +38,23 @@ def stops(demo: Demo, pages: Mapping[str, str]) -> list[Stop]:
             "a guest",
             "Choose tickets. They are held while you pay with the same card.",
         ),
-        Stop("meetings", pages["meeting"], donor, "Change your answer to a weekly call."),
+        Stop("meetings", pages["meeting"], organizer, "Change your answer to a weekly call."),
         Stop(
             "dispatch",
             pages["ask for help"],
-            donor,
+            organizer,
             "Ask for a helper, and a simulated one comes. To be the helper yourself, first go online at /associate "
             f"as {demo.donors[1].username}, in a private window.",
         ),
-        Stop("support", "/sign-in?next=/support", "demo-agent", "Answer the open case. Your reply goes to the outbox."),
+        Stop("support", "/sign-in?next=/support", organizer, "Answer the open case. Your reply goes to the outbox."),
         Stop("reports", pages["reports"], organizer, "Download a report, or run the saved query."),
         Stop(
             "key-value service",
             f"/console/namespaces/{NAMESPACE}",
             "admin",
-            "The demo stores its number of gifts in a key. Follow it in another terminal:",
-            f".build/release/galactl watch -n {NAMESPACE} gifts",
+            "Sign out first, to change users. The demo stores its number of gifts in a key. Follow it in another "
+            "terminal:",
+            f"env -u GALA_TOKEN .build/release/galactl watch -n {NAMESPACE} gifts",
         ),
         Stop(
             "failover",

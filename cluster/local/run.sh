@@ -19,6 +19,9 @@ USAGE
 }
 
 bin=.build/release
+# galactl must act as the administrator, also in a shell that has exported an application's key.
+as_administrator=${GALA_TOKEN:+env -u GALA_TOKEN }
+unset GALA_TOKEN
 http() { echo "http://127.0.0.1:700$1"; }
 has_site() { [ "${SITE:-1}" != 0 ] && [ "${GALA_SITE_ENABLED:-}" != false ]; }
 has_etcd() { [ "${ETCD:-0}" != 0 ]; }
@@ -334,7 +337,7 @@ start)
   $pages
   administrator       var/admin.json (name, password, token)
   logs                var/node1.log …
-  look around         $bin/galactl status
+  look around         $as_administrator$bin/galactl status
   take the tour       make demo, in another terminal: each service with sample data
   see it survive      kill -9 \$(cat var/node2.pid), then go on; start it again with
                       $(command_line 2)

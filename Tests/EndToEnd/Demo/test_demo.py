@@ -35,7 +35,7 @@ def await_shift(helper, is_online):
 
 def test_one_window_shows_a_whole_order(demo, browser):
     await_shift(demo.helper, True)
-    visitor, client = browser.visitor(), demo.cast.donors[0]
+    visitor, client = browser.visitor(), demo.cast.organizer
     visitor.go(demo.links["ask for help"])
     visitor.field("Username").fill(client.username)
     visitor.field("Password").fill(client.password)

@@ -3,12 +3,9 @@
 import contextlib
 import json
 import re
-import shutil
-import socket
 import time
 
-import pytest
-from harness import ROOT, wait_for
+from harness import wait_for
 
 # What each stop's page must show.
 STOPS = {
@@ -23,21 +20,6 @@ STOPS = {
 }
 
 
-@pytest.fixture
-def clone(own_host):
-    try:
-        for port in (7001, 7002, 7003, 7201):
-            socket.create_server(("127.0.0.1", port)).close()
-    except OSError:
-        pytest.skip("a local cluster is running: stop it with make stop")
-    root = own_host.directory
-    shutil.copytree(ROOT / "cluster", root / "cluster")
-    (root / ".build").mkdir()
-    (root / ".build/release").symlink_to(own_host.programs)
-    yield own_host
-    own_host.run("cluster/local/run.sh stop")
-
-
 def answer_open_case(page):
     page.locator("main").get_by_role("link", name=STOPS["Support"]).first.click()
     page.get_by_label("Your message").fill("Type the code instead.")
@@ -47,18 +29,23 @@ def answer_open_case(page):
     wait_for(lambda: page.reload() and "Email sent" in main.inner_text(), "the answer is mailed", interval=2)
 
 
-def visit(chromium, start_page, system, passwords):
-    with chromium.new_context() as context:
-        page = context.new_page()
+def follow_tour(page, start_page, passwords):
+    """Visits the stops in order in one browser, and signs out only where the start page says so."""
+    for system, text in STOPS.items():
         page.goto(start_page)
         stop = page.locator("ol li").filter(has=page.get_by_role("link", name=system))
         user = re.search(" as (.+)", stop.inner_text())[1]
+        if "Sign out first" in stop.inner_text():
+            page.context.clear_cookies()
         page.goto(stop.get_by_role("link").get_attribute("href"))
-        if user != "a guest":
+        if "/sign-in" in page.url:
             page.get_by_label("Username").fill(user)
             page.get_by_label("Password", exact=True).fill(passwords.get(user, "correct horse battery"))
             page.get_by_role("button", name="Sign in").click()
-        page.locator("main").get_by_text(STOPS[system]).locator("visible=true").first.wait_for()
+        page.locator("main").get_by_text(text).locator("visible=true").first.wait_for()
+        if system == "Meetings":
+            page.locator("main").get_by_role("button", name="Maybe").first.click()
+            page.wait_for_load_state()
         if system == "Support":
             answer_open_case(page)
 
@@ -78,7 +65,8 @@ def test_each_stop_shows_its_system(clone, chromium, options):
     admin = json.loads((clone.directory / "var/admin.json").read_text())
     for system in STOPS:
         assert system.lower() in printed
-        visit(chromium, printed["start page"], system, {admin["username"]: admin["password"]})
+    with chromium.new_context() as context:
+        follow_tour(context.new_page(), printed["start page"], {admin["username"]: admin["password"]})
     with clone.spawn(printed["key-value service"], log=(watched := clone.directory / "watch.log")):
         wait_for(lambda: re.search(r"gifts.*\d", watched.read_text()), "the watch prints a write")
     clone.run("cluster/demo/demo.py failover", words="each once")

@@ -79,7 +79,10 @@ if [ "$node" = 3 ]; then exit 2; fi
 mkdir -p "var/node$node"
 if [[ " $* " == *" --bootstrap "* ]]; then echo '{"message":"a new cluster begins"}'; fi
 PROGRAM
-printf '#!/bin/sh\n' >.build/release/galactl
+# The README exports an application's key, with which galactl could not act as the administrator.
+export GALA_TOKEN=application
+# shellcheck disable=SC2016
+printf '#!/bin/sh\n[ -z "$GALA_TOKEN" ]\n' >.build/release/galactl
 chmod +x .build/release/gala .build/release/galactl
 
 # Expects a start in which these nodes are started with --bootstrap: begins NODES

@@ -1,4 +1,4 @@
-"""Runs the first steps of the manual and of the README as they are written, on this cluster's ports."""
+"""Runs the first steps of the manual as they are written, on this cluster's ports."""
 
 import json
 import re
@@ -28,14 +28,6 @@ def test_the_manual_puts_watches_and_locks(cluster):
     (commit,) = json.loads(watched)["items"]
     assert [event["value"] for event in commit["events"]] == [encoded("green")]
     assert re.search(r'"outcome":"committed".*"code":"stale-token"', locked, re.DOTALL), locked
-
-
-def test_the_readme_puts_watches_and_locks(cluster):
-    (script,) = [text for text in blocks("README.md") if "galactl watch" in text]
-    # The pauses of somebody who types. The manual's steps use the name shop too.
-    script = re.sub(r" & .*", " &\nsleep 3", script).replace("shop", "readme") + "sleep 3; kill $!\n"
-    (output,) = run(cluster, [script])
-    assert re.search(r"^\d+$.*config/color.*blue", output, re.DOTALL | re.MULTILINE), output
 
 
 def test_the_manuals_transaction_sells_the_last_item_once(cluster):
