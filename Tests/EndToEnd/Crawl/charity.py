@@ -119,7 +119,9 @@ class Charity:
         post(f"{self.api}/deposits", {"date": self.today, "giftIds": [deposited]})
         file, csv = b"name,amount,date\nBo Birch,10,2020-01-01\n", {"Content-Type": "text/csv"}
         self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key="import", headers=csv)
-        self.import_bank_statement()
+        self.import_with_decisions("statement", b"name,amount,date,balance\nCy Cedar,5,2025-01-02,5\n", {})
+        unticked = {"lines": [{"line": 2, "include": False}]}
+        self.import_with_decisions("list", b"name,amount,date\nDi Dunn,6,2025-01-03\nEd Elm,7,2025-01-04\n", unticked)
         declaration = {"donorId": self.donor.id, "details": HOME, "madeOn": self.today, "from": self.today}
         post(f"{self.api}/gift-aid/declarations", declaration)
         post(f"{self.api}/gift-aid/claims", {})
@@ -130,13 +132,15 @@ class Charity:
             path = "/v1/reports/" + post("/v1/reports", own | {"report": name, "format": "pdf"})["id"]
             wait_for(lambda path=path: self.owner.get(path)["status"] == "ready", f"the report {name}")
 
-    def import_bank_statement(self):
-        """Its lines have decisions, which a plain list of gifts lacks."""
-        file, csv = b"name,amount,date,balance\nCy Cedar,5,2025-01-02,5\n", {"Content-Type": "text/csv"}
-        made = self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key="statement", headers=csv)
+    def import_with_decisions(self, key, file, answers):
+        """A statement and a list of gifts show their decisions on different pages. A list has none without answers."""
+        csv = {"Content-Type": "text/csv"}
+        made = self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key=key, headers=csv)
         path = f"/v1/imports/{made['id']}"
+        if answers:
+            self.owner.must("PATCH", path, answers)
         self.owner.post(f"{path}/confirm", None)
-        wait_for(lambda: self.owner.get(f"{path}/decisions")["items"], "the statement is booked")
+        wait_for(lambda: self.owner.get(path)["status"] == "done", f"the {key} is booked")
 
     def meet(self):
         meeting = {"name": "Trustees", "start": moment(-2, 10)[:16], "timeZone": ZONE, "recurrence": "FREQ=WEEKLY"}

@@ -40,15 +40,13 @@ def test_known_standing_orders_take_one_upload_and_one_press(scene, cluster, wid
 
     with scene.visitor(owner, width=width) as stella:
         rows = stella.page.locator(".bank tbody tr")
-        upload(stella, home, statement(1))
+        upload(stella, home, statement(1), lambda: stella.sees("Check the statement"))
         stella.sees("Decide later £70.00")
         for index, (donor, cause) in enumerate((("Ada Alder", roof), ("Ben Birch", general))):
             decide(rows.nth(index), "A new gift")
             rows.nth(index).get_by_label("Donor").fill(donor)
             rows.nth(index).get_by_label("Cause").select_option(cause)
-        decide(rows.nth(2), "Not for these books")
-        for row in rows.all():
-            row.get_by_label("Remember").check()
+            rows.nth(index).get_by_label("Remember").check()
         stella.sees("New gifts £70.00", "Not for these books, paid out −£30.00")
         stella.press("Confirm these decisions")
 
@@ -75,3 +73,17 @@ def test_known_standing_orders_take_one_upload_and_one_press(scene, cluster, wid
         stella.press("Confirm these decisions")
         stella.sees("No line waits for a decision")
         check("on no decided line" not in stella.text(), "nothing remains")
+
+        march = ["13/03/2026,FPI,BIRCH B RAFFLE,,7.00", "14/03/2026,FPO,ALDER A FLOAT,50.00,"]
+        upload(stella, home, statement(0, *march))
+        stella.sees("covers 30 December 2025 to 12 March 2026", "may be a refund or a bounce")
+        decide(rows.nth(0), "A new gift from Ben Birch (no address)")
+        stella.sees("New gifts £7.00")
+        scene.inspect(stella, f"missing-statement-{width}")
+        stella.press("Confirm these decisions")
+        stella.follow("Bank statement, 13 March 2026 to 14 March 2026")
+        stella.sees("A new gift · Ben Birch", "Decide later")
+        scene.inspect(stella, f"statement-lines-{width}")
+        stella.choose_action("Undo this statement")
+        stella.press("Undo the statement")
+        stella.page.get_by_text("It is undone").wait_for()

@@ -69,11 +69,15 @@ class GuideDinner:
         return [(item["id"], item["amount"], item["void"]) for path in paths for item in self.owner.get(path)["items"]]
 
 
-def upload(visitor, home, text):
+def upload(visitor, home, text, check_columns=None):
+    """`check_columns` is called on the page of columns, which only a new layout shows."""
     visitor.go(f"{home}/bank")
     visitor.unfold(visitor.page.locator(".add:not([open]) > summary"))
     visitor.page.set_input_files("#file", {"name": "statement.csv", "mimeType": "text/csv", "buffer": text.encode()})
     visitor.press("Upload")
+    if check_columns:
+        check_columns()
+        visitor.press("Show its lines")
     visitor.sees("We have read the statement")
 
 
@@ -119,7 +123,7 @@ def test_a_bank_statement_pays_the_invoice_and_the_promise_once(scene, cluster, 
     with scene.visitor(dinner.owner, width=width) as tilda:
         tilda.go(f"/organize/{dinner.id}")
         tilda.sees("Tickets £2,760", "Unpaid orders £1,500", "Raised £4,000", "Promised £4,000")
-        upload(tilda, dinner.home, statement)
+        upload(tilda, dinner.home, statement, lambda: scene.inspect(tilda, f"statement-columns-{width}"))
         tilda.sees("INV-000001", "Paddle 113", "In the books already £1,000.00", "that was due £5,500.00")
         scene.inspect(tilda, f"statement-table-{width}")
         tilda.press("Confirm these decisions")

@@ -64,6 +64,7 @@ def seed_statement(scene):
         fay.go(f"/organizations/{scene.sample.organization}/bank")
         fay.page.set_input_files("#file", file)
         fay.press("Upload")
+        fay.press("Show its lines")
         fay.sees("Cy Cedar")
 
 

@@ -3,11 +3,14 @@ internal import APIKit
 internal import APIPlatform
 internal import KVStore
 
-/// Asks how to read a statement, and about lines that it may repeat, before its lines go to the table.
+/// Asks how to read a statement, and about lines that it may repeat, before its lines go to the table. Afterwards,
+/// the same address shows a ``BankStatementView``.
 struct BankLayoutPages: SimplePageGroup {
     private static let figures: [(column: ImportColumn, label: String)] = [
         (.date, "Date"), (.amount, "Amount, or money in"), (.debit, "Money out, if it has its own column"),
     ]
+
+    private static let outgoingLabel = "The direction’s mark for money out"
 
     let platform: Platform
     private var imports: GiftImports { platform.giftImports }
@@ -25,9 +28,11 @@ struct BankLayoutPages: SimplePageGroup {
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let upload = try await call.giftImport(imports).record
+        let found = try await call.giftImport(imports)
+        let upload = found.record
         guard upload.status == .preview || call.form.notice != nil, let layout = upload.layout else {
-            return .redirect(upload.pagePath)
+            return upload.isStatement
+                ? try await BankStatementView.page(of: found, call, platform) : .redirect(upload.pagePath)
         }
         var form = call.prefilledForm(["certifiedElsewhere"]).editing { Self.fill(&$0, with: layout) }
         form.suggestCertification(like: try await imports.statements(of: upload.organization, for: call.user()))
@@ -50,6 +55,7 @@ struct BankLayoutPages: SimplePageGroup {
         var uses: [ImportLayoutView.Use] = figures.map { ($0.name, $1, layout.columns[$0]) }
         uses.append(("description", "Description", layout.textColumns.description))
         uses.append(("payer", "Payer’s name, if it has its own column", layout.textColumns.payer))
+        uses.append(("direction", "Direction, if the amounts have no sign", layout.direction.column))
         return uses
     }
 
@@ -59,6 +65,8 @@ struct BankLayoutPages: SimplePageGroup {
             form.suggest(use.index?.description, for: use.name)
             form.describe(use.name, label: use.label, text: use.index.map(layout.title))
         }
+        form.suggest(layout.direction.marks, for: "outgoing")
+        form.describe("outgoing", label: outgoingLabel)
         form.suggest(layout.dateOrder?.name, for: "dateOrder")
         form.describe("dateOrder", label: "Date format")
         form.suggest(layout.decimalMark?.name, for: "decimalMark")
@@ -94,7 +102,7 @@ struct BankLayoutPages: SimplePageGroup {
         guard let layout = upload.layout else { return }
         var stored = Form(for: .nobody)
         fill(&stored, with: layout)
-        let names = uses(in: layout).map(\.name) + ["dateOrder", "decimalMark", "encoding"]
+        let names = uses(in: layout).map(\.name) + ["outgoing", "dateOrder", "decimalMark", "encoding"]
         let changesLayout = names.contains {
             form.isTicked($0) && form.isChanged($0) && form.text($0) != stored.text($0)
         }
@@ -127,6 +135,14 @@ struct BankLayoutPages: SimplePageGroup {
             description: form.columnIndex("description", "Description")
         )
         if texts != layout.textColumns { correction.textColumns = texts }
+        let direction = ImportLayout.Direction(
+            column: form.columnIndex("direction", "Direction"),
+            marks: form.optional("outgoing", outgoingLabel, .text(1...100))
+        )
+        if direction.column == nil, direction.marks != nil {
+            form.refuse("direction", "Direction", "Choose the column that has this mark.")
+        }
+        if direction != layout.direction { correction.direction = direction }
 
         var chosen: [ImportColumn: Int] = [:]
         for (column, label) in figures { chosen[column] = form.columnIndex(column.name, label) }
@@ -153,8 +169,7 @@ extension PageCall {
     }
 
     func redirectToLayout(of upload: GiftImport) -> PageReply {
-        let path = "/organizations/\(upload.organization)/bank/statements/\(upload.id)"
-        return .redirect(path + "?" + form.query(["certifiedElsewhere"]))
+        .redirect(upload.statementPath + "?" + form.query(["certifiedElsewhere"]))
     }
 }
 

@@ -51,7 +51,7 @@ struct BankPages: SimplePageGroup {
                 period: upload.period,
                 isBusy: upload.isBusy,
                 errorCount: errors == 0 ? nil : DonorsText.count(errors, "row"),
-                link: upload.pagePath
+                link: upload.statementPath
             )
         }
         let view = View(
@@ -77,8 +77,17 @@ struct BankPages: SimplePageGroup {
         guard call.form.text("step") == "upload" else { return try await decide(call, visit) }
         let id = try await call.uploadImport(visit, reconciles: true, imports)
         let upload = try await imports.giftImport(id, for: visit.user).record
-        if call.form.isTicked("checkColumns") { return call.redirectToLayout(of: upload) }
+        let isKnown = try await hasKnownLayout(upload, visit)
+        if !isKnown || call.form.isTicked("checkColumns") { return call.redirectToLayout(of: upload) }
         return try await call.reconcile(upload, imports)
+    }
+
+    /// Returns whether a statement has been read in the same way, and has not been undone.
+    private func hasKnownLayout(_ upload: GiftImport, _ visit: DonorsVisit) async throws -> Bool {
+        guard let layout = upload.layout else { return false }
+        return try await imports.statements(of: visit.organization, for: visit.user).contains {
+            $0.isReconciled && [.running, .done].contains($0.status) && $0.layout?.readsStatement(like: layout) == true
+        }
     }
 
     private func decide(_ call: PageCall, _ visit: DonorsVisit) async throws -> PageReply {

@@ -2,7 +2,8 @@ internal import APIFrame
 internal import APIGiving
 internal import APIPlatform
 
-/// What the statements and the books do not have in common, for the partials `bank-remainders` and `bank-remainder`.
+/// What the statements and the books do not have in common, for the partials `bank-missing`, `bank-remainders` and
+/// `bank-remainder`.
 struct BankRemaindersView: Sendable {
     struct Item: Sendable {
         /// Relative to the organization's pages.
@@ -27,11 +28,19 @@ struct BankRemaindersView: Sendable {
         }
     }
 
+    /// A gap between statements, or a statement with unreadable rows.
+    struct Warning: Sendable {
+        let text: String
+        var link: String?
+    }
+
+    let missing: [Warning]
     let undecided: List?
     let unexplained: List?
     let outdated: List?
 
     init(_ remainders: BankRemainders) {
+        missing = remainders.gaps.map(Self.warning) + remainders.unreadable.map(Self.warning)
         undecided = List(remainders.lines) { Self.item($0, link: "/bank") }
         unexplained = List(remainders.movements) { entry in
             Item(
@@ -49,10 +58,26 @@ struct BankRemaindersView: Sendable {
         }
     }
 
+    private static func warning(_ gap: StatementGap) -> Warning {
+        let sentences = [
+            "No statement in \(gap.currency.code) covers \(gap.days.periodText).",
+            gap.balancesDiffer ? "The balances before and after differ, so lines are missing." : nil,
+            gap.movementCount == 0
+                ? nil : "Your books have \(DonorsText.count(gap.movementCount, "payment")) on these days.",
+        ]
+        return Warning(text: sentences.compactMap(\.self).joined(separator: " "))
+    }
+
+    private static func warning(_ statement: GiftImport) -> Warning {
+        let rows = DonorsText.count(statement.preview.errorCount, "row")
+        let text = "We could not read \(rows) of the statement of \(statement.period ?? "no day")."
+        return Warning(text: text, link: statement.statementPath)
+    }
+
     private static func item(_ decision: LineDecision, link: String) -> Item {
         Item(
             link: link,
-            title: decision.text?.description ?? "Line \(decision.appearances.last?.line ?? 0)",
+            title: decision.text?.description ?? "Row \(decision.appearances.last?.line ?? 0) of its statement",
             day: DonorsText.day(decision.date),
             amount: MoneyText.exact(decision.money)
         )

@@ -8,6 +8,9 @@ struct BankRowFields {
         case gift, ignored, overpayment, several
     }
 
+    /// Begins a value of ``decision`` that means a new gift from the known donor whose id follows.
+    static let giftPrefix = "gift-"
+
     let line: LineID
 
     init(_ line: LineID) { self.line = line }
@@ -25,10 +28,11 @@ struct BankRowFields {
     var donor: String { "donor-\(line)" }
     var cause: String { "cause-\(line)" }
     var remember: String { "remember-\(line)" }
+    var forget: String { "forget-\(line)" }
 
     /// The ids of the chosen options, in the order in which they were shown.
     func options(in form: Form) -> [String] {
-        guard let value = form.text(decision) else { return [] }
+        guard let value = form.text(decision), offeredDonor(in: form) == nil else { return [] }
         switch Choice(rawValue: value) {
         case nil: return [value]
         case .several:
@@ -39,7 +43,14 @@ struct BankRowFields {
 
     /// What becomes of the amount that no option takes.
     func restChoice(in form: Form) -> Choice? {
-        form.text(options(in: form).isEmpty ? decision : rest).flatMap(Choice.init)
+        if offeredDonor(in: form) != nil { return .gift }
+        return form.text(options(in: form).isEmpty ? decision : rest).flatMap(Choice.init)
+    }
+
+    /// The donor that the decision itself names.
+    private func offeredDonor(in form: Form) -> DonorChoice? {
+        guard let value = form.text(decision), value.hasPrefix(Self.giftPrefix) else { return nil }
+        return DonorID(String(value.dropFirst(Self.giftPrefix.count))).map { DonorChoice(id: $0) }
     }
 
     /// Returns nil if the line is left for later.
@@ -47,13 +58,15 @@ struct BankRowFields {
         guard form.text(decision) != nil else { return nil }
         let rest: LineAnswer.Rest? =
             switch restChoice(in: form) {
-            case .gift: form.text(cause).flatMap { EventID($0) }.map { .gift(form.donor(donor), $0) }
+            case .gift:
+                form.text(cause).flatMap { EventID($0) }.map { .gift(offeredDonor(in: form) ?? form.donor(donor), $0) }
             case .ignored: .ignored
             case .overpayment: .overpayment
             case .several, nil: nil
             }
-        let options = options(in: form)
-        return LineAnswer(options: options, rest: rest, remembers: options.isEmpty && form.isTicked(remember))
+        let change: LineAnswer.MemoryChange? =
+            form.isTicked(remember) ? .remember : form.isTicked(forget) ? .forget : nil
+        return LineAnswer(options: options(in: form), rest: rest, memoryChange: change)
     }
 
     /// Fills in a row's preselection, unless the row has been submitted.
@@ -62,7 +75,6 @@ struct BankRowFields {
         form.suggest(row.preselectedValue, for: decision)
         form.suggest(row.cause.description, for: cause)
         if let name = row.donor?.name { form.suggest(donor: row.donor?.id, named: name, for: donor) }
-        if row.isRemembered { form.put("on", for: remember) }
     }
 }
 

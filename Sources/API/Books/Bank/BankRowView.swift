@@ -16,6 +16,8 @@ struct BankRowView: Sendable {
         let isPart: Bool
     }
 
+    private static let maxOfferedDonors = 5
+
     let id: String
     let day: String
     let bankText: String
@@ -25,15 +27,18 @@ struct BankRowView: Sendable {
     let isIncoming: Bool
     let decision: FormField
     let options: [Option]
+    /// A new gift from each known donor whose name the line has.
+    let donorOptions: [SelectOption]
     let canSplit: Bool
     let rest: FormField
     let overpayment: String?
     let donor: DonorField
     let rowCauses: [SelectOption]
     let remember: FormField?
+    let forget: FormField?
     let reason: String?
-    let resemblesDecidedLine: Bool
-    let hasErasedText: Bool
+    let doubt: String?
+    let hasSubstituteText: Bool
 
     init(_ row: StatementRow, _ visit: DonorsVisit, _ form: Form) {
         let fields = BankRowFields(row.id)
@@ -57,6 +62,15 @@ struct BankRowView: Sendable {
                 isPart: parts.contains(option.id)
             )
         }
+        let donors = isIncoming ? row.possibleDonors.filter { $0.id != row.donor?.id } : []
+        donorOptions = zip(donors, donors.distinctLabels).prefix(Self.maxOfferedDonors).map { donor, label in
+            let value = BankRowFields.giftPrefix + donor.id.description
+            return SelectOption(
+                value: value,
+                text: "A new gift from " + label,
+                isChosen: value == form.text(fields.decision)
+            )
+        }
         canSplit = options.count > 1
         rest = form.field(fields.rest)
         let dues = row.options.flatMap(\.entries).filter { $0.action == .pay }.map(\.item.id.kind)
@@ -71,15 +85,37 @@ struct BankRowView: Sendable {
             return SelectOption(value: value, text: $0.details.name, isChosen: value == form.text(fields.cause))
         }
         remember = row.canRemember ? form.field(fields.remember) : nil
+        forget = row.canRemember && row.isRemembered ? form.field(fields.forget) : nil
         reason =
             switch form.text(fields.decision) == row.preselectedValue ? row.reason : nil {
             case .name: "the amount and the name match"
             case .reference: "the amount and the reference match"
             case .payer: "you asked to remember this payer"
+            case .expense: "nothing suggests a refund"
+            case .repetition: "another statement has this line, with the same balance"
             case nil: nil
             }
-        resemblesDecidedLine = row.resemblesDecidedLine
-        hasErasedText = row.hasErasedText
+        doubt = row.doubt?.text
+        hasSubstituteText = row.hasSubstituteText
+    }
+}
+
+extension StatementRow.Doubt {
+    fileprivate var text: String {
+        switch self {
+        case .repetition(let other):
+            let text = other.text.map { ": “\($0.description)”" } ?? ""
+            return "Another statement has this amount on \(DonorsText.day(other.date))\(text). "
+                + "If it is the same payment, choose “Not for these books”."
+        case .recorded: return "Your books may have this money already. See the choices that begin with “Recorded”."
+        case .sharedText: return "Several donors have given this amount under this name. Choose whose gift it is."
+        case .returnedMoney:
+            return "This may be a refund or a bounce. If that is not offered, confirm its gift or its deposit first."
+        case .overlookedRefund(let refund):
+            let amount = MoneyText.exact(Money(-refund.money.amount, refund.money.currency))
+            return "\(amount) went to this payer on \(DonorsText.day(refund.date)), and is not in these books. "
+                + "If that was a refund, decide its line again."
+        }
     }
 }
 

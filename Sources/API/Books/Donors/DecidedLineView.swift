@@ -10,15 +10,11 @@ struct DecidedLineView: Sendable {
     let state: String
     let mayBeDuplicate: Bool
     let donor: DonorField
-    let isOpen: Bool
-    let canReopen: Bool
     let needsFile: Bool
     /// Each value is a decision, followed by the kind and the id of its target if it needs one.
     let options: [SelectOption]
 
     init(_ decided: DecidedLine, in file: GiftImport, _ form: Form) {
-        // Only the page Bank decides a statement's lines.
-        let isInTable = file.isStatement
         let (decision, money) = (decided.decision, decided.decision.money)
         (upload, line) = (decided.appearance.upload.description, "\(decided.appearance.line)")
         let amount = (money.amount < 0 ? "−" : "") + MoneyText.short(Money(abs(money.amount), money.currency))
@@ -30,17 +26,13 @@ struct DecidedLineView: Sendable {
             decision.text?.description, decided.subject?.names.first, decided.subject?.reference,
             isGone ? "since bounced or removed" : nil,
         ].compactMap(\.self)
-        state = ((decision.parts.isEmpty ? [Self.text(of: decision)] : decision.parts.map(Self.text)) + details).joined(
-            separator: " · "
-        )
+        state = ([Self.text(of: decision)] + details).joined(separator: " · ")
         mayBeDuplicate = decided.mayBeDuplicate
         donor = DonorField("donor-" + line, label: "For a gift, another donor", of: file.organization, in: form)
-        isOpen = decision.kind == .open
-        canReopen = isInTable && !isOpen && decision.kind.isFinal
         // Only the file has the donor of a row that was left out.
-        let canChange = !isInTable && !isOpen && decision.kind.isFinal && decision.kind != .ignored && money.amount > 0
+        let canChange = decision.kind.isFinal && decision.kind != .ignored && money.amount > 0
         options = canChange ? Self.options(of: decided) : []
-        needsFile = !isOpen && !canReopen && !canChange
+        needsFile = !canChange
     }
 
     private static func text(of decision: LineDecision) -> String {
@@ -52,20 +44,6 @@ struct DecidedLineView: Sendable {
         case .ignored: "Left out"
         case .refund: "Deducted as a refund"
         case .unchanged: "Left its gift unchanged"
-        }
-    }
-
-    private static func text(of part: LinePart) -> String {
-        switch part.action {
-        case .match: "Already recorded as \(part.target?.kind.noun ?? "a gift")"
-        case .pay:
-            "Paid "
-                + (part.target?.kind == .sale ? "an invoice" : part.target?.kind == .claim ? "a claim" : "a promise")
-        case .deposit: "Booked as a deposit"
-        case .bounce: "Booked as a bounce"
-        case .refund: "Booked as a refund"
-        case .gift: "Booked as a gift"
-        case .ignore: "Left out"
         }
     }
 

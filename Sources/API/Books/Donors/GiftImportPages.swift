@@ -54,11 +54,11 @@ struct GiftImportPages: SimplePageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let (found, visit) = (try await call.giftImport(imports), try await DonorsVisit(call, platform))
         let upload = found.record
+        if upload.isStatement { return try await call.showStatement(found, platform) }
         var view = GiftImportView(found, visit, call.form)
         guard upload.status == .preview else {
             return .page("gift-import", view, title: view.headline, refreshSeconds: upload.isBusy ? 2 : nil)
         }
-        if upload.isStatement { return .redirect(view.statementLink) }
 
         let page = try await imports.lines(of: upload.id, .all, call.page(limit: 50), for: visit.user)
         view.lines = page.items.map { .init($0, of: upload) }

@@ -26,7 +26,6 @@ struct GiftImportView: Sendable {
     let layout: ImportLayoutView
     let showsColumns: Bool
     let statementLink: String
-    let isStatement: Bool
     let period: String?
     let hasNoGifts: Bool
     let valueQuestion: String?
@@ -73,8 +72,8 @@ struct GiftImportView: Sendable {
         // A file without gifts may still refund or void earlier ones.
         canConfirm = !isOpen && preview.rows + preview.leftOut > 0 && upload.duplicateOf == nil
         showsColumns = upload.columnQuestion != nil || !form.faults.isEmpty
-        statementLink = "\(visit.root)/bank/statements/\(upload.id)"
-        (isStatement, period) = (upload.isStatement, upload.period)
+        statementLink = upload.statementPath
+        period = upload.period
         hasNoGifts = !isOpen && preview.rows == 0 && !isDuplicate
         let uses = (upload.layout?.rules == nil ? ImportColumn.basic : ImportColumn.allCases)
             .filter { upload.isPlanned || !$0.needsPlan }

@@ -12,7 +12,7 @@ struct ImportSummary: Sendable {
     let state: String
 
     init(_ upload: GiftImport, _ visit: DonorsVisit, now: Instant) {
-        link = upload.pagePath
+        link = upload.isStatement ? upload.statementPath : upload.pagePath
         let subject = upload.isStatement ? "Bank statement" : "Gifts for \(visit.names(of: upload.causes))"
         title = [subject, upload.period].compactMap(\.self).joined(separator: ", ")
         let sum = MoneyText.short(Money(upload.bookedSum, upload.currency))
@@ -34,10 +34,16 @@ struct ImportSummary: Sendable {
 
 extension GiftImport {
     var pagePath: String { "/organizations/\(organization)/imports/\(id)" }
+    var statementPath: String { "/organizations/\(organization)/bank/statements/\(id)" }
 
     var period: String? {
-        guard let days = days ?? preview.forecast?.days else { return nil }
-        let (first, last) = (DonorsText.day(days.lowerBound), DonorsText.day(days.upperBound))
-        return first == last ? first : "\(first) to \(last)"
+        (days ?? preview.forecast?.days)?.periodText
+    }
+}
+
+extension ClosedRange<CalendarDate> {
+    var periodText: String {
+        let first = DonorsText.day(lowerBound)
+        return lowerBound == upperBound ? first : "\(first) to \(DonorsText.day(upperBound))"
     }
 }

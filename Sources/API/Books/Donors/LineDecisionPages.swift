@@ -3,7 +3,7 @@ internal import APIKit
 internal import APIPlatform
 internal import KVStore
 
-/// Lists the decisions about an import's lines, and changes one.
+/// Lists the decisions about the lines of a list of gifts, and changes one. It also reopens a statement's line.
 struct LineDecisionPages: SimplePageGroup {
     let platform: Platform
     private var imports: GiftImports { platform.giftImports }
@@ -19,7 +19,9 @@ struct LineDecisionPages: SimplePageGroup {
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let upload = try await call.giftImport(imports).record
+        let found = try await call.giftImport(imports)
+        let upload = found.record
+        if upload.isStatement { return try await call.showStatement(found, platform) }
         let page = try await imports.decisions(of: upload.id, call.page(limit: 50), for: call.user())
         let lines = page.items.map { DecidedLineView($0, in: upload, call.form) }
         let view = ListView(lines: lines, more: call.next(page), back: upload.pagePath)

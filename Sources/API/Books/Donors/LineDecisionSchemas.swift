@@ -5,7 +5,11 @@ internal import APIPlatform
 enum LineDecisionSchemas {
     @Sendable static func change(_ body: inout Body) -> GiftImports.NewDecision {
         var change = GiftImports.NewDecision(
-            body.required("decision", .choice(LineDecision.Kind.self), "`gift`, `payment`, `recorded` or `ignored`."),
+            body.required(
+                "decision",
+                .choice(LineDecision.Kind.self),
+                "`gift`, `payment`, `recorded` or `ignored`, or `open` for a statement's line."
+            ),
             target: body.optional("targetId", .id(OfflineGiftID.self), "For `payment` and `recorded`.")?.rawValue,
             donor: donorChoice(&body)
         )

@@ -11,6 +11,7 @@ extension CharitiesCapability: BankAccountKeeper {
     package static func bankMoney(
         matching query: MoneyQuery,
         through end: CalendarDate,
+        amounts: Set<Int64>,
         in snapshot: Snapshot
     ) async throws -> [MoneyItem] {
         let days = query.since.daysSince1970...end.daysSince1970
@@ -23,7 +24,7 @@ extension CharitiesCapability: BankAccountKeeper {
             if days.contains($0.line.date.daysSince1970) { bookings[$0.position[2], default: []].append($0.line) }
         }
         let zone = try await snapshot.bookZone(of: query.organization)
-        var items = try await gifts(on: days, orIn: bookings, query, snapshot)
+        var items = try await gifts(on: days, orIn: bookings, amounts: amounts, query, snapshot)
         items += gatewayPayouts(in: bookings)
         items += try await platformPayouts(query, zone, snapshot)
         items += try await snapshot.giftAidClaims(of: query.organization).filter { !$0.isWithdrawn }.map { claim in
@@ -44,6 +45,7 @@ extension CharitiesCapability: BankAccountKeeper {
     private static func gifts(
         on days: ClosedRange<Int>,
         orIn bookings: [UInt64: [BookLine]],
+        amounts: Set<Int64>,
         _ query: MoneyQuery,
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
@@ -54,8 +56,14 @@ extension CharitiesCapability: BankAccountKeeper {
         )
         var gifts = booked.compactMap(\.self).filter { !days.contains($0.date.daysSince1970) }
         try await snapshot.forEachOfflineGift(to: query.events, of: organization, days: days) { page in
-            // The books never had the cheques of their history in hand.
-            gifts += page.filter { $0.method == .transfer || $0.method.account == .hand && !$0.isHistory }
+            gifts += page.filter { gift in
+                switch gift.method.account {
+                case .bank: true
+                // The books never had the cheques of their history in hand.
+                case .hand: !gift.isHistory
+                case .elsewhere: gift.payment.movements.contains { amounts.contains($0.amount) }
+                }
+            }
         }
         return try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: gifts).map {
             MoneyItem($0)

@@ -9,6 +9,7 @@ extension GiftImports {
         package var columns: [ImportColumn: Int]?
         package var extraColumns: [ImportColumn: Int]?
         package var textColumns: ImportLayout.TextColumns?
+        package var direction: ImportLayout.Direction?
         package var dateOrder: ImportDate.Order?
         package var decimalMark: ImportLayout.DecimalMark?
         /// Ticks and unticks values and rows. The others stay as they are.
@@ -56,6 +57,7 @@ extension GiftImports {
         let found = try await giftImport(id, for: user)
         var upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
+        if correction.direction != nil, context.database.level < .bankProof { throw DomainError.upgradeNotFinished }
         try upload.layout?.apply(correction, listed: found.record.preview.values)
         if correction.reconciles {
             guard context.database.level >= .bankLines, upload.keepsDecisions else {
@@ -150,6 +152,7 @@ extension ImportLayout {
         rules?.choose(correction, listed: listed, &errors)
         try errors.finish()
         chosenTextColumns = correction.textColumns ?? chosenTextColumns
+        chosenDirection = correction.direction ?? chosenDirection
         dateOrder = correction.dateOrder ?? dateOrder
         decimalMark = correction.decimalMark ?? decimalMark
     }

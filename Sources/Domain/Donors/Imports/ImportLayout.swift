@@ -31,6 +31,8 @@ package struct ImportLayout: Record, Hashable {
     package internal(set) var encoding: LegacyEncoding?
     /// Only of a statement. See ``textColumns``.
     var chosenTextColumns: TextColumns?
+    /// Only of a statement. Needs ``FeatureLevel/bankProof``.
+    var chosenDirection: Direction?
     package var unknownFields = UnknownFields()
 
     /// The indexes of the columns that have no effect.
@@ -157,6 +159,7 @@ package struct ImportLayout: Record, Hashable {
         rules = try reader.record(ifPresent: 9)
         encoding = try reader.choice(ifPresent: 10)
         chosenTextColumns = try reader.record(ifPresent: 11)
+        chosenDirection = try reader.record(ifPresent: 12)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -171,5 +174,6 @@ package struct ImportLayout: Record, Hashable {
         writer.record(9, rules)
         writer.choice(10, encoding)
         writer.record(11, chosenTextColumns)
+        writer.record(12, chosenDirection)
     }
 }

@@ -149,6 +149,8 @@ struct ImportRowReader {
 
     func text(_ column: ImportColumn, _ value: String, limit: Int) throws -> String? {
         guard value.utf8.count <= limit || value.count <= limit && value.utf8.count <= 4 * limit else {
+            // Staff cannot shorten a bank's text, so a long one is no error.
+            if layout.rules?.reconciles == true { return String(value.unicodeScalars.prefix(limit)) }
             throw invalid(column, value, "must have at most \(limit) characters")
         }
         return value.isEmpty ? nil : value
@@ -187,7 +189,7 @@ struct ImportRowReader {
         }
         if address.hasPrefix("mailto:") { address.removeFirst(7) }
         guard Profile.violatedRule(ofNewAddress: address) != nil else { return address }
-        if Self.blanks.contains(text.lowercased()) || text == "NA" { return nil }
+        if Self.blanks.contains(text.lowercased()) || text == "NA" || layout.rules?.reconciles == true { return nil }
         throw invalid(.email, text, "is not valid")
     }
 

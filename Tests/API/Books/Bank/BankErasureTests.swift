@@ -41,12 +41,23 @@ import Testing
         }
     }
 
+    @Test func aDonorsDeletionRemovesTheTextOfTheirGiftUnderAnotherName() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2031-03-03,Shaw Roofing,JOB 7,50.00,,50.00"])
+            try await table.remember(donors: "Ada Alder")
+            let donor = try require(try await scene.items("/gifts").first?["donor"]["id"].string)
+            try await scene.json(.delete, scene.uri + "/contacts/\(donor)")
+            let id = try require(try await scene.items("/imports").first?["id"].string)
+            try await table.browser.open(table.path + "/statements/\(id)").text.expect(has: Self.erased, lacks: "Shaw")
+        }
+    }
+
     @Test func undoingARefundDoesNotReviveADeletedContactsReceipt() async throws {
         try await TreasurerScene.run { scene in
             let donor = try await scene.recordTransfer(5_000, from: "Ada Alder").donor
             try await scene.runJobs()
             var table = try await scene.bankTable(with: ["2031-03-08,Ada Alder,,,50.00,0.00"])
-            try await table.confirm()
+            try await table.decideFirst(as: "Refund of")
             try require(table.rows.isEmpty)
             try await scene.runJobs()
             try await expectEqual(

@@ -1,4 +1,7 @@
+import Domain
 import HTTPTypes
+import KVStore
+import ModelStore
 import TestAssertions
 import Testing
 
@@ -39,6 +42,53 @@ import Testing
             try await table.upload(file, to: scene.event)
             expectEqual(table.rows.map(\.amount), [-20_000, 100])
             table.page.text.expect(has: "We could not read 2 rows")
+        }
+    }
+
+    @Test func aLongIDIsNoError() async throws {
+        let id = String(repeating: "ELECTRONIC DEPOSIT 77 ", count: 8)
+        let file = """
+            DATE,TRANSACTION TYPE,DESCRIPTION,AMOUNT,ID,MEMO,CURRENT BALANCE
+            02/13/2031,CREDIT,ADA ALDER,50.00,\(id),,50.00
+            02/14/2031,DEBIT,CITY POWER,-20.00,\(id),,30.00
+            """
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            try await table.upload(file, to: scene.event)
+            expectEqual(table.rows.map(\.amount), [5_000, -2_000])
+        }
+    }
+
+    @Test func theOtherPartyIsThePayerAndNotTheAccountsHolder() async throws {
+        let file = """
+            Rekeningnummer;Naam;Munt;Datum;Omschrijving;Valuta;Bedrag;Saldo;Naam tegenpartij;Vrije mededeling
+            BE00;OTTER VZW;EUR;13/02/2031;OVERSCHRIJVING;13/02/2031;50,00;50,00;Ada Els;Gift
+            """
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            try await table.upload(file, to: scene.cause("Put", currency: "EUR"))
+            expectEqual(table.rows.map { [$0.text, $0.donor] }, [["Ada Els · OVERSCHRIJVING", "Ada Els"]])
+        }
+    }
+
+    @Test func aNewLayoutShowsItsColumnsOnceAndKeepsTheChosenDirection() async throws {
+        let file = "Date,Name,Amount,Flag\n2031-02-03,Ada Alder,50.00,I\n2031-02-04,City Power,20.00,O\n"
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            let upload = { (page: Browser.Window, text: String) in
+                try await table.browser.send(page.form(), ["event": scene.event], file: Array(text.utf8))
+            }
+            let columns = try await upload(table.page, file)
+            let choice = ["direction": "3", "outgoing": "x, o"]
+            scene.server.backend.level = .bankLines
+            try await table.browser.send(columns.form(), choice).text.expect(has: "upgrade is not finished")
+            scene.server.backend.level = .newest
+            _ = try await table.browser.send(columns.form(), choice)
+
+            let next = try await upload(table.browser.open(table.path), file + "2031-02-05,Valley Water,7.00,O\n")
+            expectContains(next.address, "?uploaded=")
+            try await table.reload()
+            expectEqual(table.rows.map(\.amount), [5_000, -2_000, -700])
         }
     }
 

@@ -114,6 +114,7 @@ import Testing
             try await table.decideFirst(as: "Deposit of")
             try await table.decideFirst(as: "A new gift")
             try await expectEqual(scene.bankBalance(), 9_000)
+            try table.choose("Refund of", for: require(table.rows.last))
             try await table.confirm()
             expect(table.isReconciled)
             try await expectEqual(scene.bankBalance(), 3_000)
@@ -203,17 +204,6 @@ import Testing
 
 extension BankTable {
     fileprivate var isReconciled: Bool { rows.isEmpty && unexplained.isEmpty && outdated.isEmpty }
-
-    fileprivate mutating func choose(_ prefix: String, for row: Row) throws {
-        let option = try require(row.options.first { $0.text.hasPrefix(prefix) })
-        set("decision", of: row, to: option.value)
-    }
-
-    /// The other rows keep their preselections.
-    fileprivate mutating func decideFirst(as prefix: String) async throws {
-        try choose(prefix, for: require(rows.first))
-        try await confirm()
-    }
 }
 
 extension TreasurerScene {

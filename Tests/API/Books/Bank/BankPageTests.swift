@@ -1,3 +1,4 @@
+import HTTPTypes
 import TestAssertions
 import Testing
 
@@ -39,12 +40,38 @@ import Testing
             table.page.text.expect(has: "Bank statement, 3 February 2031 to 14 February 2031 1 gift booked, $50")
             let id = try require(try await scene.items("/imports").first?["id"].string)
             let decisions = try await table.browser.open(scene.importPage("/v1/imports/\(id)/decisions"))
-            decisions.text.expect(has: "Ada Alder", "County Council")
-            _ = try await table.browser.send(decisions.form(), ["line": "3"])
+            _ = try await table.browser.send(decisions.reopeningForm(), ["line": "3"])
             try await table.reload()
             table.set("decision", of: try require(table.rows.first), to: "gift")
             try await table.confirm()
             try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "County Council 500000"])
+        }
+    }
+
+    @Test func aStatementsPageHasTheTablesWordsAndASearch() async throws {
+        try await TreasurerScene.run { scene in
+            let table = try await Self.reconcileFebruary(scene)
+            let id = try require(try await scene.items("/imports").first?["id"].string)
+            let page = try await table.browser.open(scene.importPage("/v1/imports/\(id)"))
+            expectEqual(page.address, table.path + "/statements/\(id)")
+            page.text.expect(has: "Ada Alder · ROOF $50.00 A new gift", "Not for these books", lacks: "The import is")
+            for query in ["council", "5,000"] {
+                try await table.browser.open(page.address + "?q=" + query).text.expect(has: "GRANT", lacks: "ROOF")
+            }
+        }
+    }
+
+    @Test func theAPISaysWhyItCannotChangeALine() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: [Self.february[0], "2031-02-04,City Power,,,20.00,30.00"])
+            try await table.confirm()
+            let id = try require(try await scene.items("/imports").first?["id"].string)
+            for (line, reason) in [(2, "decide it on the page Bank"), (3, "money that went out")] {
+                let path = "/v1/imports/\(id)/decisions/\(line)"
+                let response = try await scene.client.send(.put, path, as: scene.tess, body: #"{"decision": "gift"}"#)
+                expectEqual(response.status, 422)
+                expectContains(response.text, reason)
+            }
         }
     }
 

@@ -6,7 +6,7 @@ import Testing
 @Suite struct BankPagingTests {
     /// Returns lines that resemble nothing in the books.
     private static func charges(_ count: Int, on day: String) -> [String] {
-        (1...count).map { "\(day),City Power,,,\($0).01," }
+        (1...count).map { "\(day),Chess Club,,\($0).01,," }
     }
 
     @Test func eachPageIsConfirmedByItself() async throws {

@@ -50,7 +50,7 @@ import Testing
 
             try await table.upload(file(2, lines + ["TOM SHAW,500.00"]), to: scene.event)
             try #require(table.rows.map(\.decision) == ["gift", "", "ignored", ""])
-            table.set("remember", of: table.rows[2], to: nil)
+            table.set("forget", of: table.rows[2], to: "on")
             try await table.confirm()
             let gifts = try await scene.items("/gifts").filter { $0["donor"]["name"].string == "Ada Alder" }
             expectEqual(gifts.map { $0["eventId"].string }, [boats, boats])

@@ -13,9 +13,14 @@ struct BankSample: CustomTestStringConvertible {
 
     var testDescription: String { name }
 
-    /// Returns the day, the amount and the text, and then `matched` or the donor that is suggested for a gift.
+    /// Returns the day, the amount and the text, and then `matched`, or the donor that is offered or filled in for a gift.
+    /// Money that went out must be preselected as left out, unless the summary ends with `undecided`.
     static func summary(of row: BankTable.Row) -> String {
-        let proposal = row.decisionText.hasPrefix("Recorded") ? ["matched"] : [row.decision, row.donor]
+        let offered = row.options.compactMap {
+            $0.text.wholeMatch(of: #/A new gift from (.*) \(.*/#).map { String($0.1) }
+        }
+        var proposal = row.decisionText.hasPrefix("Recorded") ? ["matched"] : [row.decision, row.donor] + offered
+        if row.amount < 0 { proposal = row.decision == "ignored" ? [] : ["undecided"] }
         return ([row.day, "\(row.amount)", row.text] + proposal).filter { !$0.isEmpty }.joined(separator: " | ")
     }
 
@@ -114,7 +119,7 @@ struct BankSample: CustomTestStringConvertible {
                 "14 November 2025 | 125000 | Jürgen Birke · Für den Brunnen | matched",
                 "15 November 2025 | 20000 | Cora Zeder · Spende | Cora Zeder",
                 "17 November 2025 | 15000 | Chor Musterstadt · Rechnung 44 Saal | Chor Musterstadt",
-                "18 November 2025 | -20000 | Cora Zeder · Spende doppelt erhalten",
+                "18 November 2025 | -20000 | Cora Zeder · Spende doppelt erhalten | undecided",
                 "19 November 2025 | -8990 | Stadtwerke · Abschlag Strom",
                 "20 November 2025 | 41280 | Stripe Payments Europe Ltd · STRIPE X7K2 | Stripe Payments Europe Ltd",
             ]

@@ -15,6 +15,8 @@ struct BankTable {
         /// The values that the page has filled in. An empty decision means "decide later".
         let decision: String
         let donor: String
+        /// The row's markup, which has its notes.
+        let html: String
 
         var decisionText: String { options.first { $0.value == decision }?.text ?? "" }
     }
@@ -32,6 +34,9 @@ struct BankTable {
         show(page)
     }
 
+    /// Each row's preselected decision, followed by the donor that is filled in.
+    var proposals: [String] { rows.map { [$0.decision, $0.donor].filter { !$0.isEmpty }.joined(separator: " ") } }
+
     /// The remainders, each as its title, day and amount.
     var unexplained: [String] { remainders("unexplained") }
     var outdated: [String] { remainders("outdated") }
@@ -45,7 +50,8 @@ struct BankTable {
         show(try await browser.open(Browser.unescaped(link)))
     }
 
-    /// - Parameter layout: The answers, if the page asks how to read the file.
+    /// - Parameter layout: The answers about how to read the file. Without them, it accepts the suggested columns, and
+    ///   fails if the page asks anything else.
     mutating func upload(
         _ file: some Sequence<UInt8>,
         to cause: String,
@@ -56,7 +62,8 @@ struct BankTable {
         show(try await browser.send(form, fields.merging(["event": cause]) { $1 }, file: Array(file)))
         // Repeated lines are asked about once the dates can be read.
         for _ in 1...2 where page.address.contains("/statements/") {
-            if let layout { show(try await browser.send(page.form(), layout)) }
+            guard layout != nil || !page.html.contains("<fieldset") else { break }
+            show(try await browser.send(page.form(), layout ?? [:]))
         }
         try require(page.address.contains("?uploaded="), "\(page.text)")
     }
@@ -65,13 +72,34 @@ struct BankTable {
         try await upload(file.utf8, to: cause, layout: layout)
     }
 
-    /// Sets `decision`, `rest`, `donor`, `cause` or `remember`. Nil unticks a box.
+    /// Sets `decision`, `rest`, `donor`, `cause`, `remember` or `forget`. Nil unticks a box.
     mutating func set(_ field: String, of row: Row, to value: String?) { form?.fields["\(field)-\(row.id)"] = value }
 
     /// Picks one of the suggested donors.
     mutating func pick(donor id: String, named name: String, for row: Row) {
         set("donor", of: row, to: name)
         form?.fields["donor-\(row.id)-id"] = "\(id) \(name)"
+    }
+
+    mutating func choose(_ prefix: String, for row: Row) throws {
+        let option = try require(row.options.first { $0.text.hasPrefix(prefix) }, "\(row.options)")
+        set("decision", of: row, to: option.value)
+    }
+
+    /// The other rows keep their preselections.
+    mutating func decideFirst(as prefix: String) async throws {
+        try choose(prefix, for: require(rows.first))
+        try await confirm()
+    }
+
+    /// Books the first rows as gifts of some donors, and has each remembered.
+    mutating func remember(donors: String...) async throws {
+        for (row, donor) in zip(rows, donors) {
+            set("decision", of: row, to: "gift")
+            set("donor", of: row, to: donor)
+            set("remember", of: row, to: "on")
+        }
+        try await confirm()
     }
 
     mutating func split(_ row: Row, into options: [String]) {
@@ -99,7 +127,8 @@ struct BankTable {
                     ($0.piece(from: "\"", to: "\""), Browser.unescaped($0.piece(from: ">", to: "<")))
                 },
                 decision: fields["decision-\(id)"] ?? "",
-                donor: fields["donor-\(id)"] ?? ""
+                donor: fields["donor-\(id)"] ?? "",
+                html: html
             )
         }
     }
@@ -114,6 +143,14 @@ struct BankTable {
             ["<bdi>", "<small>", "\"num\">"].map { Browser.unescaped(item.piece(from: $0, to: "<")) }
                 .joined(separator: " · ")
         }
+    }
+}
+
+extension Browser.Window {
+    /// Returns the form of a statement's first line that can be decided again.
+    func reopeningForm() throws -> Browser.WebForm {
+        let body = try require(html.pieces(from: "<form", to: "</form>").first { $0.contains("Decide again") })
+        return Browser.WebForm(head: String(body.prefix { $0 != ">" }), body: body, on: address)
     }
 }
 
@@ -150,5 +187,9 @@ extension TreasurerScene {
         var table = try await BankTable(browser(), organization: organization)
         if !rows.isEmpty { try await table.upload(([Self.statementHeader] + rows).joined(separator: "\n"), to: event) }
         return table
+    }
+
+    func closingPage(of month: String) async throws -> String {
+        try await browser().open("/organizations/\(organization)/books/close?month=\(month)").text
     }
 }

@@ -46,7 +46,9 @@ import Testing
             expectEqual(table.unexplained.count, 1)
             let gifts = try await scene.validGifts().count
 
-            _ = try await table.browser.send(table.browser.open(scene.importPage(upload) + "/decisions").form())
+            _ = try await table.browser.send(
+                table.browser.open(scene.importPage(upload) + "/decisions").reopeningForm()
+            )
             try await table.reload()
             let row = try require(table.rows.first)
             table.set("decision", of: row, to: row.options.first { $0.text.hasPrefix("Recorded") }?.value)

@@ -17,25 +17,25 @@ extension Clerk {
         charity.payBankCharge(on: today)
         var table = try await upload(charity.statement.indices)
         try await acceptPreselections(of: &table)
+        try await compareRemainders(of: table)
         // The clerk does not know which of these the table has booked.
         for (index, payment) in charity.payments.enumerated() where entries[index] == nil {
             if case .gift = payment.purpose, dice.oneIn(2) { _ = try await record(payment) }
         }
         try await table.reload()
         try await acceptPreselections(of: &table)
+        try await compareRemainders(of: table)
     }
 
-    private func acceptPreselections(of table: inout BankTable) async throws {
+    func acceptPreselections(of table: inout BankTable) async throws {
         try await reopenOutdatedLines(of: &table)
         while table.rows.contains(where: { !$0.decision.isEmpty }) {
             log += table.rows.map { "\($0.day) \($0.text) \($0.amount): \($0.decisionText)" }
-            let count = table.rows.count
             try await table.confirm()
-            guard table.rows.count < count else {
+            guard table.page.status == 200 else {
                 throw Failure("a preselection is refused: \(table.page.text.prefix(1_200))")
             }
         }
-        try await compareRemainders(of: table)
     }
 
     /// The books differ from the true bank by exactly what the page shows.

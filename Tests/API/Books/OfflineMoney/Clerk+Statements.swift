@@ -8,7 +8,7 @@ import Testing
 /// The uploads of the model's bank statement. A line is an index of that statement.
 struct StatementRecords {
     /// Those that are not undone.
-    var uploads: [(id: String, lines: Range<Int>)] = []
+    var uploads: [(id: String, lines: Range<Int>, layout: BankLayout)] = []
     var decided: Set<Int> = []
     /// The decided lines that have recorded their money themselves.
     var booked: Set<Int> = []
@@ -37,13 +37,15 @@ extension Clerk {
         compare("remainders", (left + table.unexplained + table.outdated).map { [$0] }, [])
     }
 
-    func upload(_ lines: Range<Int>) async throws -> BankTable {
+    /// - Parameter other: Replaces the bank's usual layout.
+    func upload(_ lines: Range<Int>, in other: BankLayout? = nil) async throws -> BankTable {
         var table = try await openTable()
-        let text = file(of: lines)
+        let layout = other ?? layout
+        let text = file(of: lines, in: layout)
         log.append("\(today) upload of lines \(lines)\n\(text)")
         try await table.upload(text, to: id(of: .roof), layout: ["dateOrder": layout.dateOrder])
         let id = String(table.page.address.split(separator: "uploaded=")[1].prefix(while: \.isNumber))
-        if !statements.uploads.contains(where: { $0.id == id }) { statements.uploads.append((id, lines)) }
+        if !statements.uploads.contains(where: { $0.id == id }) { statements.uploads.append((id, lines, layout)) }
         return table
     }
 
@@ -53,7 +55,7 @@ extension Clerk {
 
     // MARK: The file
 
-    private func file(of lines: Range<Int>) -> String {
+    private func file(of lines: Range<Int>, in layout: BankLayout) -> String {
         var balance = 1_000_000 + charity.statement[..<lines.lowerBound].map(\.amount).total
         var rows = layout.header
         for line in charity.statement[lines] {
@@ -64,7 +66,7 @@ extension Clerk {
     }
 
     private func reference(of line: ModelCharity.BankLine) -> String {
-        guard case .transfer(let payment) = line.subject else { return "" }
+        guard case .transfer(let payment) = line.subject else { return line.isException ? "Gift" : "" }
         return switch charity.payments[payment].purpose {
         case .order(let index): dinner.orders[index].invoice
         case .promise(let index): "Paddle \(101 + index)"

@@ -30,6 +30,7 @@ extension Clerk {
                 guard let line = lines[row.id], !postponing || !dice.oneIn(8),
                     let decision = try decision(about: line, among: offer.options.filter { !taken.contains($0.id) })
                 else { continue }
+                if !dice.oneIn(4), !charity.statement[line].isException { table.set("remember", of: row, to: "yes") }
                 try await enter(decision, in: row, of: &table)
                 log.append("\(today) line \(line): \(decision)")
                 decided.append(line)
@@ -42,6 +43,11 @@ extension Clerk {
             statements.decided.formUnion(decided)
             try await noteBookings(of: booked)
         }
+    }
+
+    /// Returns what the page that closes a month lists, if no earlier month is closed.
+    func remainders(through last: CalendarDate) async throws -> BankRemainders {
+        try await imports.remainders(of: organization, days: CalendarDate(daysSince1970: 0)...last, for: user)
     }
 
     /// Returns the model's lines by the ids of their rows.
@@ -69,15 +75,14 @@ extension Clerk {
         try await table.reload()
     }
 
-    private func line(of decision: LineDecision) throws -> Int {
+    func line(of decision: LineDecision) throws -> Int {
         guard let seen = decision.appearances.last,
             let upload = statements.uploads.first(where: { $0.id == seen.upload.description })
         else { throw Failure("a line of \(decision.date) belongs to no statement") }
-        return upload.lines.lowerBound + seen.line - 1 - layout.header.count
+        return upload.lines.lowerBound + seen.line - 1 - upload.layout.header.count
     }
 
     private func enter(_ decision: Decision, in row: BankTable.Row, of table: inout BankTable) async throws {
-        table.set("remember", of: row, to: dice.oneIn(4) ? nil : "yes")
         switch decision {
         case .ignore: table.set("decision", of: row, to: "ignored")
         case .match(let option), .record(let option): table.set("decision", of: row, to: option)

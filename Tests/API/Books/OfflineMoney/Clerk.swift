@@ -162,7 +162,7 @@ final class Clerk {
         }
     }
 
-    private func pass(days: Int) {
+    func pass(days: Int) {
         charity.today = today.adding(days: days)
         world.server.backend.advance(by: .seconds(days * 86_400))
     }

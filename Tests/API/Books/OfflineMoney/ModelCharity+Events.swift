@@ -39,7 +39,7 @@ extension ModelCharity {
     mutating func receive(_ amount: Int, from payer: Int, for purpose: Purpose, by method: Method) {
         let payment = Payment(payer: payer, purpose: purpose, amount: amount, day: today, method: method)
         book(amount, debit: method == .transfer ? "bank" : "undeposited", credit: Self.income(of: payment))
-        if method == .transfer { addLine(amount, Self.accountHolders[payer], .transfer(payment: payments.count)) }
+        if method == .transfer { addLine(amount, holders[payer], .transfer(payment: payments.count)) }
         payments.append(payment)
     }
 
@@ -77,7 +77,7 @@ extension ModelCharity {
         if !isFromHand {
             addLine(
                 -amount,
-                Self.accountHolders[payment.payer],
+                holders[payment.payer],
                 .refund(payment: index, position: payment.refunds.count)
             )
         }
@@ -88,6 +88,9 @@ extension ModelCharity {
         let amount = dice.oneIn(2) ? 5_000 : dice.number(in: 100...1_900)
         if dice.oneIn(2) { addLine(amount, "Otter Chess Club") } else { addLine(-amount, "Valley Water") }
     }
+
+    /// A donor pays for something else, such as the hall, under the reference of their gifts.
+    mutating func receiveException(_ amount: Int, from payer: Int) { addLine(amount, holders[payer]) }
 
     mutating func payBankCharge(on day: CalendarDate) {
         statement.append(BankLine(day: day, name: "Account charge", amount: -500))

@@ -76,6 +76,8 @@ struct ModelCharity {
         /// Negative if money went out.
         let amount: Int
         var subject = Subject.other
+
+        var isException: Bool { subject == .other && accountHolders.contains(name) }
     }
 
     /// Everybody gives, and the guests also order seats and make promises.
@@ -86,6 +88,8 @@ struct ModelCharity {
     static let (seatPrice, seatValue, discount) = (40_000, 6_000, 5_000)
 
     var today: CalendarDate
+    /// The name on each payer's account.
+    var holders = accountHolders
     var payments: [Payment] = []
     var orders: [Order] = []
     var promises: [Promise] = []

@@ -16,6 +16,10 @@ import Testing
         try await check(seed) { try await $0.runHastily() }
     }
 
+    @Test(.serialized, arguments: seeds) func unreadMonthsLoseDoubleAndMisplaceNoGift(seed: UInt64) async throws {
+        try await check(seed) { try await $0.runMonthsHastily() }
+    }
+
     @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "1,2", long: "1..200"))
     func statementsImportedThroughTheAPIAgreeWithTheModel(seed: UInt64) async throws {
         try await check(seed) { try await $0.runWithImports() }

@@ -11,7 +11,7 @@ function sharesOf(row) {
     left -= share;
     return [kind, share];
   });
-  const rest = chosen.length ? row.querySelector("[name^=rest-]").value : decision.value;
+  const rest = chosen.length ? row.querySelector("[name^=rest-]").value : decision.value.replace(/^gift-.*/, "gift");
   return [...shares, [rest && rest !== "several" ? rest : "later", left]];
 }
 
@@ -23,7 +23,7 @@ function format(units, pattern) {
 // A closed list cuts a long choice off, so the row repeats it in full.
 function describe(row) {
   const option = row.querySelector("[name^=decision-]").selectedOptions[0], reason = row.querySelector("[data-reason]");
-  row.querySelector("[data-chosen]").textContent = option.dataset.shares ? option.text : "";
+  row.querySelector("[data-chosen]").textContent = option.dataset.shares || option.value.startsWith("gift-") ? option.text : "";
   if (reason) reason.hidden = !option.defaultSelected;
 }
 

@@ -65,8 +65,7 @@ extension GiftImports {
     ) async throws {
         let (old, upload) = (current.decision, batch.upload)
         if new.kind == .open { return try await planReopening(current, &batch, snapshot) }
-        guard new.kind.isFinal, old.kind.isFinal, old.money.amount > 0 else {
-            let rule = "must be gift, payment, recorded or ignored, for a line of money that came in"
+        if let rule = Self.violatedRule(changing: old, to: new.kind) {
             throw DomainError.invalid("/decision", "unknown-value", rule)
         }
         let donor = try await new.donor?.resolved(under: "", of: upload.organization, snapshot)
@@ -88,11 +87,15 @@ extension GiftImports {
         try await planRemoval(of: old, &batch, snapshot)
         if old.kind == .recorded, let denied = old.target { decision.declined.append(denied.id) }
         decision.reset(to: new.kind)
+        // The new decision may concern a sale, whose text no erasure would find.
+        let keepsText = context.database.level >= .bankProof && (new.kind == .gift || new.kind == .ignored)
+        if keepsText { decision.text = old.text }
+        let payer = old.gift == nil ? old.text?.payer : nil
         let entry = OfflineGiftEntry(
             amount: old.money.amount,
             date: old.date,
             method: upload.layout?.rules?.isBank == true ? .transfer : gift?.method ?? .other,
-            donor: (donor == nil ? old.text?.payer : donor?.name).map { ContactDetails(name: $0) },
+            donor: (donor == nil ? payer : donor?.name).map { ContactDetails(name: $0) },
             reference: gift?.reference
         )
         switch new.kind {
@@ -121,6 +124,13 @@ extension GiftImports {
         case .ignored, .refund, .unchanged, .open: break
         }
         batch.decisions.append(decision)
+    }
+
+    private static func violatedRule(changing old: LineDecision, to kind: LineDecision.Kind) -> String? {
+        if old.kind == .open { return "cannot be set for an undecided line: decide it on the page Bank" }
+        if !old.kind.isFinal { return "cannot be changed for a line that refunds or contradicts another line's gift" }
+        if old.money.amount < 0 { return "can only be open, in a bank statement, for a line of money that went out" }
+        return kind.isFinal ? nil : "must be gift, payment, recorded, ignored or open"
     }
 
     private func planReopening(_ line: DecidedLine, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws {

@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainNotifications
 internal import KVStore
 
 /// A stored decision, with what else its line could be today.
@@ -16,12 +17,26 @@ extension GiftImports {
     private static let maxAlternatives = 10
 
     /// Returns a page of an import's decisions, in the file's order.
-    package func decisions(of id: GiftImportID, _ page: PageRequest, for user: UserID) async throws -> Page<DecidedLine>
-    {
+    ///
+    /// - Parameter search: It is compared with the bank's text and the amount.
+    package func decisions(
+        of id: GiftImportID,
+        matching search: TextSearch = TextSearch(""),
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> Page<DecidedLine> {
         let snapshot = try await context.database.snapshot()
         let upload = try await find(id, user, snapshot).record
         let list = DecisionKeys.lines(in: id, of: upload.organization)
-        let found = try await snapshot.page(LineDecision.byImport, under: list, page)
+        let read = { (request: PageRequest) in try await snapshot.page(LineDecision.byImport, under: list, request) }
+        let found =
+            if search.isEmpty {
+                try await read(page)
+            } else {
+                try await ListCursor(after: page.after, read).collect(limit: page.limit) {
+                    search.matches([$0.record.text?.description, $0.record.money.text(in: .english)])
+                }
+            }
         let lines = try await review(found.items.map(\.record), in: upload, snapshot)
         return Page(items: lines, places: found.places, next: found.next)
     }

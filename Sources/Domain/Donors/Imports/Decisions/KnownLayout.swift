@@ -40,6 +40,7 @@ struct KnownLayout: Record {
     func apply(to layout: inout ImportLayout) {
         if layout.rules?.isBank == nil { layout.rules?.isBank = isBank }
         layout.chosenTextColumns = answered?.chosenTextColumns
+        layout.chosenDirection = answered?.chosenDirection
         guard let answered, let rules = answered.rules else { return }
         layout.rules?.choices = rules.choices
         guard answered.hasChosenColumns || rules.hasChosenExtraColumns else { return }

@@ -133,18 +133,26 @@ extension Snapshot {
         return ids.map { list in list.compactMap { found[$0] } }
     }
 
-    /// Returns the decisions that have parts, a gift or a payment on some days, latest first.
-    func bookedDecisions(
-        on days: ClosedRange<CalendarDate>,
+    /// Returns the lines of some days: for each span, those that have parts, a gift or a payment, latest first, and then
+    /// the undecided ones.
+    ///
+    /// - Parameter limit: For each span, and each of the two kinds.
+    func lines(
+        on spans: [ClosedRange<CalendarDate>],
         limit: Int,
         of organization: OrganizationID
     ) async throws -> [LineDecision] {
-        let list = DecisionKeys.booked(by: organization)
-        let range = KeyRange(
-            list.appendingNewestFirst(UInt64(days.upperBound.daysSince1970)).bytes,
-            list.appendingNewestFirst(UInt64(days.lowerBound.daysSince1970)).range.upper
-        )
-        let ids = try await firstKeys(in: [range], limit: limit)[0].map { LineID(endOf: $0) }
+        let booked = DecisionKeys.booked(by: organization)
+        let open = DecisionKeys.open(of: organization)
+        let ranges = spans.flatMap { days -> [KeyRange] in
+            let first = UInt64(days.lowerBound.daysSince1970)
+            let last = UInt64(days.upperBound.daysSince1970)
+            return [
+                KeyRange(booked.appendingNewestFirst(last).bytes, booked.appendingNewestFirst(first).range.upper),
+                KeyRange(open.appending(first).bytes, open.appending(last).range.upper),
+            ]
+        }
+        let ids = try await firstKeys(in: ranges, limit: limit).joined().map { LineID(endOf: $0) }
         let found = try await decisions(ids, of: organization)
         return ids.compactMap { found[$0] }
     }

@@ -68,7 +68,7 @@ package struct LineDecision: Record, Hashable {
     /// The members below need ``FeatureLevel/bankLines``. A line with parts has no ``target``.
     package internal(set) var parts: [LinePart] = []
     package internal(set) var text: BankText?
-    /// A keyed digest of ``LineFacts/standingOrder``.
+    /// A keyed digest of ``LineFacts/standingOrder``, until the ``PayerMemory`` replaces it by its own.
     var standingOrder: UInt64?
     /// The timestamp at which staff have said whether to remember the decision for the payer.
     var answeredAt: UInt64?
@@ -110,7 +110,14 @@ package struct LineDecision: Record, Hashable {
             ? .payment : actions.contains(.gift) ? .gift : actions == [.ignore] ? .ignored : .recorded
         gift = created(.offlineGift).first.map { OfflineGiftID($0.id) }
         payer = nil
-        if kind != .ignored { text = nil }
+    }
+
+    /// Removes a booked line's text if it is a placeholder, or if no erasure would find it. Only a donor's erasure
+    /// searches the lines, so a buyer's or a helper's name must not stay.
+    mutating func dropUnerasableText(at level: FeatureLevel) {
+        let namesOthers = parts.contains { $0.target?.kind == .sale || $0.target?.kind == .payout && $0.amount < 0 }
+        let isWorthKeeping = level >= .bankProof && !namesOthers && text?.isSubstitute == false
+        if isInBooks, !isWorthKeeping { text = nil }
     }
 
     init(_ kind: Kind, _ id: LineID, _ payment: ImportedPayment, layout: UInt64, in upload: GiftImport) {

@@ -41,11 +41,16 @@ struct StatementColumns {
         guard isStatement || hasBankHeaders else { return }
         balanceIndex = balance ?? titles.firstIndex(of: "runningbal")
         if [ImportColumn.name, .firstName, .lastName].allSatisfy({ layout.columns[$0] == nil }) {
-            partyIndex = titles.firstIndex(where: Self.parties.contains)
+            partyIndex = Self.otherParty(in: layout)
         }
         accountIndex = titles.firstIndex(where: Self.accounts.contains)
         descriptionIndex = Self.descriptions.compactMap { titles.firstIndex(of: $0) }.first
         if descriptionIndex == layout.columns[.name] { descriptionIndex = nil }
+    }
+
+    /// Returns the column whose header says that it has the name of the other party, and not of the account's holder.
+    static func otherParty(in layout: ImportLayout) -> Int? {
+        layout.headers.firstIndex { parties.contains($0.searchWords.joined()) }
     }
 
     func description(in cells: [String]) -> String { cell(descriptionIndex, cells) }

@@ -21,6 +21,10 @@ struct LineFacts {
     )
     private static let invoiceWords = ImportVocabulary.set("inv invoice rechnung facture factura")
     private static let numberWords = ImportVocabulary.set("no nr number")
+    /// With the words for refunds and failures in ``ImportVocabulary``, they mark money that goes back.
+    private static let returnWords = ImportVocabulary.set(
+        "bounce nsf return reversal rtd unpd retoure ruckscheck storno"
+    )
     private static let maxWordsOfName = 8
 
     let entry: OfflineGiftEntry
@@ -72,8 +76,33 @@ struct LineFacts {
         return (name + numbers).joined(separator: " ")
     }
 
+    /// The words that may tell one payment from another.
+    var ownWords: Set<String> {
+        Set(words.filter { $0.count > 2 && !$0.contains(where: \.isNumber) })
+            .subtracting(Self.bankWords).subtracting(Self.channelWords).subtracting(Self.months)
+    }
+
+    var mentionsReturn: Bool {
+        words.contains { word in
+            Self.returnWords.contains(word)
+                || [.refund, .returned, .unpaid].contains(ImportVocabulary.meaning(of: [word]))
+        }
+    }
+
     /// The payer and the purpose, because one payer may have a standing order for each cause. Stored digests depend on it.
-    var standingOrder: String? {
+    var regularPayment: String? {
+        let all = words
+        // A bare number that follows another belongs to a date or a time, as in `01/10/26 0213`.
+        let kept = zip(all, [""] + all).filter { word, previous in
+            !word.allSatisfy(\.isNumber) || previous.last?.isNumber != true
+        }
+        return payerAndPurpose(from: kept.map(\.0))
+    }
+
+    /// Like ``regularPayment``, for the digests that are stored below ``FeatureLevel/bankProof``.
+    var standingOrder: String? { payerAndPurpose(from: words) }
+
+    private func payerAndPurpose(from words: [String]) -> String? {
         let lasting = words.filter {
             $0.contains(where: \.isNumber) ? Self.isMemberNumber($0) : !Self.months.contains($0)
         }

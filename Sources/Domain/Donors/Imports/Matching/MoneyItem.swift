@@ -67,6 +67,8 @@ package struct MoneyItem: Sendable {
     let codes: [Code]
     /// Of an offline gift or sale.
     let payment: OfflinePayment?
+    /// Of a gift.
+    private(set) var donor: DonorID?
     var depositedOn: CalendarDate?
     package var isDue: Bool
     /// The gifts and sales in a deposit.
@@ -97,5 +99,6 @@ package struct MoneyItem: Sendable {
             reference: gift.reference,
             payment: gift.offline?.payment
         )
+        donor = gift.donor.map { DonorID($0.id) }
     }
 }

@@ -5,9 +5,12 @@ package import KVStore
 /// The capability that keeps the account `bank`, and records the deposits, bounces, refunds and Gift Aid of lines.
 package protocol BankAccountKeeper: MoneyProvider {
     /// Returns what a bank's lines may be, beyond ``MoneyProvider/money(matching:in:)``.
+    ///
+    /// - Parameter amounts: A gift that was received elsewhere is returned only if it has a movement of one of these.
     static func bankMoney(
         matching query: MoneyQuery,
         through end: CalendarDate,
+        amounts: Set<Int64>,
         in snapshot: Snapshot
     ) async throws -> [MoneyItem]
 

@@ -21,6 +21,8 @@ package struct BankEntry: Sendable {
     var key: String { "\(action) \(item.id.kind.rawValue) \(item.id.id) \(date) \(money.amount)" }
     /// Whether a line may take less than all of it.
     var isDivisible: Bool { action == .pay || action == .refund }
+    /// Whether the record does not say how it was paid, as in many spreadsheets. A line may be it, but none has to be.
+    var isElsewhere: Bool { item.method?.account == .elsewhere }
 
     fileprivate init(
         _ action: Action,
@@ -48,11 +50,16 @@ struct BankBook {
     private(set) var covered: [LineID: Int64] = [:]
     private var claims: [MoneyReference: [LineDecision]] = [:]
 
-    var unexplained: [BankEntry] { entries.filter { $0.action == .match && $0.deposit == nil } }
+    var unexplained: [BankEntry] { entries.filter { $0.action == .match && $0.deposit == nil && !$0.isElsewhere } }
+    var explainingLines: [LineDecision] { explained.flatMap { lines(explaining: $0.item) } }
 
+    func lines(explaining item: MoneyItem) -> [LineDecision] { claims[item.id] ?? [] }
+
+    /// - Parameter amounts: Gifts that were received elsewhere are read only if they have one of these.
     init(
         of organization: OrganizationID,
         near days: [CalendarDate],
+        amounts: [Int64] = [],
         _ snapshot: Snapshot,
         _ context: DonorContext
     ) async throws {
@@ -64,7 +71,9 @@ struct BankBook {
             includesUndeposited: false
         )
         let end = last.adding(days: Self.maxDays)
-        var items = try await context.bankKeeper?.bankMoney(matching: query, through: end, in: snapshot) ?? []
+        let keeper = context.bankKeeper
+        var items =
+            try await keeper?.bankMoney(matching: query, through: end, amounts: Set(amounts), in: snapshot) ?? []
         for provider in context.moneyProviders { items += try await provider.money(matching: query, in: snapshot) }
         let ids = Set(items.map(\.id))
         items.removeAll { $0.id.kind == .deposit && $0.date < query.since && ids.isDisjoint(with: $0.contents) }
@@ -82,7 +91,7 @@ struct BankBook {
     {
         var seen: Set<MoneyReference> = []
         let ids = items.filter { !$0.isDue }.flatMap(\.claimedIDs).filter { seen.insert($0).inserted }
-        claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.claims(of: ids, organization)))
+        claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.bankClaims(of: ids, organization)))
         var deposits: [MoneyReference: (item: MoneyItem, unexplained: Int64)] = [:]
         for item in items where item.payment == nil && (item.money.amount != 0 || item.id.kind == .invoice) {
             let whole = BankEntry(item.isDue ? .pay : .match, item, .received, item.money.amount, on: item.date)
@@ -108,7 +117,7 @@ struct BankBook {
         // A file's refund has a decision that does not name its gift.
         let imported = item.id.kind.isGift ? payment.refunds.filter { !$0.isByHand }.map(\.date) : []
         let movements = payment.movements.filter {
-            $0.account == .bank || $0.kind == .bounced && item.depositedOn != nil
+            $0.account != .hand || $0.kind == .bounced && item.depositedOn != nil
         }
         .filter { $0.kind != .refunded || !imported.contains($0.date) || claims[item.id]?.isEmpty != false }
         let rest = subtractLines(from: movements.map { BankEntry(.match, item, $0.kind, $0.amount, on: $0.date) })
@@ -119,7 +128,9 @@ struct BankBook {
         if let day = item.depositedOn, payment.method == .cheque, !payment.isVoid {
             entries.append(BankEntry(.bounce, item, .bounced, -payment.money.amount, on: day))
         }
-        if payment.method.finalAccount == .bank, payment.net.amount > 0 {
+        // A cheque in hand is handed back. Money that leaves the bank for it is more likely its bounce.
+        let isChequeInHand = payment.method == .cheque && item.depositedOn == nil
+        if payment.method.finalAccount == .bank, payment.net.amount > 0, !isChequeInHand {
             entries.append(BankEntry(.refund, item, .refunded, -payment.net.amount, on: payment.date))
         }
     }
@@ -142,6 +153,25 @@ struct BankBook {
             }
         }
         return rest.filter { $0.money.amount != 0 }
+    }
+}
+
+extension Snapshot {
+    /// Returns the lines of statements that account for each item. A row in a list of gifts explains no movement.
+    fileprivate func bankClaims(
+        of money: [MoneyReference],
+        _ organization: OrganizationID
+    ) async throws -> [[LineDecision]] {
+        let all = try await claims(of: money, organization)
+        let uploads = Set(all.joined().filter(\.parts.isEmpty).flatMap(\.appearances).map(\.upload)).sorted()
+        if uploads.isEmpty { return all }
+        let imports = try await optionalRecords(GiftImport.self, at: uploads.map(DonorKeys.giftImport))
+        let lists = Set(imports.compactMap(\.self).filter { !$0.isStatement }.map(\.id))
+        return all.map { lines in
+            lines.filter {
+                $0.appearances.isEmpty || !$0.parts.isEmpty || !lists.isSuperset(of: $0.appearances.map(\.upload))
+            }
+        }
     }
 }
 

@@ -4,16 +4,15 @@ internal import KVStore
 extension DonorContext {
     private static let linesPerErasure = 20
 
-    /// Removes the bank's text from each line that names a donor. Idempotent.
+    /// Removes the bank's text from each line that names a donor, or that accounts for one of their gifts. Idempotent.
     ///
-    /// No line with a text refers to a donor record, so it reads all of the organization's lines. Call it before deleting
-    /// the record, so that a retry still has the name.
+    /// No index leads from a donor to such lines, so it reads all of the organization's. Call it before deleting the
+    /// record, so that a retry still has the name.
     func eraseBankTexts(naming donor: DonorRecord) async throws {
         guard database.level >= .bankLines else { return }
-        let (organization, search) = (donor.organization, NameSearch(donor.details))
-        let all = try await database.snapshot().all(LineDecision.self, under: DecisionKeys.all(of: organization))
-        let keys = try await all.collect(limit: .max) { search.matches($0.record.text) }.items.map {
-            DecisionKeys.decision($0.record.id, of: organization)
+        let organization = donor.organization
+        let keys = try await database.snapshot().linesWithText(about: donor).map {
+            DecisionKeys.decision($0, of: organization)
         }
         for start in stride(from: 0, to: keys.count, by: Self.linesPerErasure) {
             let batch = Array(keys[start...].prefix(Self.linesPerErasure))
@@ -34,6 +33,21 @@ extension DonorContext {
     }
 }
 
+extension Snapshot {
+    fileprivate func linesWithText(about donor: DonorRecord) async throws -> [LineID] {
+        let search = NameSearch(donor.details)
+        var found: [LineID] = []
+        try await all(LineDecision.self, under: DecisionKeys.all(of: donor.organization)).forEachPage { page in
+            let lines = page.map(\.record).filter { $0.text != nil && $0.text != .erased }
+            let ids = lines.flatMap(\.claims).filter { $0.kind == .offlineGift }.map { OfflineGiftID($0.id) }
+            let gifts = try await offlineGifts(withIDs: ids, of: donor.organization).compactMap(\.self)
+            let own = Set(gifts.filter { $0.contact == donor.id }.map { MoneyReference($0.id) })
+            found += lines.filter { search.matches($0.text) || !own.isDisjoint(with: $0.claims) }.map(\.id)
+        }
+        return found
+    }
+}
+
 /// Finds a donor's email address or name anywhere in a bank's text, also in forms such as `ALDER A`.
 private struct NameSearch {
     private let name: PersonName.Comparison
@@ -48,7 +62,7 @@ private struct NameSearch {
     }
 
     func matches(_ text: BankText?) -> Bool {
-        guard let text, text != .erased else { return false }
+        guard let text else { return false }
         let words = [text.payer, text.purpose, text.reference].flatMap { $0?.searchWords ?? [] }
         if phrases.contains(where: { LineWords.has($0, in: words) }) { return true }
         guard words.contains(where: lastNames.contains) else { return false }

@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// The bank's description of a line. It is stored only while the line is open or left out.
+/// The bank's description of a line. A booked line has none if it was booked below
+/// ``FeatureLevel/bankProof`` or by the API, or if it pays for tickets or a helper's work.
 package struct BankText: Record, Hashable, CustomStringConvertible {
     static let erased = BankText(substitute: "Text removed with a deleted donor", reference: nil)
 

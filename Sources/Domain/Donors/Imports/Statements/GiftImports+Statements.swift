@@ -1,29 +1,18 @@
 internal import DomainCalendar
 package import DomainCore
-internal import DomainEvents
 package import KVStore
 
 extension FeatureLevel {
     /// A statement's lines are stored undecided, and a decision has parts.
     package static let bankLines: FeatureLevel = 7
-}
-
-/// The differences between the statements and the books, each list oldest first.
-package struct BankRemainders: Sendable {
-    package fileprivate(set) var lines: [LineDecision] = []
-    package fileprivate(set) var movements: [BankEntry] = []
-    /// The decided lines whose money has since been removed from the books, or reduced.
-    package fileprivate(set) var outdated: [LineDecision] = []
-
-    package var isEmpty: Bool { lines.isEmpty && movements.isEmpty && outdated.isEmpty }
+    /// A remembered payer has an amount, a booked line keeps its text, a line can match money that was received
+    /// elsewhere, and staff can choose a column of directions. An earlier node would miss the memory, keep such a text
+    /// after its donor's erasure, list the match as outdated, and read the amounts with the wrong sign.
+    package static let bankProof: FeatureLevel = 8
 }
 
 /// Reads bank statements. Confirming one only stores its new lines, and staff then decide each of them.
 extension GiftImports {
-    private static let maxRemainingLines = 20_000
-    /// Without a period, the remainders go back this far from the latest line.
-    private static let maxRemainingDays = 731
-
     /// Stores the lines of a statement. A very long one is still running afterwards. Idempotent.
     ///
     /// - Parameter certifiedElsewhere: Nil for the answer of the previous statement.
@@ -40,7 +29,7 @@ extension GiftImports {
 
     /// Returns the imports that are bank statements, newest first.
     package func statements(of organization: OrganizationID, for user: UserID) async throws -> [GiftImport] {
-        try await context.snapshot(for: user, of: organization).imports(of: organization).filter(\.isStatement)
+        try await context.snapshot(for: user, of: organization).statements(of: organization)
     }
 
     /// Returns a page of the undecided lines of all statements, oldest first.
@@ -53,21 +42,9 @@ extension GiftImports {
         let found = try await snapshot.page(LineDecision.openByDay, under: DecisionKeys.open(of: organization), page)
         let lines = found.items.map(\.record)
         if lines.isEmpty { return Page(items: [], places: [], next: found.next) }
-        let imports = try await snapshot.imports(of: organization)
-        let book = try await BankBook(of: organization, near: lines.map(\.date), snapshot, context)
-        let finder = OptionFinder(book)
-        let donors = try await DonorFinder(of: organization, in: snapshot).donors(of: lines.map(\.facts))
-        let remembered = try await snapshot.rememberedAnswers(for: lines, of: organization)
-        var rows = try zip(lines, donors).map { line, donors in
-            // An erasure deletes the imports first.
-            guard let upload = imports.first(where: { line.appearances.map(\.upload).contains($0.id) }) else {
-                throw DomainError.notFound
-            }
-            var row = StatementRow(line: line, options: finder.options(of: line), cause: upload.event)
-            row.suggest(donors, remembered[line.id], book)
-            return row
-        }
-        var preselection = Preselection(days: imports.days)
+        let statements = try await snapshot.statements(of: organization)
+        var rows = try await rows(of: lines, in: statements, snapshot)
+        var preselection = Preselection(firstDay: statements.days?.lowerBound)
         if page.after != nil || found.next != nil {
             preselection.pageDays = lines[0].date...lines[lines.count - 1].date
         }
@@ -76,32 +53,40 @@ extension GiftImports {
         return Page(items: rows, places: found.places, next: found.next)
     }
 
-    /// Returns the undecided lines, and the movements within the statements' days that no line explains.
-    package func remainders(
-        of organization: OrganizationID,
-        days period: ClosedRange<CalendarDate>? = nil,
-        for user: UserID
-    ) async throws -> BankRemainders {
-        let snapshot = try await context.snapshot(for: user, of: organization)
-        let imports = try await snapshot.imports(of: organization)
-        var result = BankRemainders()
-        if imports.isEmpty { return result }
-        result.lines = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
-            .collect(limit: Self.maxRemainingLines) { period?.contains($0.record.date) ?? true }.items.map(\.record)
-        guard let all = imports.days, period?.overlaps(all) ?? true else { return result }
-        let days = all.clamped(to: period ?? all.upperBound.adding(days: -Self.maxRemainingDays)...all.upperBound)
-        let book = try await BankBook(of: organization, near: [days.lowerBound, days.upperBound], snapshot, context)
-        let spans = Dictionary(grouping: imports, by: \.currency).compactMapValues(\.days)
-        result.movements = book.unexplained
-            .filter { days.contains($0.date) && spans[$0.money.currency]?.contains($0.date) == true }
-            .sorted { $0.date < $1.date }
-        let decided = try await snapshot.bookedDecisions(on: days, limit: Self.maxRemainingLines, of: organization)
-        result.outdated = decided.reversed().filter { line in
-            guard !line.parts.isEmpty, !line.appearances.isEmpty else { return false }
-            return book.covered[line.id, default: 0] + line.parts.filter { $0.action == .ignore }.amount
-                != line.money.amount
+    /// Compares some open lines with the books, the donors, the memory and the other lines.
+    ///
+    /// - Parameter lines: At least one, oldest first.
+    private func rows(
+        of lines: [LineDecision],
+        in statements: [GiftImport],
+        _ snapshot: Snapshot
+    ) async throws -> [StatementRow] {
+        let organization = lines[0].organization
+        let amounts = lines.map(\.money.amount)
+        let book = try await BankBook(of: organization, near: lines.map(\.date), amounts: amounts, snapshot, context)
+        let finder = OptionFinder(book)
+        let donors = try await DonorFinder(of: organization, in: snapshot).donors(of: lines.map(\.facts))
+        let memory = PayerMemory(LineKey(try await snapshot.contactBook(of: organization)?.record, context.secrets))
+        let remembered = try await memory.answers(for: lines, of: organization, snapshot)
+
+        let first = CalendarDate(daysSince1970: max(0, lines[0].date.daysSince1970 - BankBook.maxDays))
+        let last = lines[lines.count - 1].date.adding(days: BankBook.maxDays)
+        let others = try await snapshot.lines(on: [first...last], limit: Self.maxComparedLines, of: organization)
+        let nearby = NearbyLines(others.filter { $0.kind == .open || !$0.parts.isEmpty } + book.explainingLines)
+
+        return try zip(lines, donors).map { line, donors in
+            // An erasure deletes the imports first.
+            guard let upload = statements.first(where: { line.appearances.map(\.upload).contains($0.id) }) else {
+                throw DomainError.notFound
+            }
+            var row = StatementRow(line: line, options: finder.options(of: line), cause: upload.event)
+            row.possibleDonors = donors.filter { $0.name != nil }
+            row.remembered = remembered[line.id]
+            row.canRemember = memory.digest(of: line) != nil
+            row.findDoubt(book, nearby)
+            row.suggestDonor()
+            return row
         }
-        return result
     }
 }
 
@@ -117,26 +102,22 @@ extension StatementRow {
         options = Array(useful.prefix(Self.maxOptions)) + rest.prefix(Self.maxOptions)
     }
 
-    fileprivate mutating func suggest(_ donors: [Donor], _ answer: LineAnswer.Rest?, _ book: BankBook) {
-        (remembered, hasNamesakes) = (answer, donors.count > 1)
-        if case .gift(let known, let event) = answer {
-            (donor, cause) = (known, event)
-        } else if donors.count == 1 {
-            donor = DonorChoice(id: donors[0].id, name: donors[0].name)
-        } else if donors.isEmpty, line.facts.payer != nil {
+    /// Fills in the remembered donor, or the name of a new one. Only staff choose a known donor by their name.
+    fileprivate mutating func suggestDonor() {
+        if case .gift(let known, let event) = remembered {
+            if case .sharedText = doubt { return }
+            donor = known
+            cause = event
+        } else if possibleDonors.isEmpty, line.facts.payer != nil {
             donor = line.text?.payer.map { DonorChoice(id: nil, name: $0) }
-        }
-        let (words, name) = (LineWords(line.facts), donor?.name)
-        resemblesDecidedLine = book.explained.filter { $0.date == date && $0.money == money }.contains {
-            words.hasName(of: MoneyLabel($0.item)) || name.map($0.item.names.contains) == true
         }
     }
 }
 
 extension [GiftImport] {
-    /// Includes the days between two files, on which the bank may have had no line.
-    fileprivate var days: ClosedRange<CalendarDate>? {
-        let all = filter { $0.status == .done && $0.isStatement }.compactMap(\.statementDays)
+    /// From the first to the last line of these statements, including any gaps between them.
+    var days: ClosedRange<CalendarDate>? {
+        let all = filter { $0.status == .done }.compactMap(\.statementDays)
         guard let first = all.map(\.lowerBound).min(), let last = all.map(\.upperBound).max() else { return nil }
         return first...last
     }
@@ -148,28 +129,8 @@ extension Snapshot {
         try await firstKeys(under: [DecisionKeys.open(of: organization)], limit: PageRequest.limits.upperBound)[0].count
     }
 
-    fileprivate func imports(of organization: OrganizationID) async throws -> [GiftImport] {
-        try await all(GiftImport.byOrganization, under: DonorKeys.imports(of: organization)).collect().map(\.record)
-    }
-
-    /// Donor and cause are read from the last gift, so they follow its corrections, merges and erasures.
-    func rememberedAnswers(
-        for lines: [LineDecision],
-        of organization: OrganizationID
-    ) async throws -> [LineID: LineAnswer.Rest] {
-        let lists = Set(lines.compactMap(\.standingOrder)).sorted().map { DecisionKeys.memory(of: $0, organization) }
-        let latest = try await decisions(under: lists, limit: 1, of: organization).joined().filter(\.isRemembered)
-        let gifts = try await offlineGifts(withIDs: latest.compactMap(\.gift), of: organization).compactMap(\.self)
-        let reader = DonorReader(of: organization, in: self)
-        try await reader.load(gifts.compactMap(\.contact))
-        var answers: [UInt64?: LineAnswer.Rest] = [:]
-        for decision in latest where decision.kind == .ignored { answers[decision.standingOrder] = .ignored }
-        for (gift, cause) in zip(gifts, try await events(gifts.map(\.event))) where cause?.status != .cancelled {
-            let donor = gift.contact.flatMap(reader.donor)
-            guard !gift.isVoid, gift.contact == nil || donor?.name != nil else { continue }
-            let payer = latest.first { $0.gift == gift.id }?.standingOrder
-            answers[payer] = .gift(donor.map { DonorChoice(id: $0.id, name: $0.name) }, gift.event)
-        }
-        return lines.reduce(into: [:]) { $0[$1.id] = answers[$1.standingOrder] }
+    func statements(of organization: OrganizationID) async throws -> [GiftImport] {
+        let imports = try await all(GiftImport.byOrganization, under: DonorKeys.imports(of: organization)).collect()
+        return imports.map(\.record).filter(\.isStatement)
     }
 }

@@ -35,6 +35,9 @@ extension ImportLayout {
         guard let name = columns[.name] else {
             return TextColumns(payer: statement.partyIndex, description: description)
         }
+        if let party = StatementColumns.otherParty(in: self) {
+            return TextColumns(payer: party, description: description)
+        }
         // Staff, or `prepareAsStatement`, may have taken the description for lack of a column of names.
         let holdsNames =
             ImportColumn.recognizingAny(headers[name]) == .name || hasChosenColumns && (description ?? name) != name

@@ -15,10 +15,10 @@ extension GiftImports {
     ) async throws -> [LineID: String] {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let stored = try await snapshot.decisions(answers.map(\.line), of: organization)
-        let open = answers.compactMap { stored[$0.line] }.filter { $0.kind == .open }
-        let days = answers.filter { !$0.answer.options.isEmpty }.compactMap { stored[$0.line]?.date }
-        let finder = OptionFinder(try await BankBook(of: organization, near: days, snapshot, context))
-        let remembered = try await snapshot.rememberedAnswers(for: open, of: organization)
+        let lines = answers.filter { !$0.answer.options.isEmpty }.compactMap { stored[$0.line] }
+        let amounts = lines.map(\.money.amount)
+        let book = try await BankBook(of: organization, near: lines.map(\.date), amounts: amounts, snapshot, context)
+        let finder = OptionFinder(book)
         let key = LineKey(try await snapshot.contactBook(of: organization)?.record, context.secrets)
         var refusals: [LineID: String] = [:]
         for (id, answer) in answers {
@@ -26,7 +26,8 @@ extension GiftImports {
                 let fingerprint = key.map(answer.fingerprint)
                 guard let line = try LineBooking.pendingLine(stored[id], fingerprint) else { continue }
                 var booking = try LineBooking(line, answer, finder, by: user, context)
-                (booking.wasRemembered, booking.fingerprint) = (remembered[id] != nil, fingerprint)
+                booking.memory = PayerMemory(key)
+                booking.fingerprint = fingerprint
                 _ = try await context.database.transact { [booking] in try await booking.write(in: $0) }
             } catch let error as DomainError {
                 refusals[id] = error.faults.first.map(Self.sentence) ?? error.detail
@@ -50,7 +51,7 @@ extension GiftImports {
 private struct LineBooking {
     private static let changed = refusal("The books have changed, or another line has taken this money. Choose again.")
 
-    var wasRemembered = false
+    var memory: PayerMemory?
     var fingerprint: UInt64?
     private let line: LineDecision
     private let answer: LineAnswer
@@ -138,6 +139,7 @@ private struct LineBooking {
             var upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record
         else { return }
         let matches = shares.map(\.entry).filter { $0.action == .match }
+        if txn.level < .bankProof, matches.contains(where: \.isElsewhere) { throw DomainError.upgradeNotFinished }
         let current = try await BankBook(renewing: matches, of: organization, snapshot)
         guard Set(current.entries.map(\.key)).isSuperset(of: matches.map(\.key)) else { throw Self.changed }
 
@@ -145,9 +147,8 @@ private struct LineBooking {
         var decision = old
         decision.answer = fingerprint
         decision.conclude(with: try await bookShares(for: upload, in: book) + bookRest(for: upload, in: book))
-        if shares.isEmpty, answer.remembers || wasRemembered {
-            (decision.isRemembered, decision.answeredAt) = (answer.remembers, snapshot.timestamp.rawValue)
-        }
+        if shares.isEmpty { memory?.apply(answer.memoryChange, to: &decision, at: txn.level, snapshot.timestamp) }
+        decision.dropUnerasableText(at: txn.level)
         try await book.save()
         try await txn.save(decision, replacing: old)
         try await txn.touchContactBook(of: organization)

@@ -45,6 +45,8 @@ struct OptionFinder {
     private static let maxCombined = 8
     private static let maxItemsOfDeposit = 200
     private static let maxDeposits = 3
+    /// A spreadsheet may date its gifts by the month.
+    private static let maxDaysElsewhere = 31
 
     private let entries: [(entry: BankEntry, label: MoneyLabel)]
 
@@ -69,6 +71,8 @@ struct OptionFinder {
         else { return false }
         let isNear = entry.distance(to: line) <= BankBook.maxDays
         switch entry.action {
+        case .match where entry.isElsewhere:
+            return entry.money == line.money && entry.distance(to: line) <= maxDaysElsewhere
         case .match: return isNear
         case .pay: return entry.item.id.kind != .claim || entry.date <= line.date
         case .deposit, .bounce, .refund:

@@ -1,14 +1,23 @@
 internal import DomainCore
 
-/// Preselects a decision only if nothing else is likely. A day never chooses between two options.
+/// Preselects a decision only if it has a proof, and nothing else is likely. A day never chooses between two options.
+///
+/// | decision | proof |
+/// | --- | --- |
+/// | recorded money | the amount, a near day, and the reference or the name |
+/// | the payment of an invoice or a claim | the amount, and the reference or the name |
+/// | the payment of a promise, a deposit, a refund or a bounce | the amount and the reference |
+/// | a new gift, or leaving out money that came in | the ``PayerMemory`` |
+/// | leaving out a repeated line | the running balance of a booked line |
+/// | leaving out money that went out | nothing suggests a refund or a bounce |
 struct Preselection {
-    /// Outside the statements' days, a more distant movement probably has its line in a statement that is missing.
-    private static let maxDaysOutside = 14
+    /// A more distant movement may have its own line in a statement that has yet to come.
+    private static let maxDaysToMatch = 14
     /// A movement that is older than all statements by more than this raises no doubt.
     private static let maxDaysOfDoubt = 31
 
-    /// From the first to the last line of all statements.
-    let days: ClosedRange<CalendarDate>?
+    /// The day of the first line of all statements.
+    let firstDay: CalendarDate?
     /// The days of these rows, if other pages have more. A movement outside them may belong to one of those.
     var pageDays: ClosedRange<CalendarDate>?
 
@@ -17,43 +26,87 @@ struct Preselection {
         let wanted = Dictionary(likely.joined().flatMap(\.entries).map { ($0.key, 1) }, uniquingKeysWith: +)
         let chosen = zip(rows, likely).map { row, options -> LineOption? in
             guard options.count == 1, options[0].entries.allSatisfy({ wanted[$0.key] == 1 }) else { return nil }
-            return options[0].evidence == .name && row.hasNamesakes ? nil : options[0]
+            return Self.isProven(options[0], for: row) ? options[0] : nil
         }
         let taken = Set(chosen.flatMap { $0?.entries ?? [] }.map(\.key))
-        for (index, row) in rows.enumerated() where row.line.text?.isSubstitute == false && !row.resemblesDecidedLine {
-            let doubts = row.options.filter { raisesDoubt($0) && taken.isDisjoint(with: $0.entries.map(\.key)) }
-            if let option = chosen[index] {
-                let booksMoney = option.entries.contains { $0.action != .match }
-                if booksMoney, doubts.contains(where: { $0.action == .match && $0.fits }) { continue }
-                rows[index].preselection = LineAnswer(options: [option.id])
-                rows[index].reason = option.evidence == .name ? .name : .reference
-            } else if let rest = row.remembered, doubts.isEmpty {
-                rows[index].preselection = LineAnswer(rest: rest, remembers: true)
-                rows[index].reason = .payer
+        for (index, row) in rows.enumerated() where row.line.text?.isSubstitute == false {
+            let rivals = row.options.filter { option in
+                raisesDoubt(option, for: row) && taken.isDisjoint(with: option.entries.map(\.key))
+            }
+            if let (answer, reason) = Self.decision(about: row, chosen: chosen[index], rivals: rivals) {
+                rows[index].preselection = answer
+                rows[index].reason = reason
+                rows[index].doubt = nil
+            } else if rivals.contains(where: \.isRecordedInFull), !row.mayBeRepetition {
+                rows[index].doubt = .recorded
             }
         }
     }
 
+    /// - Parameter rivals: The options that the line may be, and that no row has taken.
+    private static func decision(
+        about row: StatementRow,
+        chosen: LineOption?,
+        rivals: [LineOption]
+    ) -> (LineAnswer, StatementRow.Reason)? {
+        if row.isProvenRepetition { return (LineAnswer(rest: .ignored), .repetition) }
+        if let chosen {
+            let booksMoney = chosen.entries.contains { $0.action != .match }
+            if booksMoney, rivals.contains(where: \.isRecordedInFull) { return nil }
+            return (LineAnswer(options: [chosen.id]), chosen.evidence == .name ? .name : .reference)
+        }
+        guard rivals.isEmpty else { return nil }
+        if let rest = row.remembered, rest == .ignored || row.doubt == nil { return (LineAnswer(rest: rest), .payer) }
+        return row.money.amount < 0 && row.doubt == nil ? (LineAnswer(rest: .ignored), .expense) : nil
+    }
+
     private func likelyOptions(of row: StatementRow) -> [LineOption] {
+        if row.mayBeRepetition { return [] }
         let all = row.options.filter { option in
             guard option.fits, option.evidence <= .name else { return false }
             return option.entries.filter { $0.action == .match }.allSatisfy {
-                if let pageDays { return pageDays.contains($0.date) }
-                return days?.contains($0.date) == true || $0.distance(to: row.line) <= Self.maxDaysOutside
+                $0.distance(to: row.line) <= Self.maxDaysToMatch && pageDays?.contains($0.date) != false
             }
         }
         let quoted = all.filter { $0.evidence == .reference }
         return quoted.isEmpty ? all : quoted
     }
 
-    private func raisesDoubt(_ option: LineOption) -> Bool {
+    /// A name never selects a refund or a donor. Nor does it select money that was received elsewhere: if that were
+    /// another gift, no remainder would show the one that is lost.
+    private static func isProven(_ option: LineOption, for row: StatementRow) -> Bool {
+        if option.evidence == .reference { return true }
+        guard row.possibleDonors.count <= 1 else { return false }
+        return option.entries.allSatisfy { entry in
+            guard row.remembered == nil || row.isRememberedDonor(of: entry) else { return false }
+            return entry.action == .match ? !entry.isElsewhere : entry.action == .pay && entry.item.id.kind != .promise
+        }
+    }
+
+    private func raisesDoubt(_ option: LineOption, for row: StatementRow) -> Bool {
+        let entry = option.entries[0]
         switch option.action {
+        case .match where entry.isElsewhere:
+            // Most such gifts never reach the bank on a line of their own, so the amount is not enough.
+            return option.evidence < .nothing || entry.item.names.isEmpty || row.isRememberedDonor(of: entry)
         case .match:
-            let isOld =
-                days.map { option.entries[0].date < $0.lowerBound } == true && option.distance > Self.maxDaysOfDoubt
+            let isOld = firstDay.map { entry.date < $0 } == true && option.distance > Self.maxDaysOfDoubt
             return !isOld && (option.fits || option.evidence < .nothing)
-        case .pay: return option.evidence < .nothing || option.fits && option.entries[0].item.id.kind == .invoice
+        case .pay: return option.evidence < .nothing || option.fits && entry.item.id.kind == .invoice
         case .deposit, .bounce, .refund: return option.fits && option.evidence < .nothing
         }
+    }
+}
+
+extension LineOption {
+    fileprivate var isRecordedInFull: Bool { action == .match && fits }
+}
+
+extension StatementRow {
+    fileprivate var mayBeRepetition: Bool { if case .repetition = doubt { true } else { false } }
+
+    fileprivate func isRememberedDonor(of entry: BankEntry) -> Bool {
+        guard case .gift(let known?, _) = remembered else { return false }
+        return entry.item.donor == known.id
     }
 }

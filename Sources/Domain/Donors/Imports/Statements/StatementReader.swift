@@ -3,10 +3,6 @@ internal import DomainCore
 /// Reads the rows of a bank statement. Unlike ``RowClassifier``, it does not judge what the money is.
 struct StatementReader {
     private static let maxTextScalars = 500
-    private static let textLimits: KeyValuePairs<ImportColumn, Int> = [
-        .name: ContactDetails.nameCharacters, .reference: OfflineGift.referenceCharacters,
-        .note: OfflineGift.noteCharacters,
-    ]
     /// `Unpaid` and `Returned` are missing on purpose: such a line has moved money.
     private static let unbookedWords = ImportVocabulary.set(
         "pending declined reverted failed vorgemerkt ausstehend pendiente attente"
@@ -65,7 +61,11 @@ struct StatementReader {
 
     /// The payment has a donor only if the file states the payer's name by itself. Any other text is its description.
     private func entry(_ cells: [String]) throws -> (payment: ImportedPayment, content: [UInt8]) {
-        var payment = try reader.payment(truncated(cells))
+        var payment = try reader.payment(cells)
+        if reader.layout.columns[.transactionId] == reader.layout.columns[.reference], payment.transactionID != nil {
+            // Stored digests have such an id at the length of a reference.
+            payment.transactionID = payment.entry.reference
+        }
         payment.isNegative = payment.isNegative || isMarkedOutgoing(cells)
         (payment.isDebit, payment.entry.method) = (payment.isNegative, .transfer)
         let content = reader.content(of: payment, isUnpaid: false, cells)
@@ -79,7 +79,8 @@ struct StatementReader {
     }
 
     private func isMarkedOutgoing(_ cells: [String]) -> Bool {
-        (reader.layout.rules?.filters ?? []).contains {
+        if let direction = reader.layout.chosenDirection { return direction.isOutgoing(cells) }
+        return (reader.layout.rules?.filters ?? []).contains {
             $0.column < cells.count && $0.value(of: cells[$0.column])?.meaning == .outgoing
         }
     }
@@ -91,18 +92,6 @@ struct StatementReader {
             !ImportRowReader.anonymousNames.contains(name.searchable)
         else { return nil }
         return name
-    }
-
-    /// Staff cannot shorten a bank's text, so a long one is no error.
-    private func truncated(_ cells: [String]) -> [String] {
-        var cells = cells
-        for (column, limit) in Self.textLimits {
-            guard let index = reader.layout.columns[column], index < cells.count, cells[index].count > limit else {
-                continue
-            }
-            cells[index] = String(cells[index].unicodeScalars.prefix(limit))
-        }
-        return cells
     }
 
     /// Returns the distinct cells that are not blank, without the padding of fixed-width fields.

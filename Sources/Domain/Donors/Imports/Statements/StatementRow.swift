@@ -10,12 +10,14 @@ package struct LineAnswer: Hashable, Sendable {
         case overpayment
     }
 
+    package enum MemoryChange: Hashable, Sendable { case remember, forget }
+
     /// Values of ``LineOption/id``.
     package var options: [String]
     /// What the options leave of the line is.
     package var rest: Rest?
-    /// Whether a gift, or leaving the line out, is preselected for this payer's later lines.
-    package var remembers: Bool
+    /// What staff ask of the ``PayerMemory``. It applies only to an answer without options.
+    package var memoryChange: MemoryChange?
 
     /// Distinguishes a retry from a colleague's other decision. It is keyed, because it covers a typed name.
     func fingerprint(_ key: LineKey) -> UInt64 {
@@ -29,8 +31,10 @@ package struct LineAnswer: Hashable, Sendable {
         return key.digest(of: (options + [remainder]).joined(separator: ",").utf8)
     }
 
-    package init(options: [String] = [], rest: Rest? = nil, remembers: Bool = false) {
-        (self.options, self.rest, self.remembers) = (options, rest, remembers)
+    package init(options: [String] = [], rest: Rest? = nil, memoryChange: MemoryChange? = nil) {
+        self.options = options
+        self.rest = rest
+        self.memoryChange = memoryChange
     }
 }
 
@@ -40,25 +44,42 @@ extension DonorChoice {
 
 /// An open line, with what it may be.
 package struct StatementRow: Sendable {
-    package enum Reason: Sendable { case name, reference, payer }
+    /// Why a decision is preselected.
+    package enum Reason: Sendable { case name, reference, payer, expense, repetition }
+
+    /// Why staff must look at a line.
+    package enum Doubt: Sendable {
+        /// Another file has this line, which may be the same payment.
+        case repetition(LineDecision)
+        /// The books have a movement that the line may be.
+        case recorded
+        /// Several donors have given this amount under its text.
+        case sharedText
+        /// It may be a refund or a bounce.
+        case returnedMoney
+        /// This later payment to its payer was left out.
+        case overlookedRefund(LineDecision)
+    }
 
     let line: LineDecision
     package internal(set) var options: [LineOption]
     /// For a new gift.
     package internal(set) var cause: EventID
     package internal(set) var donor: DonorChoice?
+    /// The known donors whose name the line has.
+    package internal(set) var possibleDonors: [Donor] = []
     package internal(set) var preselection: LineAnswer?
     package internal(set) var reason: Reason?
-    /// Whether another line explains a movement with its day, amount and name. The bank may have changed its export.
-    package internal(set) var resemblesDecidedLine = false
+    package internal(set) var doubt: Doubt?
+    package internal(set) var canRemember = false
     var remembered: LineAnswer.Rest?
-    var hasNamesakes = false
+    /// Whether a booked line of another file also has the same running balance.
+    var isProvenRepetition = false
 
     package var id: LineID { line.id }
     package var date: CalendarDate { line.date }
     package var money: Money { line.money }
     package var text: String { line.text?.description ?? "" }
-    package var hasErasedText: Bool { line.text == .erased }
-    package var canRemember: Bool { line.standingOrder != nil }
+    package var hasSubstituteText: Bool { line.text?.isSubstitute == true }
     package var isRemembered: Bool { remembered != nil }
 }

@@ -1,0 +1,84 @@
+internal import DomainCore
+
+/// Compares a line with the other lines of the statements, whether or not those are decided.
+struct NearbyLines {
+    /// A word that most lines have, in more different texts than this, is the bank's own wording and not a name.
+    private static let maxTextsOfOneParty = 3
+
+    private let byMoney: [Money: [LineDecision]]
+    private let byParty: [String: [LineDecision]]
+
+    init(_ all: [LineDecision]) {
+        var seen: Set<LineID> = []
+        let lines = all.filter { seen.insert($0.id).inserted }
+        let wording = Self.bankWording(in: lines)
+        var parties: [String: [LineDecision]] = [:]
+        for line in lines {
+            for name in Self.parties(of: line) where !wording.isSuperset(of: name.searchWords) {
+                parties[name, default: []].append(line)
+            }
+        }
+        byParty = parties
+        byMoney = Dictionary(grouping: lines, by: \.money)
+    }
+
+    /// Returns the lines of other files that may be the same payment, because the bank has changed its export.
+    ///
+    /// Of two such lines, the one that was uploaded first counts as the original, unless the other has been booked.
+    func originals(of line: LineDecision) -> [LineDecision] {
+        let uploads = line.appearances.map(\.upload)
+        let words = Self.ownWords(of: line)
+        return byMoney[line.money, default: []].filter { other in
+            let otherUploads = other.appearances.map(\.upload)
+            // Lines with one digest were told apart when they were read, and so were the lines of one file.
+            guard other.id.digest != line.id.digest, !otherUploads.contains(where: uploads.contains),
+                other.isInBooks || otherUploads.lexicographicallyPrecedes(uploads)
+            else { return false }
+            // Another layout may have the value date in place of the booking date.
+            let maxDays = other.layout == line.layout ? 0 : MoneyMatcher.maxDays
+            guard abs(other.date.daysSince1970 - line.date.daysSince1970) <= maxDays else { return false }
+            let otherWords = Self.ownWords(of: other)
+            return words.isEmpty || otherWords.isEmpty || !words.isDisjoint(with: otherWords)
+        }
+    }
+
+    /// Returns whether the party of an outgoing line has paid in at least as much, as a gift or on an undecided line.
+    func mayRefundGift(_ line: LineDecision) -> Bool {
+        opposites(of: line).contains { $0.kind == .open || $0.claims.contains(where: \.kind.isGift) }
+    }
+
+    /// Returns a later payment to the payer of an incoming line that was left out, perhaps before this line was known.
+    func overlookedRefund(of line: LineDecision) -> LineDecision? {
+        opposites(of: line).first { $0.kind == .ignored && $0.date >= line.date }
+    }
+
+    /// Returns the party's lines in the other direction, unless more went out than came in.
+    private func opposites(of line: LineDecision) -> [LineDecision] {
+        Self.parties(of: line).sorted().flatMap { byParty[$0] ?? [] }.filter { other in
+            other.money.currency == line.money.currency && (other.money.amount < 0) != (line.money.amount < 0)
+                && other.money.amount + line.money.amount >= 0
+        }
+    }
+
+    private static func bankWording(in lines: [LineDecision]) -> Set<String> {
+        var texts: [String: [String?]] = [:]
+        for facts in lines.map(\.facts) {
+            let payer = facts.payer
+            for word in Set(facts.words) { texts[word, default: []].append(payer) }
+        }
+        return Set(texts.filter { 2 * $1.count > lines.count && Set($1).count > maxTextsOfOneParty }.keys)
+    }
+
+    private static func ownWords(of line: LineDecision) -> Set<String> {
+        line.text?.isSubstitute == false ? line.facts.ownWords : []
+    }
+
+    private static func parties(of line: LineDecision) -> Set<String> {
+        guard line.text?.isSubstitute == false else { return [] }
+        return Set(line.facts.possibleDonors.map { $0.name.searchWords.sorted().joined(separator: " ") })
+    }
+}
+
+extension LineDecision {
+    var isInBooks: Bool { kind != .open && kind != .ignored }
+}

@@ -1,0 +1,100 @@
+internal import DomainCalendar
+package import DomainCore
+internal import KVStore
+
+/// Some days for which the bank may have lines that no statement has brought.
+package struct StatementGap: Sendable {
+    package let days: ClosedRange<CalendarDate>
+    package let currency: Currency
+    /// Whether the balances on its two sides prove that lines are missing.
+    package let balancesDiffer: Bool
+    /// The number of movements that the books have on these days, and that no line explains.
+    package internal(set) var movementCount = 0
+}
+
+/// The days that the statements of one currency cover, in whatever order they were uploaded.
+///
+/// A file does not state its period, so it covers the days from its first to its last line. The days between two files
+/// count as covered only if the balance at the end of one is the balance at the beginning of the next.
+///
+///     1 ─── September ─── 28   ┄┄ balances join ┄┄   2 ─── October ─── 30   ┄┄ gap ┄┄   1 ─── December ─── 29
+struct StatementCoverage {
+    private static let maxLinesOfDay = 1_000
+
+    let currency: Currency
+    /// In order, and without overlaps.
+    private var spans: [ClosedRange<CalendarDate>] = []
+    private var innerGaps: [StatementGap] = []
+
+    /// - Parameter statements: At least one. All are done, and have days and one currency.
+    init(_ statements: [GiftImport], _ snapshot: Snapshot) async throws {
+        currency = statements[0].currency
+        let separate = Self.merged(statements.compactMap(\.statementDays))
+        let edges = zip(separate, separate.dropFirst()).flatMap { [$0.upperBound, $1.lowerBound] }
+        let lines = try await snapshot.lines(
+            on: edges.map { $0...$0 },
+            limit: Self.maxLinesOfDay,
+            of: statements[0].organization
+        )
+        let byDay = Dictionary(grouping: lines.filter { $0.money.currency == statements[0].currency }, by: \.date)
+        for span in separate {
+            guard let last = spans.last else {
+                spans.append(span)
+                continue
+            }
+            if let gap = gap(after: last.upperBound, before: span.lowerBound, byDay) {
+                innerGaps.append(gap)
+                spans.append(span)
+            } else {
+                spans[spans.count - 1] = last.lowerBound...span.upperBound
+            }
+        }
+    }
+
+    func contains(_ day: CalendarDate) -> Bool { spans.contains { $0.contains(day) } }
+
+    /// Returns the gaps that touch a period, including its days before the first statement and after the last.
+    func gaps(in period: ClosedRange<CalendarDate>) -> [StatementGap] {
+        var gaps = innerGaps.filter { $0.days.overlaps(period) }
+        if let first = spans.first?.lowerBound, period.lowerBound < first {
+            let days = period.lowerBound...min(period.upperBound, first.adding(days: -1))
+            gaps.insert(StatementGap(days: days, currency: currency, balancesDiffer: false), at: 0)
+        }
+        if let last = spans.last?.upperBound, last < period.upperBound {
+            let days = max(period.lowerBound, last.adding(days: 1))...period.upperBound
+            gaps.append(StatementGap(days: days, currency: currency, balancesDiffer: false))
+        }
+        return gaps
+    }
+
+    /// Returns nil if nothing can be missing between the last day of one file and the first day of the next.
+    private func gap(
+        after last: CalendarDate,
+        before next: CalendarDate,
+        _ lines: [CalendarDate: [LineDecision]]
+    ) -> StatementGap? {
+        // Banks list a day's lines in either order, so any of them may be the one at the edge.
+        let closing = Set(lines[last, default: []].flatMap(\.balances))
+        let opening = lines[next, default: []].flatMap { line in line.balances.map { $0 &- line.money.amount } }
+        guard closing.isDisjoint(with: opening) else { return nil }
+        let differ = !closing.isEmpty && !opening.isEmpty
+        if last.adding(days: 1) == next {
+            return differ ? StatementGap(days: last...next, currency: currency, balancesDiffer: true) : nil
+        }
+        let days = last.adding(days: 1)...next.adding(days: -1)
+        return StatementGap(days: days, currency: currency, balancesDiffer: differ)
+    }
+
+    /// Joins the spans that share a day.
+    private static func merged(_ spans: [ClosedRange<CalendarDate>]) -> [ClosedRange<CalendarDate>] {
+        var result: [ClosedRange<CalendarDate>] = []
+        for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) {
+            if let last = result.last, last.overlaps(span) {
+                result[result.count - 1] = last.lowerBound...max(last.upperBound, span.upperBound)
+            } else {
+                result.append(span)
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,50 @@
+internal import DomainCore
+
+/// Finds the facts that allow a second reading of a line.
+extension StatementRow {
+    /// A line that has only the amount of a cheque may be its bounce for this long after the deposit.
+    private static let maxDaysToBounce = 31
+
+    mutating func findDoubt(_ book: BankBook, _ nearby: NearbyLines) {
+        let originals = nearby.originals(of: line)
+        isProvenRepetition = originals.contains { $0.isInBooks && $0.balances.contains(where: line.balances.contains) }
+        if money.amount < 0 {
+            if mayReturnMoney(book, nearby) { doubt = originals.first.map(Doubt.repetition) ?? .returnedMoney }
+        } else if let original = originals.first {
+            doubt = .repetition(original)
+        } else if sharesTextWithAnotherDonor(book) {
+            doubt = .sharedText
+        } else if remembered == nil, let refund = nearby.overlookedRefund(of: line) {
+            doubt = .overlookedRefund(refund)
+        }
+    }
+
+    /// The amount of a gift alone does not count, because many bills have it.
+    private func mayReturnMoney(_ book: BankBook, _ nearby: NearbyLines) -> Bool {
+        if !possibleDonors.isEmpty || line.facts.mentionsReturn || nearby.mayRefundGift(line) { return true }
+        let isOffered = options.contains { option in
+            guard option.action == .refund || option.action == .bounce else { return false }
+            return option.evidence < .nothing || option.action == .bounce && option.distance <= Self.maxDaysToBounce
+        }
+        // The deposit of a cheque that is still in hand may be on an undecided line.
+        return isOffered
+            || book.entries.contains { entry in
+                entry.action == .deposit && entry.item.method == .cheque && entry.date <= date
+                    && entry.money == Money(-money.amount, money.currency)
+            }
+    }
+
+    /// Returns whether a donor other than the remembered one has given this amount under the line's text or name.
+    private func sharesTextWithAnotherDonor(_ book: BankBook) -> Bool {
+        guard case .gift(let known, _) = remembered else { return false }
+        let words = LineWords(line.facts)
+        let payment = line.facts.regularPayment
+        return [book.entries, book.explained].joined().contains { entry in
+            guard entry.action == .match, entry.money == money, entry.item.method?.account != .hand,
+                let donor = entry.item.donor, donor != known?.id
+            else { return false }
+            let texts = book.lines(explaining: entry.item).compactMap(\.facts.regularPayment)
+            return texts.isEmpty ? words.hasName(of: MoneyLabel(entry.item)) : texts.contains { $0 == payment }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+/// Statements that are missing, late or repeated, and gifts that a spreadsheet has brought.
+@Suite struct BankCoverageTests {
+    private static let december = ["2030-12-02,Chess Club,,10.00,,110.00", "2030-12-28,City Power,,,5.00,105.00"]
+    private static let january = ["2031-01-03,Ada Alder,,40.00,,145.00", "2031-01-29,City Power,,,5.00,140.00"]
+    private static let february = ["2031-02-26,City Power,,,5.00,145.00", "2031-02-04,Chess Club,,10.00,,150.00"]
+
+    @Test func aMissingMonthIsListedUntilItsStatementArrives() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.recordTransfer(4_000, from: "Ada Alder", on: "2031-01-03")
+            _ = try await scene.bankTable(with: Self.december)
+            try await scene.closingPage(of: "2031-01").expect(has: "covers 29 December 2030 to 31 January 2031")
+
+            var table = try await scene.bankTable(with: Self.february)
+            let gap = "covers 29 December 2030 to 3 February 2031. The balances before and after differ"
+            for text in try await [table.page.text, scene.closingPage(of: "2031-01")] {
+                text.expect(has: gap, "Your books have 1 payment on these days", lacks: "recorded twice")
+            }
+            table = try await scene.bankTable(with: Self.january)
+            expect(!table.page.text.contains("No statement"))
+            try await expect(!scene.closingPage(of: "2031-01").contains("3 February"))
+            for month in ["1960-01", "9999-12"] { try await scene.closingPage(of: month).expect(has: "Close") }
+        }
+    }
+
+    @Test func withoutBalancesOnlyAnOverlapClosesAGap() async throws {
+        let rows = ["2031-01-03,Ada Alder,,40.00,,", "2031-02-03,Ada Alder,,40.00,,"]
+        try await TreasurerScene.run { scene in
+            _ = try await scene.bankTable(with: [rows[1]])
+            var table = try await scene.bankTable(with: [rows[0]])
+            table.page.text.expect(has: "covers 4 January 2031 to 2 February 2031", lacks: "balances")
+            let both = ([TreasurerScene.statementHeader] + rows).joined(separator: "\n")
+            try await table.upload(both, to: scene.event, layout: [:])
+            expect(!table.page.text.contains("No statement"))
+        }
+    }
+
+    @Test func closingListsUnreadableRowsUntilTheyAreRead() async throws {
+        try await TreasurerScene.run { scene in
+            let warning = "We could not read 1 row of the statement"
+            _ = try await scene.bankTable(with: Self.january + ["2031-01-10,Tom Shaw,,sixty,,"])
+            try await scene.closingPage(of: "2031-01").expect(has: warning)
+            _ = try await scene.bankTable(with: Self.january + ["2031-01-10,Tom Shaw,,60.00,,"])
+            try await expect(!scene.closingPage(of: "2031-01").contains(warning))
+        }
+    }
+
+    @Test func aLateStatementStillFindsItsRecordedGift() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2030-12-03,Ada Alder,,40.00,,"])
+            try await table.remember(donors: "Ada Alder")
+            try await scene.recordTransfer(4_000, from: "Ada Alder", on: "2031-01-03")
+            table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,,40.00,,"])
+            expectEqual(table.rows.map(\.decision), [""])
+            table = try await scene.bankTable(with: ["2031-01-03,Ada Alder,,40.00,,"])
+            table.page.text.expect(has: "the amount and the name match", lacks: "Another statement")
+            try await table.confirm()
+            expect(table.rows.isEmpty)
+            try await expectEqual(scene.validGifts().count, 3)
+        }
+    }
+
+    /// The second export has another column, and may have the value date.
+    @Test(arguments: [("03", "", false), ("03", "", true), ("04", "", true), ("03", "140.00", true)])
+    func aSecondExportDoublesNoGift(day: String, balance: String, isDecided: Bool) async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2031-01-03,Ada Alder,ROOF,40.00,,100.00"])
+            try await table.remember(donors: "Ada Alder")
+            table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,ROOF,40.00,,140.00"])
+            if isDecided { try await table.confirm() }
+            let file = """
+                Date,Account,Name,Reference,Amount,Balance
+                2031-02-\(day),1234,Ada Alder,ROOF,40.00,\(balance)
+                2031-02-\(day),1234,Ben Birch,,40.00,
+                """
+            let earlier = table.rows.map(\.id)
+            try await table.upload(file, to: scene.event)
+            let rows = table.rows.filter { !earlier.contains($0.id) }
+            expectEqual(rows.map { $0.html.lowercased().contains("another statement has") }, [true, false])
+            expectEqual(rows.first?.decision, balance.isEmpty ? "" : "ignored")
+            try await table.confirm()
+            try await expectEqual(scene.validGifts(), ["Ada Alder 4000", "Ada Alder 4000"])
+        }
+    }
+
+    @Test func aSpreadsheetsGiftIsOfferedAndNotBookedAgain() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2031-01-03,Ada Alder,ROOF,40.00,,"])
+            try await table.remember(donors: "Ada Alder")
+            let gifts = ["2031-02-01,Ada Alder,40", "2031-02-02,Ben Birch,40"]
+            try await scene.create(scene.previewStatement(gifts, header: "Date,Name,Amount") + "/confirm")
+            table = try await scene.bankTable(with: [
+                "2031-02-03,Ada Alder,ROOF,40.00,,", "2031-03-03,Ada Alder,ROOF,40.00,,",
+            ])
+            expectEqual(table.rows.map(\.decision), ["", ""])
+            expectContains(table.rows[0].html, "Your books may have this money already")
+
+            scene.server.backend.level = .bankLines
+            try await table.decideFirst(as: "Recorded: a gift · Ada Alder")
+            table.page.text.expect(has: "upgrade is not finished")
+            scene.server.backend.level = .newest
+            try await table.confirm()
+            try await table.confirm()
+            expect(table.rows.isEmpty && table.unexplained.isEmpty && table.outdated.isEmpty)
+            try await expectEqual(scene.validGifts(), Array(repeating: "Ada Alder 4000", count: 3) + ["Ben Birch 4000"])
+        }
+    }
+
+    @Test func aTransferThatASpreadsheetAlsoListsStillAwaitsItsLine() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.recordTransfer(4_000, from: "Ada Alder")
+            let list = try await scene.previewStatement(["2031-03-05,Ada Alder,40"], header: "Date,Name,Amount")
+            try await scene.json(.patch, list, #"{"acceptProposals": true}"#)
+            try await scene.create(list + "/confirm")
+            let table = try await scene.bankTable(with: ["2031-03-06,Ada Alder,ROOF,40.00,,"])
+            expect(table.rows[0].decisionText.hasPrefix("Recorded"))
+        }
+    }
+}

@@ -1,0 +1,162 @@
+import Domain
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import APITestSupport
+
+/// What a preselection needs as its proof.
+@Suite struct BankProofTests {
+    @Test func anExceptionChangesOneLine() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2031-01-03,Ada Alder,ROOF,25.00,,"])
+            try await table.remember(donors: "Ada Alder")
+            table = try await scene.bankTable(with: ["2031-01-20,Ada Alder,ROOF,25.00,,"])
+            try await table.decideFirst(as: "Not for")
+            table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,ROOF,25.00,,"])
+            expectEqual(table.proposals, ["gift Ada Alder"])
+        }
+    }
+
+    @Test func namesakesAreRememberedByTheirAmounts() async throws {
+        @Sendable func month(_ number: Int, _ amounts: Int...) -> [String] {
+            amounts.map { "2031-0\(number)-03,J SMITH,DONATION,\($0).00,," }
+        }
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: month(1, 10, 30, 20, 20))
+            try await table.remember(donors: "John Smith", "Jane Smith", "John Smith", "Jane Smith")
+            table = try await scene.bankTable(with: month(2, 10, 30, 20, 5_000))
+            expectEqual(table.proposals, ["gift John Smith", "gift Jane Smith", "", ""])
+            expectContains(table.rows[2].html, "Several donors")
+        }
+    }
+
+    @Test func aMemoryOfTheEarlierLevelAppliesToTheAmountOfItsLastLine() async throws {
+        @Sendable func month(_ number: Int) -> [String] {
+            [10, 30].map { "2031-0\(number)-03,J SMITH,DONATION,\($0).00,," }
+        }
+        try await TreasurerScene.run { scene in
+            scene.server.backend.level = .bankLines
+            var table = try await scene.bankTable(with: month(1))
+            try await table.remember(donors: "John Smith", "Jane Smith")
+            scene.server.backend.level = .newest
+            table = try await scene.bankTable(with: month(2))
+            expectEqual(table.proposals, ["", "gift Jane Smith"])
+            try await table.remember(donors: "John Smith")
+            table = try await scene.bankTable(with: month(3))
+            expectEqual(table.proposals, ["gift John Smith", "gift Jane Smith"])
+
+            table.set("forget", of: table.rows[1], to: "on")
+            try await table.confirm()
+            table = try await scene.bankTable(with: month(3).map { $0.replacing("-03,", with: "-09,") })
+            expectEqual(table.proposals, ["gift John Smith", ""])
+        }
+    }
+
+    @Test func aTimeIsNoPartOfThePayerButAMembersNumberIs() async throws {
+        let header = "Date,Description,Amount\n"
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            try await table.upload(
+                header + #"2031-01-03,"ALDER A , ROOF 047 , FP 03/01/31 0213",25.00"#,
+                to: scene.event
+            )
+            try await table.remember(donors: "Ada Alder")
+            let lines = ["047", "012"].map { #"2031-02-03,"ALDER A , ROOF \#($0) , FP 03/02/31 1147",25.00"# }
+            try await table.upload(header + lines.joined(separator: "\n"), to: scene.event)
+            expectEqual(table.proposals, ["gift Ada Alder", ""])
+        }
+    }
+
+    @Test(arguments: ["transfer", "cheque"]) func aNameSelectsNoRefundAndNoBounce(method: String) async throws {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.cheque(10_000, on: "2030-12-20", method: method)
+            if method == "cheque" { _ = try await scene.deposit([gift], on: "2030-12-21") }
+            let table = try await scene.bankTable(with: ["2031-03-03,Margaret Okafor,FETE FLOAT,,100.00,"])
+            expectEqual(table.proposals, [""])
+            expect(table.rows[0].options.contains { $0.text.hasPrefix("Refund of") })
+        }
+    }
+
+    @Test func aNameOffersAKnownDonorAndTheirPromiseButSelectsNeither() async throws {
+        try await TreasurerScene.run { scene in
+            let event = "/v1/events/\(scene.event)"
+            let type = try await scene.create(event + "/ticket-types", #"{"name": "Seat", "price": 10000}"#)
+            let guest = #"{"ticketTypeId": "\#(type)", "name": "Priya Nair", "payment": "free"}"#
+            let party = try await scene.create(event + "/staff-orders", guest)
+            try await scene.json(.put, event + "/parties/\(party)/paddle", #"{"paddle": 113}"#)
+            try await scene.create(event + "/commitments", #"{"paddle": 113, "amount": 7000}"#)
+            try await scene.recordTransfer(500, from: "John Smith", on: "2030-01-05")
+
+            var table = try await scene.bankTable(with: [
+                "2031-03-03,John Smith,,40.00,,", "2031-03-04,P Nair,,70.00,,",
+            ])
+            expectEqual(table.rows.map(\.decision), ["", ""])
+            expectEqual(table.rows[0].donor, "")
+            expect(table.rows[1].options[1].text.hasPrefix("Pays a promise"))
+            try await table.decideFirst(as: "A new gift from John Smith")
+            try await expectEqual(scene.validGifts(), ["John Smith 4000", "John Smith 500"])
+        }
+    }
+
+    @Test func aGiftWithoutADonorKeepsTheBanksText() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            try await table.upload("Date,Description,Amount\n2031-03-03,SHAW T ROOF,40.00", to: scene.event)
+            try await table.decideFirst(as: "A new gift")
+            let id = try require(try await scene.items("/imports").first?["id"].string)
+            try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "open"}"#)
+            try await table.reload()
+            expectEqual(table.rows.map(\.text), ["SHAW T ROOF"])
+        }
+    }
+
+    @Test func aYearsCardPurchasesNeedNoPress() async throws {
+        let shops = ["TESCO STORES", "SCREWFIX DIRECT", "POST OFFICE COUNTER", "AMAZON MARKETPLACE"]
+        var lines = ["Date,Description,Amount"]
+        for month in 1...12 {
+            let prefix = "2030-" + (month < 10 ? "0" : "") + "\(month)-"
+            lines.append(prefix + "03,ALDER A ROOF via online banking,25.00")
+            // Some have the amount of the gifts.
+            lines += (10..<22).map { prefix + "\($0),CARD \(shops[$0 % 4]) via online banking,-\($0 + 5).00" }
+        }
+        let file = lines.joined(separator: "\n")
+        try await TreasurerScene.run { scene in
+            try await scene.recordTransfer(2_500, from: "Ben Birch", on: "2029-11-01")
+            var table = try await scene.bankTable()
+            try await table.upload(file, to: scene.event)
+            var purchases = 0
+            while table.rows.contains(where: { $0.amount < 0 }) {
+                let decisions = table.rows.filter { $0.amount < 0 }.map(\.decision)
+                try require(decisions.allSatisfy { $0 == "ignored" }, "\(decisions)")
+                purchases += decisions.count
+                try await table.confirm()
+            }
+            expectEqual(purchases, 144)
+            expectEqual(table.rows.count, 12)
+        }
+    }
+
+    @Test(arguments: ["UNPAID ITEM,,,7.00,", "ITEM 9,,,200.00,", "Tom Shaw,,,10.00,"])
+    func moneyThatMayGoBackWaitsForItsDepositOrItsGift(line: String) async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.cheque(20_000, on: "2031-03-01")
+            let credits = ["2031-03-02,COUNTER CREDIT,,200.00,,", "2031-03-03,Tom Shaw,,60.00,,"]
+            let row = try await require(scene.bankTable(with: credits + ["2031-03-05," + line]).rows.last)
+            expectEqual(row.decision, "")
+            expectEqual(row.options.map(\.text), ["Decide later", "Not for these books"])
+            expectContains(row.html, "confirm its gift or its deposit first")
+        }
+    }
+
+    @Test func aLateGiftMentionsItsRefundThatWasLeftOut() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2031-03-05,Tom Shaw,,,60.00,"])
+            try await table.confirm()
+            table = try await scene.bankTable(with: ["2031-02-03,Tom Shaw,,60.00,,"])
+            table.page.text.expect(has: "$60.00 went to this payer on 5 March 2031")
+        }
+    }
+}
