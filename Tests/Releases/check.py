@@ -25,6 +25,7 @@ from promises import (
     dispatch_jobs,
     homes,
     libraries,
+    open_visits,
     openapi,
     order_books,
     payers,
@@ -145,6 +146,11 @@ def check_jobs(folder, player):
     return report(folder, "jobs", breaks), compared
 
 
+def check_visits(folder, player):
+    breaks, compared = yield from open_visits.breaks(player)
+    return report(folder, "visits", breaks), compared
+
+
 def check_series(folder, player):
     yield
     compared = list(STORED_SERIES[folder.path.name](player))
@@ -238,6 +244,7 @@ SHARED = {
     "closed": (check_closed, closed.FILE),
     "series": (check_series, "start.json"),
     "jobs": (check_jobs, "start.json"),
+    "visits": (check_visits, "start.json"),
     "payers": (check_payers, "start.json"),
     "site": (check_site, "tables.json"),
 }
@@ -259,6 +266,8 @@ def applies(folder, name):
         return folder.path.name == order_books.RELEASE
     if name == "jobs":
         return folder.path.name == dispatch_jobs.RELEASE
+    if name == "visits":
+        return folder.path.name == open_visits.RELEASE
     if name == "series":
         return folder.path.name in STORED_SERIES
     if name == "payers":

@@ -25,7 +25,7 @@ struct DispatchAdminRoutes: SimpleRouteGroup {
             ) { call in
                 try await services.all(for: call.actor(), call.page)
             },
-            visibility("hide", "Hides a service, ends its ongoing orders, and notifies its owners."),
+            visibility("hide", "Hides a service, ends its ongoing orders and bookings, and notifies its owners."),
             visibility("show", "Makes a hidden service public again."),
             Route(
                 .get("/v1/users/{id}/unpaid-orders"),

@@ -24,13 +24,29 @@ extension DispatchCapability: RightsProvider {
     package static func rightsSweeps(_ registry: ServiceRegistry) -> [RightsSweep] {
         let context = DispatchContext(registry)
         let orders = RightsSweep("dispatch-orders") { holder, cursor, run in
-            let lists = try await owners(affectedBy: holder, run.snapshot).map {
-                OrderKeys.index(.list(.ongoing), of: $0)
+            let owners = try await Self.owners(affectedBy: holder, run.snapshot)
+            let orderLists = owners.map { OrderKeys.index(.list(.ongoing), of: $0) }
+            let isIndexed = try await run.snapshot.isReadable(DispatchRequest.unmatched)
+            let requestLists = owners.map { owner in
+                switch owner {
+                case .user(let id): MatchingKeys.openRequests(by: id)
+                case .organization(let id):
+                    isIndexed ? MatchingKeys.openRequests(to: id) : MatchingKeys.requests(to: id)
+                }
             }
+            // One cursor serves both kinds of list, because a node of an earlier release would not know a second sweep.
             let request = PageRequest(limit: ordersPerSweep, after: cursor)
-            let page = try await run.snapshot.page(Order.lists, under: lists, request)
+            let page = try await run.snapshot.entries(under: orderLists + requestLists, request)
             let changes: JobChanges = { txn in
-                try await withdrawBarred(page.items.map(\.record.id), context, in: txn)
+                for item in page.items {
+                    if orderLists.contains(where: { item.key.starts(with: $0.bytes) }) {
+                        let id = try Stored<OrderEntry>(item.entry, at: item.key).record.id
+                        try await withdrawIfBarred(id, context, in: txn)
+                    } else {
+                        let id = try Stored<MatchingEntry>(item.entry, at: item.key).record.id
+                        try await cancelBookingIfBarred(DispatchRequestID(id), in: txn)
+                    }
+                }
                 if case .user(let user) = holder, try await txn.isBlocked(user) {
                     try await txn.dropAssignments(of: user, in: nil, by: nil)
                 }
@@ -51,12 +67,23 @@ extension DispatchCapability: RightsProvider {
         }
     }
 
-    private static func withdrawBarred(_ ids: [OrderID], _ context: DispatchContext, in txn: Transaction) async throws {
-        for id in ids {
-            guard let order = try await txn.order(id)?.record,
-                try await txn.isBarred(order.terms, for: order.requester, servedBy: order.associate)
-            else { continue }
-            try await OrderEditor.withdraw(order, by: nil, context, in: txn)
-        }
+    private static func withdrawIfBarred(_ id: OrderID, _ context: DispatchContext, in txn: Transaction) async throws {
+        guard let order = try await txn.order(id)?.record,
+            try await txn.isBarred(order.terms, for: order.requester, servedBy: order.associate)
+        else { return }
+        try await OrderEditor.withdraw(order, by: nil, context, in: txn)
+    }
+
+    /// Cancels a request that is scheduled or assigned, so that nobody plans for it. A search notices a bar by itself.
+    private static func cancelBookingIfBarred(_ id: DispatchRequestID, in txn: Transaction) async throws {
+        var editor = try await DispatchRequestEditor(id, in: txn)
+        let request = editor.request
+        guard txn.level >= .attendedOrders, request.status == .scheduled || request.assignment != nil else { return }
+        // A personal organization has its owner's id.
+        let hasErasedSeller = try await txn.isErased(UserID(request.terms.organization.rawValue))
+        let isBarred = try await txn.isBarred(request.terms, for: request.requester)
+        guard hasErasedSeller || isBarred else { return }
+        try await editor.cancel()
+        try await editor.save()
     }
 }

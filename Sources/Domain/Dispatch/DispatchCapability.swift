@@ -2,11 +2,14 @@ package import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
 internal import DomainPositions
-internal import KVStore
+package import KVStore
 
 extension FeatureLevel {
     /// Reassigned and corrected orders, cash guarantors, further rounds of offers, managers' alerts and hidden services.
     static let managedOrders: FeatureLevel = 4
+    /// The level from which only a person ends an order, managers can raise a bill, and unanswered doors are recorded.
+    /// It also adds the notifications about those, about callers' orders and about new or delayed bookings.
+    package static let attendedOrders: FeatureLevel = 8
 }
 
 /// Associates who come to a person or an event.

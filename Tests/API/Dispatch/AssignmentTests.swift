@@ -18,7 +18,7 @@ extension DispatchAPI {
     }
 
     @discardableResult
-    fileprivate func assign(_ request: String, to user: TestUser) async throws -> APIResponse {
+    func assign(_ request: String, to user: TestUser) async throws -> APIResponse {
         try await client.send(.put, request + "/assignment", as: mia, body: #"{"associateId": "\#(user.id)"}"#)
     }
 
@@ -28,7 +28,7 @@ extension DispatchAPI {
     }
 
     @discardableResult
-    fileprivate func confirm(_ request: String) async throws -> APIResponse {
+    func confirm(_ request: String) async throws -> APIResponse {
         try await client.send(.post, assignment(request) + "/accept", as: alan)
     }
 }

@@ -47,7 +47,10 @@ import Testing
             try await expectEqual(mia.send(form, typed).status, 422)
             typed["place"] = "47, 8"
             let page = try await mia.send(form, typed).address
-            try await mia.take("assign", on: page, ["associateId": api.alan.id]).shows("For Edna", "Offered")
+            try await mia.take("assign", on: page, ["associateId": api.alan.id]).shows(
+                "Edna, Name of alan has not answered yet",
+                "Offered"
+            )
             try await alan.take("confirm", on: "/associate").shows("Booked", "End my work and leave")
             try await mia.open(page).shows("has accepted")
             _ = try await alan.take("drop", on: "/associate")

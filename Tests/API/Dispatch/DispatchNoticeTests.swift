@@ -144,7 +144,7 @@ import Testing
             try await expectEqual(api.notices(of: api.alan), ["order-assignment", "order-cancelled"])
             try await expectEqual(
                 api.notices(of: api.rita),
-                ["order-confirmed"] + (byManager ? ["order-withdrawn"] : [])
+                ["order-booked", "order-confirmed"] + (byManager ? ["order-withdrawn"] : [])
             )
             let alerts = ["dispatch-booked", "dispatch-confirmed"] + (byManager ? [] : ["dispatch-cancelled"])
             try await expectEqual(api.alerts(of: api.mia), alerts)

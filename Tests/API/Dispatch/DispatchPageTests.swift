@@ -26,7 +26,7 @@ import Testing
             let page = try await alan.take("accept", on: "/associate").address
             expect(try await rita.open(waiting.address + "/feed?seen=searching").html.contains("event: go"))
             let tracked = try await rita.open(waiting.address)
-            tracked.shows("is on the way", "100 m north of the location", "<b>Twelve</b> tables")
+            tracked.shows("is expected", "100 m north of the location", "<b>Twelve</b> tables")
             let code = String(try require(tracked.html.firstMatch(of: #/secret-code[^>]*>(\d{4})</#)?.1))
             expectEqual(tracked.address, page)
             expectNotContains(tracked.text, "Commission")
@@ -155,7 +155,7 @@ import Testing
             try await api.start(order)
             try await api.pass(seconds: 570)
             try await mia.take("stop", on: page).shows("To pay $15.00", "$2.25 of commission")
-            try await mia.take("correct", on: page, ["price": "16", "why": "Slow"]).shows("a lower price")
+            try await mia.take("correct", on: page, ["price": "16", "why": "Slow"]).shows("at most $15.00")
             try await mia.take("correct", on: page, ["minutes": "11", "why": "Slow"]).shows("from 0 to 10")
             try await mia.take("correct", on: page, ["minutes": "4", "why": "Slow"]).shows("To pay $12.00", "Slow")
             try await mia.take("correct", on: page, ["price": "0", "why": "Slow"]).shows("nothing to pay")
@@ -163,9 +163,11 @@ import Testing
             let second = String(try await api.order(service).order.dropFirst(3))
             let bea = try await api.client.user("bea")
             try await api.engage(bea)
-            try await mia.open(second).shows("Name of bea")
-            try await mia.take("reassign", on: second, ["associateId": bea.id]).shows("is not coming")
-            try await expectComparison(api.me(bea)["offer"], !=, .null)
+            try await api.shift(bea, online: false)
+            let request = try await mia.take("reassign", on: second)
+            request.shows("Name of bea", "Offline")
+            try await mia.take("assign", on: request.address, ["associateId": bea.id]).shows("has not answered yet")
+            try await mia.open(second).shows("is not coming")
         }
     }
 

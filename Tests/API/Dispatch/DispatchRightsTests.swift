@@ -102,9 +102,10 @@ extension DispatchAPI {
             }
             for seconds in [1, 46, 2] { try await api.pass(seconds: seconds) }
             try await expectEqual(api.status(of: order), "cancelled")
-            for request in [matched, offered, waiting, booked] {
+            for request in [matched, offered, waiting] {
                 try await expectEqual(api.status(of: request), "no-associate")
             }
+            try await expectEqual(api.status(of: booked), "cancelled")
             let kinds = try await api.list("kind", "/v1/notifications", as: bea)
             #expect(kinds.contains("associate-engaged") == (target == "service"))
             guard target == "service" else { return }

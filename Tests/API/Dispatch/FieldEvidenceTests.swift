@@ -51,7 +51,7 @@ extension DispatchAPI {
         }
     }
 
-    @Test(arguments: ["no-show", "timer", "cancellation"])
+    @Test(arguments: ["no-show", "cancellation"])
     func aLateArrivalForfeitsTheFee(ending: String) async throws {
         try await DispatchAPI.run { api in
             let (request, order) = try await api.order(api.service())
@@ -64,7 +64,6 @@ extension DispatchAPI {
             case "no-show":
                 expect(try await api.visit(order, as: "alan").page.html.contains("no fee is due"))
                 for _ in 0..<2 { try await expectEqual(api.post(order + "/no-show", as: api.alan).status, 200) }
-            case "timer": try await api.pass(seconds: 20)
             default: try await api.post(request + "/cancel", as: api.rita)
             }
             let ended = try await api.get(order, as: api.rita).json

@@ -23,7 +23,7 @@ import Testing
                 try await api.post(order + "/correct", as: user ?? api.mia, #"{\#(members)"reason": "Zebra"}"#)
             }
             try await api.start(order)
-            try await expectEqual(correct(#""price": 1, "#).code, "illegal-transition")
+            try await expectEqual(correct(#""price": 1, "#).code, "invalid")
             try await api.pass(seconds: 3_570)
             try await expectEqual(api.post(order + "/stop", as: api.mia).json["minutes"].int, 60)
             try await expectEqual(correct(#""price": 1, "#, as: api.rita).status, 403)

@@ -16,9 +16,11 @@ private struct OrderScene {
     static func run(
         terms: (inout ServiceTerms) -> Void = { _ in },
         startsIn seconds: Int? = nil,
+        level: FeatureLevel = .newest,
         _ script: (OrderScene) async throws -> Void
     ) async throws {
         try await DispatchWorld.run { world in
+            world.model.level = level
             let alan = try await world.associate("alan")
             let service = try await world.service { terms(&$0.terms) }
             _ = try await world.request(service) { $0.startsAt = seconds.map { world.now.advanced(by: .seconds($0)) } }
@@ -64,8 +66,9 @@ private struct OrderScene {
                 .reassign(to: nil), .correct(.init(price: 1, reason: "A")),
             ]
             let path: [(last: OrderStep?, legal: [OrderStep.Kind])] = [
-                (nil, [.arrive, .cancel, .reassign]), (all[0], [.start, .cancel, .noShow, .reassign]),
-                (all[1], [.stop, .reassign]), (.stop, [.waive, .correct]),
+                (nil, [.arrive, .cancel, .reassign, .correct]),
+                (all[0], [.start, .cancel, .noShow, .reassign, .correct]),
+                (all[1], [.stop, .reassign, .correct]), (.stop, [.waive, .correct]),
                 (all[5], []),
             ]
             let ofManagers: [OrderStep.Kind] = [.waive, .reassign, .correct]
@@ -144,8 +147,8 @@ private struct OrderScene {
         }
     }
 
-    @Test func anAssociateWhoDoesNotComeLosesTheOrder() async throws {
-        try await OrderScene.run { scene async throws in
+    @Test func anAssociateWhoDoesNotComeLosesTheOrderAtLevelSeven() async throws {
+        try await OrderScene.run(level: 7) { scene async throws in
             try await expectEqual(scene.after(5_395).status, .accepted)
             try await expectEqual(scene.after(5).status, .cancelled)
             try await expectEqual(scene.world.read(scene.accepted.request).status, .searching)
@@ -155,7 +158,7 @@ private struct OrderScene {
 
     @Test(arguments: [true, false])
     func aNoShowWaitsForTheArrivalAndTheStart(isReported: Bool) async throws {
-        try await OrderScene.run(startsIn: 600) { scene async throws in
+        try await OrderScene.run(startsIn: 600, level: isReported ? .newest : 7) { scene async throws in
             try await scene.take(.arrive(code: nil))
             try await scene.world.pass(seconds: 890)
             try await expectEqual(scene.refusal(.noShow), "too-early")
@@ -186,22 +189,19 @@ private struct OrderScene {
             try await expectEqual(scene.refusal(.noShow), "too-far")
             try world.move(scene.alan, to: 4_000)
             try await expectEqual(scene.refusal(.noShow), "too-far")
-            let abandoned = try await scene.after(3_600)
-            expectEqual(abandoned.status, .cancelled)
-            expectEqual(abandoned.bill.total, 0)
-            try await expectEqual(world.read(abandoned.request).status, .cancelled)
+            try await expectEqual(scene.after(3_600).status, .arrived)
         }
     }
 
-    @Test func timersStopTheWorkReleaseTheAssociateAndArchiveTheOrder() async throws {
+    @Test func aLateStopBillsTheMaximumAndTimersReleaseAndArchive() async throws {
         let terms: (inout ServiceTerms) -> Void = { $0.maximumMinutes = 10 }
         try await OrderScene.run(terms: terms) { scene async throws in
             func isOverdue() async throws -> Bool {
                 try await scene.world.database.snapshot().hasOverdueOrder(of: scene.world.rita, at: scene.world.now)
             }
             try await scene.start()
-            try await expectEqual(scene.after(595).status, .started)
-            let ended = try await scene.after(5)
+            try await expectEqual(scene.after(3_600).status, .started)
+            let ended = try await scene.take(.stop)
             expectEqual(ended.status, .unpaid)
             expectEqual(ended.minutes, 10)
             expectEqual(ended.bill.total, 1_500)
@@ -224,7 +224,7 @@ private struct OrderScene {
 
     @Test func deadlinesThatCoincideAreAllMet() async throws {
         let terms: (inout ServiceTerms) -> Void = { ($0.maximumMinutes, $0.paymentSeconds) = (1, 0) }
-        try await OrderScene.run(terms: terms) { scene async throws in
+        try await OrderScene.run(terms: terms, level: 7) { scene async throws in
             try await scene.start()
             let order = try await scene.after(61)
             expectEqual(order.status, .unpaid)

@@ -96,7 +96,7 @@ import Testing
         (
             [.recipient],
             [
-                "order-searching", "order-unserved", "order-accepted", "order-arrived", "order-started",
+                "order-booked", "order-searching", "order-unserved", "order-accepted", "order-arrived", "order-started",
                 "order-cancelled", "order-withdrawn", "order-cash", "order-cash-disputed", "order-bill",
                 "order-confirmed", "order-reminder", "order-refunded", "order-chargeback", "associate-offline",
                 "earnings-requested", "earnings-paid", "earnings-stopped", "earnings-debt-settled",
@@ -107,7 +107,7 @@ import Testing
             [.recipient],
             [
                 "dispatch-late", "dispatch-overrun", "dispatch-cash-disputed", "dispatch-complaint",
-                "dispatch-refunded", "dispatch-chargeback",
+                "dispatch-refunded", "dispatch-chargeback", "dispatch-no-show", "dispatch-caller-order",
             ]
         ),
         // It passes between managers and an associate who has accepted the engagement.

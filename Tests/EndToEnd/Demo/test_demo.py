@@ -43,7 +43,7 @@ def test_one_window_shows_a_whole_order(demo, browser):
     visitor.sees("min away")
     visitor.follow("Carry and lift")
     visitor.press("Ask for a helper")
-    wait_for_heading(visitor, "is on the way")
+    wait_for_heading(visitor, "is expected")
     for text in ("m south of the location", "is at the location"):
         visitor.page.locator("main").get_by_text(text).locator("visible=true").first.wait_for()
     for heading in ("has arrived", "is at work", "15 min of help"):

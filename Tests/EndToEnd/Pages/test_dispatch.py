@@ -60,7 +60,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
             wait_for_heading(ivo, "Go to Ada")
         with step(4, "the order has the details of both"):
             ivo.sees("9 Mill Lane", "Twelve tables.")
-            wait_for_heading(ada, "Ivo is on the way")
+            wait_for_heading(ada, "Ivo is expected")
         with step(5, "both have the same order"):
             assert ada.page.url == ivo.page.url and "/orders/" in ada.page.url, "the windows show different orders"
             order = ada.page.url.rsplit("/", 1)[1]
@@ -186,7 +186,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         appears(ada, "A manager will decide")
         mia.navigate("Board")
         mia.sees("Cash disputed")
-        mia.follow("Repairs")
+        mia.follow("Ada, with Ivo")
         mia.press("The cash was paid")
         wait_for_heading(ivo, "The order is closed")
         mia.expand("Refund")
@@ -206,7 +206,7 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         ivo.navigate("Shift")
         work()
         mia.follow("Back to the board")
-        mia.follow("Repairs")
+        mia.follow("Ada, with Ivo")
         mia.expand("Waive the bill")
         fill(mia, {"Reason": "On the house"})
         mia.press("Waive it")
@@ -248,7 +248,7 @@ def test_dispatch_explains_a_refused_location_and_searches_again(scene):
         ada.follow("Carry and lift")
         ada.press("Ask for a helper")
         ivo.press("Accept")
-        wait_for_heading(ada, "Ivo is on the way")
+        wait_for_heading(ada, "Ivo is expected")
         ada.sees("310 m north of the location")
         ivo.expand("I cannot do this order")
         ivo.press("Cancel the order")

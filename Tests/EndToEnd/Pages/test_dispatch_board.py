@@ -1,12 +1,13 @@
 """Journeys that a manager's board, a client's phone and a helper's phone follow together."""
 
 import datetime
+import time
 
 from harness import wait_for
 
 from .dispatch import Agency, appears, fill, lose_signal, phone, step
 from .sample import Person
-from .steps import GOOD, enter_card, reach_card_page, wait_for_heading
+from .steps import GOOD, PHONE, enter_card, reach_card_page, wait_for_heading
 
 
 def on_board(desk, section, *texts):
@@ -44,11 +45,11 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
             ada.page.locator("[name=contactPhone]").fill("+49 30 901820")
             ada.press("Ask for a helper")
             appears(ada, "Waiting for a helper to become available")
-            on_board(mia, "Needs attention", "For Ada", "No helper yet")
+            on_board(mia, "Needs attention", "Ada", "No helper yet")
             ivo.sees("You are offline")
             scene.inspect(mia, "a board that needs attention")
         with step(2, "the manager offers it to a helper who is offline"):
-            mia.follow("Carry and lift")
+            mia.follow("Ada")
             offer_to(mia, "Ivo")
             on_board(mia, "In progress", "Ivo has not answered yet")
             appears(ada, "are waiting for their answer")
@@ -57,8 +58,8 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
         with step(3, "the helper accepts, and gets the contact number"):
             ivo.press("Accept")
             appears(ivo, "+4930901820")
-            wait_for_heading(ada, "Ivo is on the way")
-            on_board(mia, "In progress", "Ivo for Ada", "On the way")
+            wait_for_heading(ada, "Ivo is expected")
+            on_board(mia, "In progress", "Ada, with Ivo", "Expected")
             on_board(mia, "Helpers on duty", "Ivo", "On an order")
             order = "/v1/orders/" + ada.page.url.rsplit("/", 1)[1]
         with step(4, "the helper arrives"):
@@ -101,12 +102,12 @@ def test_three_screens_agree_from_an_unanswered_booking_to_a_refund(scene):
             on_board(mia, "Recently finished", "$25.92", "Paid")
             mia.sees("Nothing needs attention")
         with step(9, "the manager refunds a quarter"):
-            mia.follow("Carry and lift")
+            mia.follow("Ada")
             mia.expand("Refund")
             fill(mia, {"Amount": "6.48"})
             mia.press("Refund it")
             for window in (mia, ada, ivo):
-                appears(window, "$6.48 was refunded")
+                appears(window, "A refund of $6.48 was granted")
             for window in (mia, ivo):
                 window.sees("$15.30")
             mia.follow("Back to the board")
@@ -130,11 +131,70 @@ def test_a_manager_serves_a_caller_and_pauses_the_service(scene):
         wait_for_heading(ivo, "Go to Edna")
         appears(ivo, "You are at the location")
         ivo.press("I have arrived")
-        on_board(mia, "Needs attention", "Ivo for Edna", "Ready to start")
-        mia.follow("Carry and lift")
+        on_board(mia, "Needs attention", "Edna, with Ivo", "Ready to start")
+        mia.follow("Edna")
         mia.press("Start the work")
         ivo.press("Stop the work")
         ivo.press("I have received the cash")
         appears(mia, "$25.92 was paid in cash")
         mia.page.locator("main a[href^='/invoices/']").first.click()
         appears(mia, "Edna")
+
+
+def test_a_manager_bills_a_visit_that_was_started_without_a_signal(scene):
+    agency = Agency(scene.cluster, "signal", 59, minuteFee=50, minimumMinutes=0, taxBasisPoints=2_000)
+    client, helper = Person(scene.cluster, "signalada", "Ada"), engage(agency)
+    order = agency.order(helper, client, ["arrive"])
+    # The shortest visit that costs more than one whose start and stop come together.
+    second_minute = time.monotonic() + 61
+    with phone(scene, helper, 59) as ivo, scene.visitor(agency.manager, width=PHONE) as mia:
+        with step(1, "the start waits for a signal until the work is done"):
+            ivo.go(order)
+            fill(ivo, {"Code": client.get("/v1" + order)["code"]})
+            lose_signal(ivo)
+            ivo.page.get_by_role("button", name="Start the work").click()
+            appears(ivo, "ask your manager to bill the real length")
+            scene.inspect(ivo, "a start without a signal")
+            mia.go(order)
+            mia.expand("Finish the order")
+            scene.inspect(mia, "an order that a manager can finish")
+            ivo.page.wait_for_timeout(max(0, second_minute - time.monotonic()) * 1_000)
+            ivo.context.set_offline(False)
+            wait_for_heading(ivo, "You are at work")
+            ivo.press("Stop the work")
+            ivo.sees("To pay $0.60")
+        with step(2, "the manager bills the time since the arrival"):
+            appears(mia, "Ada has not paid yet")
+            mia.expand("Correct the bill")
+            fill(mia, {"Minutes to bill": "2", "Reason for the bill": "No signal in the house"})
+            scene.inspect(mia, "a bill that a manager raises")
+            mia.press("Send the bill")
+            appears(ivo, "2 min of help")
+    with phone(scene, client, 59) as ada, step(3, "the client sees who has corrected it"):
+        ada.go(order)
+        ada.sees("To pay $1.20", "Mia corrected this bill", "No signal in the house")
+        scene.inspect(ada, "a raised bill")
+
+
+def test_an_unanswered_door_stays_on_the_board_until_a_manager_has_seen_it(scene):
+    agency = Agency(scene.cluster, "door", 61, minuteFee=0, cancelFee=0, noShowSeconds=0)
+    helper = engage(agency)
+    order = agency.order(helper, agency.manager, ["arrive"], callerName="Edna", contactPhone="+4930901820")
+    with phone(scene, helper, 61) as ivo, scene.visitor(agency.manager, width=PHONE) as mia:
+        mia.go(f"/dispatch/{agency.id}")
+        ivo.go(order)
+        appears(ivo, "You are at the location")
+        ivo.expand("Nobody is there")
+        ivo.press("Report a no-show")
+        on_board(mia, "Needs attention", "Edna, with Ivo", "Nobody answered")
+        scene.inspect(mia, "a board with an unanswered door")
+        mia.follow("Edna")
+        mia.sees("Nobody was at the location", "Call +4930901820")
+        scene.inspect(mia, "an unanswered door")
+        mia.follow("Back to the board")
+        on_board(mia, "Needs attention", "Nobody answered")
+        mia.follow("Edna")
+        mia.press("Mark as seen")
+        mia.sees("Nothing needs attention")
+        mia.follow("Cancelled")
+        mia.sees("Edna, with Ivo", "Nobody was there")

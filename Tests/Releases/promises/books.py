@@ -29,9 +29,9 @@ class Books:
         logins = (re.fullmatch(r"(\w+)\.token", name) for name in player.variables)
         self.users = sorted({login[1] for login in logins if login} - {"root"})
 
-    def send(self, user, path, method="GET"):
+    def send(self, user, path, method="GET", body=None):
         headers = {"Authorization": "Bearer " + self.player.variables[user + ".token"]}
-        return self.player.send(1, {"method": method, "path": path}, headers, None)
+        return self.player.send(1, {"method": method, "path": path}, headers, body)
 
     def items(self, user, path):
         query = ""

@@ -12,6 +12,17 @@ def waiting(books, kinds):
     return {job["id"]: job["kind"] for job in books.items("root", "/v1/jobs?limit=1000") if job["kind"] in kinds}
 
 
+def run_early(books, jobs):
+    """Runs jobs that `waiting` has returned, and waits for their end."""
+    for job in jobs:
+        # A job that was due may have ended meanwhile.
+        books.send("root", f"/v1/jobs/{job}/replay", "POST").expect(200, 202, 204, 404)
+    # A replay changes the due time, which ends the id.
+    replayed = tuple(job.rsplit("-", 1)[0] + "-" for job in jobs)
+    kinds = set(jobs.values())
+    wait_for(lambda: not any(job.startswith(replayed) for job in waiting(books, kinds)), "the jobs have run")
+
+
 def effects(books, variables):
     """Yields each effect with what was found, and what was expected."""
     def notices(user, kind, subject):
@@ -37,11 +48,7 @@ def breaks(player):
     books = Books(player)
     stored = waiting(books, TIMERS)
     yield
-    for job in stored:
-        books.send("root", f"/v1/jobs/{job}/replay", "POST").expect()
-    # A replay changes the due time, which ends the id.
-    replayed = tuple(job.rsplit("-", 1)[0] + "-" for job in stored)
-    wait_for(lambda: not any(job.startswith(replayed) for job in waiting(books, TIMERS)), "the timers have run")
+    run_early(books, stored)
     wait_for(lambda: not waiting(books, OUTBOX), "the notices are sent")
     results = [("the stored timers", set(stored.values()), set(TIMERS)), *effects(books, player.variables)]
     wrong = [(name, "result", f"{found} instead of {wanted}") for name, found, wanted in results if found != wanted]

@@ -11,7 +11,7 @@ package enum BillingRoutes {
     static let problems: [ProblemKind] = []
 
     package static let cashDisputed = ProblemKind("cash-disputed", 409, "A manager must decide on the cash payment.")
-    static let billChanged = ProblemKind("bill-changed", 409, "The bill was lowered during the payment.")
+    static let billChanged = ProblemKind("bill-changed", 409, "The bill was corrected during the payment.")
     package static let requesterErased = ProblemKind(
         "requester-erased",
         409,

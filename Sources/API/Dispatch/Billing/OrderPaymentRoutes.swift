@@ -16,10 +16,10 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
 
     private static let refusals: [ProblemKind] = [
         ProblemKind.alreadyPaid, ProblemKind.paymentInProgress, .illegalTransition, BillingRoutes.cashDisputed,
-        .balanceLimit,
+        .balanceLimit, BillingRoutes.billChanged,
     ]
     private static let paymentRefusals: [ProblemKind] = [
-        .insufficientFunds, .paymentDeclined, .tooManyUnsettled, BillingRoutes.billChanged,
+        .insufficientFunds, .paymentDeclined, .tooManyUnsettled,
     ]
 
     let platform: Platform
@@ -47,6 +47,7 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
                     call.id("order"),
                     with: call.body.source,
                     tip: call.body.tip,
+                    seen: call.body.maxTotal,
                     by: call.actor(),
                     once: call.requiredKey,
                     answer: $0
@@ -75,6 +76,7 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
                     call.id("order"),
                     received: call.body.received,
                     tip: call.body.tip,
+                    seen: call.body.maxTotal,
                     by: call.actor(),
                     once: call.requiredKey,
                     answer: $0
@@ -126,14 +128,24 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
 
     // MARK: Bodies
 
+    private static func maxTotal(_ body: inout Body) -> Int64? {
+        body.optional(
+            "maxTotal",
+            OrderSchemas.price,
+            "The total that the user has seen, without a tip. A higher bill is refused."
+        )
+    }
+
     private struct PaymentBody: Sendable {
         let source: OrderPaymentSource
         let tip: Int64
+        let maxTotal: Int64?
 
         @Sendable static func read(_ body: inout Body) -> Self {
             Self(
                 source: body.required("source", OrderSourceRule(), "How the requester pays."),
-                tip: body.optional("tip", BillSchemas.tip, or: 0, "All of it goes to the associate.")
+                tip: body.optional("tip", BillSchemas.tip, or: 0, "All of it goes to the associate."),
+                maxTotal: OrderPaymentRoutes.maxTotal(&body)
             )
         }
     }
@@ -141,11 +153,13 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
     private struct CashBody: Sendable {
         let received: Bool
         let tip: Int64?
+        let maxTotal: Int64?
 
         @Sendable static func read(_ body: inout Body) -> Self {
             Self(
                 received: body.required("received", .flag),
-                tip: body.optional("tip", BillSchemas.tip, "Defaults to the tip that the requester has announced.")
+                tip: body.optional("tip", BillSchemas.tip, "Defaults to the tip that the requester has announced."),
+                maxTotal: OrderPaymentRoutes.maxTotal(&body)
             )
         }
     }

@@ -135,12 +135,17 @@ struct AssigningPages: DispatchPageGroup {
         return View.Helper(
             id: "\(associate.engagement.user)",
             name: name,
-            detail: candidate.obstacle.map { CountText.capital($0.rawValue) } ?? availability + distance,
+            detail: candidate.obstacle.map(Self.text(of:)) ?? availability + distance,
             overlap: candidate.overlap.map { Moment($0, now: now) },
             isAvoided: candidate.isAvoided,
             isEligible: candidate.obstacle == nil,
             meters: meters ?? .infinity
         )
+    }
+
+    private static func text(of obstacle: AssignmentObstacle) -> String {
+        guard case .inDebt(let debt) = obstacle else { return CountText.capital(obstacle.phrase) }
+        return "Owes \(MoneyText.exact(debt)), which is more than the site allows"
     }
 
     @Sendable private func follow(_ call: PageCall) async throws -> PageReply {

@@ -130,7 +130,7 @@ struct BoardPages: DispatchPageGroup {
         } else {
             let list = OrderList.allCases.first { $0.name == key }
             let page = try await platform.orders.list(list, in: desk.organization, for: call.actor(), request)
-            rows = try await DispatchRow.rows(of: page.items, now: now, platform)
+            rows = try await BoardText.rows(of: page.items, now: now, platform)
             more = call.next(page, keeping: url)
         }
         return DispatchListView(

@@ -44,12 +44,12 @@ struct BoardText: Sendable {
 
     func row(_ request: DispatchRequest) -> DispatchRow {
         let state = state(of: request)
-        let parts = ["For \(client(of: request)) in \(request.terms.zone)", chosenHelper(of: request)]
+        let people = [client(of: request), chosenHelper(of: request)]
         return DispatchRow(
             href: request.deskPage,
-            name: request.terms.serviceName,
-            detail: parts.compactMap(\.self).joined(separator: ", "),
-            time: Moment(request.neededAt, now: now),
+            leadingTime: Moment(request.neededAt, now: now),
+            name: people.compactMap(\.self).joined(separator: ", "),
+            detail: Self.work(under: request.terms),
             state: state.text,
             tone: state.tone
         )
@@ -59,14 +59,36 @@ struct BoardText: Sendable {
         switch item.subject {
         case .request(let request): return row(request)
         case .order(let view):
-            var row = DispatchRow(view, now: now)
+            var row = Self.leading(DispatchRow(view, now: now), with: view, now: now)
             if let label = item.concern.map(Self.label) { (row.state, row.tone) = (label.text, label.tone) }
             return row
         }
     }
 
+    /// Returns the rows of orders that may be closed.
+    static func rows(of views: [OrderView], now: Instant, _ platform: Platform) async throws -> [DispatchRow] {
+        zip(try await DispatchRow.rows(of: views, now: now, platform), views).map { leading($0, with: $1, now: now) }
+    }
+
+    /// Most rows of a board have the same service, so they lead with the time, the client and the helper.
+    private static func leading(_ row: DispatchRow, with view: OrderView, now: Instant) -> DispatchRow {
+        DispatchRow(
+            href: row.href,
+            leadingTime: Moment(view.order.scheduledAt, now: now),
+            name: "\(view.requester.name), with \(view.associate.name)",
+            detail: work(under: view.order.terms),
+            amount: row.amount,
+            state: row.state,
+            tone: row.tone
+        )
+    }
+
+    private static func work(under terms: RequestTerms) -> String { "\(terms.serviceName) in \(terms.zone)" }
+
     private static func label(of concern: DispatchBoard.Concern) -> (text: String, tone: String) {
         switch concern {
+        case .unansweredDoor: ("Nobody answered", "bad")
+        case .notStarted: ("Not started", "bad")
         case .awaitsStart: ("Ready to start", "warn")
         case .late: ("Helper is late", "bad")
         case .associateBusy: ("Helper still busy", "warn")
@@ -88,5 +110,11 @@ struct BoardText: Sendable {
 
 extension DispatchRequest {
     /// The path of the managers' page.
-    var deskPage: String { "\(DispatchDesk.List.requests.path(terms.organization))/\(id)" }
+    var deskPage: String { id.deskPage(in: terms.organization) }
+}
+
+extension DispatchRequestID {
+    func deskPage(in organization: OrganizationID) -> String {
+        "\(DispatchDesk.List.requests.path(organization))/\(self)"
+    }
 }

@@ -43,7 +43,7 @@ struct BoardView: Sendable {
             PageRequest(limit: Self.finishedOrders)
         )
         let ended = recent.items.filter(\.order.status.isFinal)
-        let finished = try await DispatchRow.rows(of: ended, now: text.now, platform)
+        let finished = try await BoardText.rows(of: ended, now: text.now, platform)
         isCalm = urgent.isEmpty
         isComplete = board.isComplete
         sections = [

@@ -44,7 +44,7 @@ struct CallerPages: DispatchPageGroup {
                 LabelledField(
                     "contactPhone",
                     "Phone number (optional)",
-                    hint: "The helper sees it while the order runs",
+                    hint: "The helper sees it while the order runs, and managers until they erase it",
                     mode: "tel",
                     in: form
                 ),

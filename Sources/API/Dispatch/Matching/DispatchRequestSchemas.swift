@@ -45,7 +45,7 @@ package enum DispatchRequestSchemas {
             .member("assignment", AssignmentSchemas.ofRequest, .orNull, "The requester sees it once it is accepted.") {
                 $0.isForManager || $0.request.assignment?.isAccepted == true ? $0.request.assignment : nil
             },
-            .text("contactPhone", .orNull, "Managers see only a caller's, until there is an order.") {
+            .text("contactPhone", .orNull, "Managers see only a caller's.") {
                 $0.request.details.contactPhone
             },
             .text("callerName", .orNull) { $0.request.details.callerName },

@@ -47,7 +47,7 @@ package enum DispatchServiceSchemas {
     private static let limits: [Term<CountRule>] = [
         Term("taxBasisPoints", \.taxBasisPoints, MatchingRules.basisPoints, "810 is 8.1 %."),
         Term("minimumMinutes", \.minimumMinutes, MatchingRules.minutes, "At least this many are billed."),
-        Term("maximumMinutes", \.maximumMinutes, MatchingRules.maximumMinutes, "The work is stopped after this many."),
+        Term("maximumMinutes", \.maximumMinutes, MatchingRules.maximumMinutes, "At most this many are billed."),
         Term("searchMeters", \.searchMeters, MatchingRules.meters, "How far from the place associates are asked."),
         Term("searchSeconds", \.searchSeconds, MatchingRules.searchSeconds, "How long associates are asked."),
         Term("offerSeconds", \.offerSeconds, MatchingRules.offerSeconds, "The time to accept an offer."),

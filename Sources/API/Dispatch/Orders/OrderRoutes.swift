@@ -108,13 +108,15 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .reassign,
                 "Takes an order from its associate, without a bill. Its request searches again.",
-                "For managers, until the work has ended.",
+                "For managers, until the work has ended. To choose an associate who is offline or booked, assign the "
+                    + "request afterwards.",
                 problems: [.associateUnavailable, .upgradeNotFinished]
             ) { .reassign(to: $0.alternative("associateId", .id(UserID.self), "Gets the first offer.")) },
             route(
                 .correct,
-                "Lowers the bill of an unpaid order.",
-                "For managers. Discount, tax and commission follow. A total of 0 closes the order.",
+                "Corrects an unpaid bill, or ends an ongoing order and bills its `minutes`.",
+                "For managers. `minutes` can be at most the time from the arrival to the end of the order. "
+                    + "Discount, tax and commission follow. A total of 0 closes the order.",
                 problems: [.upgradeNotFinished]
             ) { body in
                 let correction = BillCorrection(

@@ -88,7 +88,8 @@ package enum OrderSchemas {
         .member("netBill", BillSchemas.visibleBill, .orAbsent, "The invoice less refunds and chargebacks.") { view in
             view.order.billing.net.map { ($0, view.role != .requester) }
         },
-        .text("correctionReason", .orAbsent, "Why a manager lowered the bill.") { $0.order.billing.correctionReason },
+        .text("correctionReason", .orAbsent, "Why a manager corrected the bill.") { $0.order.billing.correctionReason },
+        .id("correctedById", .orAbsent, "That manager.") { $0.order.billing.correctedBy },
         .integer("cancelFee", "The service's, but at most the estimate. Before tax.") {
             $0.order.terms.rules.cancelFee
         },
@@ -108,7 +109,9 @@ package enum OrderSchemas {
         .member("skills", ResponseSchema<[String]>.list(of: .text)) { $0.skills },
         .id("eventId", .orNull) { $0.event },
         .text("recipient", .orNull) { $0.recipient },
-        .text("contactPhone", .orNull, "Null from `endedAt` on.") { $0.contactPhone },
+        .text("contactPhone", .orNull, "From `endedAt` on, only managers see it: for a caller, or after a no-show.") {
+            $0.contactPhone
+        },
         .text("note", .orNull) { $0.note },
         .text("promoCode", .orNull) { $0.promoCode },
     ]

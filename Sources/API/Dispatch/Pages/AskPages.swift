@@ -206,7 +206,9 @@ struct AskPages: PlatformPageGroup {
         guard database.level >= .dispatchBoard else { return nil }
         var form = form
         form.suggest(try await platform.notifications.inbox.preferences(of: user).chosen.phone, for: "contactPhone")
-        let hint = tr("The helper and their managers see it only while the order runs.")
+        let hint = tr(
+            "The helper and their managers see it while the order runs. The managers keep it if nobody answers the door."
+        )
         return LabelledField("contactPhone", tr("Phone (optional)"), hint: hint, mode: "tel", in: form)
     }
 

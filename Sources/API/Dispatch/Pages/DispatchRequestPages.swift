@@ -85,7 +85,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         let free = tr("You pay nothing.")
         return switch request.status {
         case _ where request.assignment?.isAccepted == true:
-            (tr("A helper has confirmed"), tr("This page will show who is coming when they set out."))
+            (tr("A helper has confirmed"), tr("This page will show who is coming shortly before the start."))
         case .scheduled where request.assignment != nil:
             (tr("The request is booked"), tr("We have asked a helper, and are waiting for their answer."))
         case .searching where request.assignment != nil:

@@ -124,6 +124,8 @@ extension FactList {
 /// A row that links to a request, an order or an invoice, for the partial `dispatch-row`.
 struct DispatchRow: Sendable {
     let href: String
+    /// Shown before the name.
+    var leadingTime: Moment?
     let name: String
     var detail: String?
     var time: Moment?

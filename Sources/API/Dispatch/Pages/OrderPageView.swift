@@ -31,6 +31,7 @@ struct OrderPageView: Sendable {
     struct PaymentForm: Sendable {
         let tip: LabelledField
         let total: String
+        let maxTotal: String
         let wallet: String
         let missing: String?
         let hasCards: Bool
@@ -43,6 +44,7 @@ struct OrderPageView: Sendable {
     struct CashForm: Sendable {
         let tip: LabelledField
         let total: String
+        let maxTotal: String
         /// The commission and tax that confirming costs.
         let dues: String
         /// Whether the reader owes the dues, rather than the helper for whom they decide.
@@ -67,11 +69,6 @@ struct OrderPageView: Sendable {
         let author: String
         let rating: String?
         let comment: String?
-    }
-
-    struct ReassignmentForm: Sendable {
-        let helpers: [KeyedOption]
-        let isOpen: Bool
     }
 
     struct FoldedForm: Sendable {
@@ -106,7 +103,11 @@ struct OrderPageView: Sendable {
     var waiver: LabelledField?
     var refund: FoldedForm?
     var correction: FoldedForm?
-    var reassignment: ReassignmentForm?
+    /// Who has corrected the bill, and why.
+    var correctionNote: String?
+    var canReassign = false
+    /// Whether the reader is a manager, and none has seen the unanswered door.
+    var hasUnseenDoor = false
     var earnings: FactList?
     var documents: Documents?
     var rating: RatingForm?
@@ -212,6 +213,7 @@ struct OrderPageView: Sendable {
         cash = CashForm(
             tip: LabelledField("cashTip", tr("Tip in cash"), hint: tr("Optional"), mode: "decimal", in: form),
             total: money(order.bill.total - order.bill.tip),
+            maxTotal: OrderPages.maxTotal(of: order),
             dues: money(order.bill.commission + order.bill.tax),
             isOwedByReader: isOwn || !hasTrustedSeller,
             confirm: isOwn ? receipt : "The cash was paid",
@@ -266,9 +268,8 @@ struct OrderPageView: Sendable {
         if order.status == .accepted { facts.add(tr("Expected by"), at: order.arriveBy, now: now) }
         facts.add(tr("Arrived"), at: order.arrivedAt, now: now)
         facts.add(tr("Started"), at: order.startedAt, now: now)
-        if order.status == .started { facts.add(tr("Latest end time"), at: order.stopAt, now: now) }
+        if order.status == .started { facts.add(tr("Billed at most until"), at: order.stopAt, now: now) }
         facts.add(tr("Ended"), at: order.stoppedAt ?? order.endedAt, now: now)
-        facts.add(tr("Why the bill was lowered"), order.billing.correctionReason)
         facts.add(tr("Order"), "\(order.id)")
         return facts
     }

@@ -1,53 +1,66 @@
 internal import APIFrame
+internal import APIKit
 internal import APIPlatform
 internal import DomainDispatch
 internal import KVStore
 
-/// A manager's forms to reassign an order and to lower its bill, for the partial `order-managing`.
+/// A manager's forms to finish or reassign an order, to correct its bill, and to mark its unanswered door as seen. For
+/// the partial `order-managing`.
 extension OrderPages {
-    func addManagerForms(_ order: Order, _ call: PageCall, to view: inout OrderPageView) async throws {
-        if order.status == .unpaid { view.correction = Self.correctionForm(order, call.form) }
-        guard order.endedAt == nil else { return }
-        let manager = try call.user()
-        let others = try await ListCursor {
-            try await platform.associates.list(of: order.organization, for: manager, $0)
+    func addManagerForms(_ order: Order, hasTrustedSeller: Bool, _ form: Form, to view: inout OrderPageView) {
+        let isOngoing = order.endedAt == nil
+        let mayRaise = database.level >= .attendedOrders
+        if order.status == .unpaid || isOngoing && mayRaise {
+            let maxMinutes = mayRaise ? order.maxMinutes(at: now, hasTrustedSeller: hasTrustedSeller) : order.minutes
+            var limit = "At most \(maxMinutes ?? 0)"
+            if isOngoing, order.isLimitedToEstimate(hasTrustedSeller: hasTrustedSeller) {
+                limit += ". To bill more than the estimate, the helper must first enter the client’s code"
+            }
+            let fields = Self.correctionFields(order, limit: limit, form)
+            view.correction = .init(fields: fields, isOpen: form.text("step") == "correct")
+            // A reload would discard what is being typed.
+            view.withoutScript = nil
         }
-        .collect().filter { $0.isReachable && order.party($0.engagement.user) == nil }
-        let helpers = try await database.snapshot().disclose(others.map(\.engagement.namedUser))
-            .map { KeyedOption("\($0.id)", $0.label, chosen: call.form.text("associateId")) }
-        view.reassignment = .init(helpers: helpers, isOpen: call.form.text("step") == "reassign")
-        // A reload would discard the choice.
-        view.withoutScript = nil
+        view.canReassign = isOngoing
+        view.hasUnseenDoor = order.unansweredDoor == .unseen
     }
 
-    private static func correctionForm(_ order: Order, _ form: Form) -> OrderPageView.FoldedForm {
-        let price = MoneyText.exact(Money(order.bill.gross, order.bill.currency))
-        let fields = [
-            order.minutes.map {
-                LabelledField("minutes", "Minutes to bill", hint: "Now \($0)", mode: "numeric", in: form)
-            },
-            LabelledField(
-                "price",
-                "New price",
-                hint: "Before discount and tax. Now \(price)",
-                mode: "decimal",
-                in: form
-            ),
-            LabelledField("why", "Reason for the change", hint: "Both parties see it", in: form),
-        ]
-        return .init(fields: fields.compactMap(\.self), isOpen: form.text("step") == "correct")
+    private static func correctionFields(_ order: Order, limit: String, _ form: Form) -> [LabelledField] {
+        let hint = (order.minutes.map { "Now \($0). " } ?? "") + limit
+        let minutes = LabelledField("minutes", "Minutes to bill", hint: hint, mode: "numeric", in: form)
+        let reason = LabelledField("why", "Reason for the bill", hint: "Both parties see it, with your name", in: form)
+        if order.endedAt == nil { return [minutes, reason] }
+        let gross = MoneyText.exact(Money(order.bill.gross, order.bill.currency))
+        let price = LabelledField(
+            "price",
+            "New price",
+            hint: "Before discount and tax. Now \(gross)",
+            mode: "decimal",
+            in: form
+        )
+        return order.isFeeDue ? [price, reason] : [minutes, price, reason]
     }
 
     static func correction(of order: Order, in form: inout Form) -> BillCorrection {
         let minutes = form.decimal("minutes", "Minutes to bill", BillPrices.minutes, digits: 0, unit: "min")
         let price = form.amount("price", "New price", in: order.bill.currency, allowingZero: true)
-        if price ?? 0 > order.bill.gross || minutes == nil && price == nil && form.faults.isEmpty {
-            form.refuse("price", "New price", "Please enter a lower price, or fewer minutes.")
+        let prices = order.terms.prices
+        let limit = order.isFeeDue ? prices.feeBill.gross : prices.bill(minutes: minutes ?? order.minutes).gross
+        if price ?? 0 > limit || order.isFeeDue && price == nil && form.faults.isEmpty {
+            form.refuse("price", "New price", "Please enter at most \(MoneyText.exact(Money(limit, prices.currency))).")
+        } else if minutes == nil, price == nil, form.faults.isEmpty {
+            form.refuse("minutes", "Minutes to bill", "Please enter how long the work took.")
         }
         return BillCorrection(
             minutes: minutes,
             price: price,
-            reason: form.required("why", "Reason for the change", OrderSchemas.reason)
+            reason: form.required("why", "Reason for the bill", OrderSchemas.reason)
         )
+    }
+
+    func markDoorSeen(_ order: Order, _ call: PageCall) async throws -> PageReply {
+        let actor = try call.actor()
+        try await call.repeating { try await platform.orders.markDoorSeen(of: order.id, by: actor) }
+        return .redirect(DispatchDesk.List.board.path(order.organization))
     }
 }

@@ -44,6 +44,7 @@ extension OrderPages {
                 in: form
             ),
             total: MoneyText.exact(Money(due, currency)),
+            maxTotal: Self.maxTotal(of: order),
             wallet: MoneyText.exact(wallet),
             missing: wallet.amount < due ? MoneyText.short(Money(due - wallet.amount, currency)) : nil,
             hasCards: platform.acceptsCards,
@@ -56,6 +57,12 @@ extension OrderPages {
     private static func tip(_ order: Order, _ call: PageCall) throws(FormRejection) -> Int64 {
         try call.read { $0.fee("tip", tr("Tip"), in: order.bill.currency) ?? 0 }
     }
+
+    /// Returns the value of the hidden field `maxTotal`, with which a form is refused if the bill was raised since it
+    /// was shown.
+    static func maxTotal(of order: Order) -> String { "\(order.bill.total - order.bill.tip)" }
+
+    private static func maxTotal(in form: Form) -> Int64? { form.text("maxTotal").flatMap { Int64($0) } }
 
     private static func total(of order: Order, tip: Int64) -> Money {
         Money(order.bill.total - order.bill.tip + tip, order.bill.currency)
@@ -87,7 +94,15 @@ extension OrderPages {
         let actor = try call.actor()
         do {
             return try await call.submit(Endpoint.payOrder.with(order.id)) { key in
-                try await payments.pay(order.id, with: source, tip: tip, by: actor, once: key, answer: BillSchemas.paid)
+                try await payments.pay(
+                    order.id,
+                    with: source,
+                    tip: tip,
+                    seen: Self.maxTotal(in: call.form),
+                    by: actor,
+                    once: key,
+                    answer: BillSchemas.paid
+                )
             } then: { _ in
                 order.id.page + query
             }
@@ -101,6 +116,7 @@ extension OrderPages {
     private struct CardView: Sendable {
         let back: String
         let total: String
+        let maxTotal: String
         let name: String
         let tip: String
         /// The URL of the card entry page; nil once a card has been entered.
@@ -120,6 +136,7 @@ extension OrderPages {
         let view = CardView(
             back: order.id.page,
             total: MoneyText.exact(Self.total(of: order, tip: tip)),
+            maxTotal: Self.maxTotal(of: order),
             name: order.terms.serviceName,
             tip: call.form.text("tip") ?? "",
             provider: card == nil ? provider : nil,
@@ -146,6 +163,7 @@ extension OrderPages {
                 order.id,
                 received: isReceived,
                 tip: tip,
+                seen: Self.maxTotal(in: call.form),
                 by: actor,
                 once: key,
                 answer: OrderSchemas.changed

@@ -15,6 +15,7 @@ extension OrderPages {
             case "cash-received", "cash-missing": return try await confirmCash(order, call)
             case "refund": return try await refund(order, call)
             case "rate": return try await rate(order, call)
+            case "door-seen": return try await markDoorSeen(order, call)
             case "position":
                 try PositionPages.reportTyped(call, to: platform.positions)
                 return .redirect(order.id.page)
@@ -54,8 +55,6 @@ extension OrderPages {
                 tr("Code"),
                 tr("This code is incorrect. It has four digits, and is on the requester’s page.")
             )
-        case "associate-unavailable":
-            form.rejecting("This helper is busy, too far away or not qualified, so nothing was changed")
         case "too-far" where form.text("step") == "no-show":
             form.rejecting(
                 tr("We do not see you at the location. Share an accurate position there, or cancel the order")
@@ -90,7 +89,7 @@ extension OrderPages {
             case .cancel: .cancel
             case .noShow: .noShow
             case .waive: .waive(reason: form.required("reason", "Reason", OrderSchemas.reason))
-            case .reassign: .reassign(to: form.optional("associateId", "Ask first", IdentifierRule<UserID>()))
+            case .reassign: .reassign(to: nil)
             case .correct: .correct(Self.correction(of: order, in: &form))
             }
         }
@@ -106,7 +105,11 @@ extension OrderPages {
                 answer: OrderSchemas.changed
             )
         } then: { _ in
-            kind == .cancel ? AssociatePages.path : order.id.page
+            switch kind {
+            case .cancel: AssociatePages.path
+            case .reassign: order.request.deskPage(in: order.organization)
+            default: order.id.page
+            }
         }
     }
 

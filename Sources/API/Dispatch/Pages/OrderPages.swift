@@ -53,8 +53,10 @@ struct OrderPages: DispatchPageGroup {
         var form = call.form
         var view = OrderPageView(found, searchesAgain: searchesAgain, form, platform.positions, now: now)
         if found.role == .requester, order.status == .unpaid { view.payment = try await paymentForm(found, &form) }
-        view.addSettlementForms(found, hasTrustedSeller: try await database.snapshot().hasTrustedSeller(order), form)
-        if found.isManager { try await addManagerForms(order, call, to: &view) }
+        let hasTrustedSeller = try await database.snapshot().hasTrustedSeller(order)
+        view.addSettlementForms(found, hasTrustedSeller: hasTrustedSeller, form)
+        if found.isManager { addManagerForms(order, hasTrustedSeller: hasTrustedSeller, call.form, to: &view) }
+        view.correctionNote = try await correctionNote(of: order)
         view.documents = try await documents(of: order, for: call.actor())
         if order.status == .closed { try await addFeedback(found, call, to: &view) }
         if Self.awaitsOffers(found) {
@@ -64,6 +66,15 @@ struct OrderPages: DispatchPageGroup {
         }
         let feed = RecordWatch.url(of: order.id.page, in: Self.state(of: found))
         return .page("order", view, title: view.status.headline, form: form, feed: feed)
+    }
+
+    private func correctionNote(of order: Order) async throws -> String? {
+        let reason = order.billing.correctionReason.map { tr("The reason: \($0)") }
+        guard let manager = order.billing.correctedBy else {
+            return reason.map { tr("A manager corrected this bill.") + " " + $0 }
+        }
+        let name = try await database.snapshot().disclose(.acting(manager)).label
+        return [tr("\(name) corrected this bill."), reason].compactMap(\.self).joined(separator: " ")
     }
 
     func documents(of order: Order, for actor: Actor) async throws -> OrderPageView.Documents? {

@@ -27,7 +27,7 @@ struct OrderStatusText: Sendable {
                 )
             case .cancelled:
                 (
-                    tr("The order is cancelled"),
+                    view.order.hasUnansweredDoor ? tr("Nobody was at the location") : tr("The order is cancelled"),
                     view.role == .associate ? tr("You are free for the next offer.") : tr("It costs nothing.")
                 )
             }
@@ -37,8 +37,8 @@ struct OrderStatusText: Sendable {
         let (helper, requester) = (view.associate.name, view.requester.name)
         return switch (view.order.status, view.role) {
         case (.accepted, .associate): (tr("Go to \(requester)"), tr("Confirm your arrival when you get there."))
-        case (.accepted, .requester): (tr("\(helper) is on the way"), tr("Give the code only when you have met."))
-        case (.accepted, .manager): ("\(helper) is on the way", "\(requester) is waiting.")
+        case (.accepted, .requester): (tr("\(helper) is expected"), tr("Give the code only when you have met."))
+        case (.accepted, .manager): ("\(helper) is expected", "No arrival at \(requester) has been reported yet.")
         case (.arrived, .associate) where view.order.details.isForCaller:
             (tr("Ask \(requester) for the code"), tr("If they have no code, ask your manager to start the work."))
         case (.arrived, .associate):
@@ -103,7 +103,8 @@ struct OrderStatusText: Sendable {
         if view.role == .associate, view.order.releasedAt == view.order.closedAt, sentences.count == 1 {
             sentences.append(tr("You are free for the next offer."))
         }
-        return (tr("The order is closed"), sentences.joined(separator: " "))
+        let headline = view.order.hasUnansweredDoor ? tr("Nobody was at the location") : tr("The order is closed")
+        return (headline, sentences.joined(separator: " "))
     }
 
     private static func reversals(of view: OrderView) -> [String] {
@@ -128,15 +129,17 @@ struct OrderStatusText: Sendable {
     /// Returns the label of an order in a list, and its tone.
     static func label(of order: Order) -> (String, String) {
         switch (order.status, order.billing.payment?.status) {
-        case (.accepted, _): (tr("On the way"), "wait")
+        case (.accepted, _): (tr("Expected"), "wait")
         case (.arrived, _): (tr("Arrived"), "wait")
         case (.started, _): (tr("At work"), "wait")
         case (.unpaid, .disputed): (tr("Cash disputed"), "bad")
         case (.unpaid, _): (tr("Unpaid"), "warn")
         case (.processing, _): (tr("Being paid"), "wait")
         case (.closed, .waived): (tr("Waived"), "")
-        case (.closed, _): label(of: order.billing.settlement ?? .paid)
-        case (.cancelled, _): (tr("Cancelled"), "")
+        case (.closed, _) where order.billing.settlement ?? .paid != .paid: label(of: order.billing.settlement ?? .paid)
+        case _ where order.hasUnansweredDoor: (tr("Nobody was there"), "warn")
+        case _ where order.outcome == .cancelled, (.cancelled, _): (tr("Cancelled"), "")
+        case (.closed, _): order.bill.total == 0 ? (tr("Completed"), "good") : label(of: .paid)
         }
     }
 
@@ -171,10 +174,17 @@ struct OrderStatusText: Sendable {
         case .disputeChanged: tr("A chargeback began or ended")
         case .released: tr("The helper became free for other orders")
         case .reassigned: tr("The order was taken from the helper")
-        case .corrected: tr("The bill was lowered")
+        case .corrected: tr("The bill was corrected")
+        case .finished: tr("A manager ended the order and set its bill")
+        case .doorSeen: tr("A manager saw that nobody was at the location")
         case .archived: tr("The order was archived")
         }
     }
+}
+
+extension Order {
+    /// Below feature level 8, only the outcome records it, and not after a late arrival.
+    fileprivate var hasUnansweredDoor: Bool { unansweredDoor != nil || outcome == .noShow }
 }
 
 extension DispatchRow {

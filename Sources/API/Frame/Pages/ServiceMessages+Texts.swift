@@ -116,7 +116,7 @@ extension ServiceMessages {
         trKey("Only attendees who have accepted can give feedback."),
         trKey("There is no such service."),
         trKey("The service is not offered at this place."),
-        trKey("The bill was just lowered. Nothing was paid."),
+        trKey("The bill has just changed. Nothing was paid."),
         trKey("The cash payment is disputed. A manager decides."),
         trKey("Only a closed order can be rated."),
         trKey("The order closed over 30 days ago."),

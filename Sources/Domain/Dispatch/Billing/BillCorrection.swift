@@ -1,7 +1,9 @@
 internal import DomainAccounts
-internal import DomainCore
+package import DomainCore
+internal import KVStore
 
-/// A manager's change to an unpaid bill. It can only lower it, so that nobody owes more than they have seen.
+/// A manager's statement of what an order costs, until it is paid. The price never exceeds that of the minutes, which
+/// ``Order/maxMinutes(at:hasTrustedSeller:)`` limits.
 ///
 /// Its values are absolute, so repeating it changes nothing.
 package struct BillCorrection: Hashable, Sendable {
@@ -17,48 +19,113 @@ package struct BillCorrection: Hashable, Sendable {
         self.reason = reason
     }
 
-    @inline(never) fileprivate func applied(to order: Order) throws(DomainError) -> Order {
+    @inline(never) fileprivate func applied(to order: Order, maxMinutes: Int) throws(DomainError) -> Order {
         if minutes == nil, price == nil { throw .invalid("/price", "missing", "is required without minutes") }
         var corrected = order
+        var earlierPrice = order.billing.correctedPrice
         if let minutes {
             guard let billed = order.minutes else {
                 throw .invalid("/minutes", "invalid", "must be left out for a cancellation fee")
             }
             let least = order.terms.rules.minimumMinutes
-            guard minutes >= least, minutes <= billed else {
-                throw .invalid("/minutes", "out-of-range", "must be from \(least) to \(billed)")
+            guard minutes >= least, minutes <= maxMinutes else {
+                throw .invalid("/minutes", "out-of-range", "must be from \(least) to \(maxMinutes)")
             }
             corrected.minutes = minutes
+            if minutes > billed { earlierPrice = nil }
         }
-        let limit = corrected.computedBill.gross
+        let limit = corrected.uncorrectedBill.gross
         if let price, !(0...limit).contains(price) {
             throw .invalid("/price", "out-of-range", "must be from 0 to \(limit) minor units")
         }
-        (corrected.billing.correctedPrice, corrected.billing.correctionReason) = (price ?? limit, reason)
+        corrected.billing.correctedPrice = price ?? min(earlierPrice ?? limit, limit)
+        corrected.billing.correctionReason = reason
         return corrected
     }
 }
 
 extension OrderEditor {
-    /// Lowers the bill of an unpaid order, and closes the order if that leaves nothing to pay.
+    /// Corrects an unpaid bill, or ends an ongoing order with this bill. The order closes if nothing is left to pay.
     mutating func correct(_ correction: BillCorrection, by manager: UserID) async throws {
-        let corrected = try correction.applied(to: order)
+        if order.endedAt == nil { return try await finish(with: correction, by: manager) }
+        let corrected = try await applying(correction, by: manager)
         guard corrected.computedBill != order.bill || corrected.minutes != order.minutes else { return }
-        try await recordActivity(.orderCorrected, amount: order.bill.total - corrected.computedBill.total, by: manager)
+        let old = order.bill
+        let isRaised = corrected.computedBill.gross > old.gross
+        if isRaised, txn.level < .attendedOrders { throw DomainError.upgradeNotFinished }
         order = corrected
+        if isRaised { try await reserveHigherDiscount() }
+        let difference = abs(order.computedBill.total - old.total)
+        try await recordActivity(isRaised ? .orderRaised : .orderCorrected, amount: difference, by: manager)
+        if isRaised, order.billing.payment?.status == .awaitingCash {
+            // The requester has announced cash only for the lower bill.
+            order.billing.payment = nil
+            order.billing.bill.tip = 0
+        }
         try take(.corrected, by: manager)
         try await settleEnd()
+    }
+
+    private mutating func finish(with correction: BillCorrection, by manager: UserID) async throws {
+        guard txn.level >= .attendedOrders else { throw DomainError.upgradeNotFinished }
+        guard correction.minutes != nil else {
+            throw DomainError.invalid("/minutes", "missing", "is required until the work has ended")
+        }
+        try take(.finished, by: manager)
+        order = try await applying(correction, by: manager)
+        try await recordActivity(.orderFinished, amount: order.computedBill.total, by: manager)
+        try await settleEnd()
+    }
+
+    private func applying(_ correction: BillCorrection, by manager: UserID) async throws -> Order {
+        let maxMinutes = order.maxMinutes(at: now, hasTrustedSeller: try await txn.hasTrustedSeller(order))
+        var corrected = try correction.applied(to: order, maxMinutes: maxMinutes)
+        if txn.level >= .attendedOrders { corrected.billing.correctedBy = manager }
+        return corrected
+    }
+
+    /// The end of the work has returned the rest of the reservation to the promo code's budget. If others have taken it
+    /// since, the discount is limited to what is left.
+    private mutating func reserveHigherDiscount() async throws {
+        guard let promo = order.billing.promo else { return }
+        let discount = order.computedBill.discount
+        let reserved = try await txn.raisePromo(promo, of: order.request.rawValue, to: discount)
+        guard reserved < discount else { return }
+        order.billing.promo = PromoTerms(code: promo.code, promo.reduction, maxDiscount: reserved)
     }
 }
 
 extension Order {
+    /// Returns the most minutes that a manager can bill: those from the arrival to the end, by the cluster's clock.
+    ///
+    /// An arrival that is missing or late may have been tapped without a signal, so the time then counts from the
+    /// acceptance.
+    package func maxMinutes(at now: Instant, hasTrustedSeller: Bool) -> Int {
+        let arrival = arrivedInTime ? arrivedAt : nil
+        let elapsed = terms.prices.billedMinutes(from: arrival ?? acceptedAt, to: endedAt ?? now)
+        guard isLimitedToEstimate(hasTrustedSeller: hasTrustedSeller) else { return elapsed }
+        return min(elapsed, max(details.minutes ?? 0, terms.rules.minimumMinutes))
+    }
+
+    /// Without the requester's code, nothing proves the visit. A seller that anybody could have founded can then bill
+    /// only the estimate, which also limits its cancellation fee.
+    package func isLimitedToEstimate(hasTrustedSeller: Bool) -> Bool {
+        startedAt == nil && !details.isForCaller && !hasTrustedSeller
+    }
+
     /// The bill that follows from the record of an order that has ended.
     var computedBill: OrderBill {
-        let (prices, promo) = (terms.prices, isFeeDue ? nil : billing.promo)
-        let work = minutes.map { prices.bill(minutes: $0, promo: promo) }
-        var result = isFeeDue ? prices.feeBill : work ?? OrderBill(prices.currency)
-        if let price = billing.correctedPrice { result = prices.lowering(result, to: price, promo: promo) }
+        var result = uncorrectedBill
+        if let price = billing.correctedPrice {
+            result = terms.prices.lowering(result, to: price, promo: isFeeDue ? nil : billing.promo)
+        }
         result.tip = bill.tip
         return result
+    }
+
+    /// The bill for the order's minutes or its fee, without a corrected price and a tip.
+    fileprivate var uncorrectedBill: OrderBill {
+        if isFeeDue { return terms.prices.feeBill }
+        return minutes.map { terms.prices.bill(minutes: $0, promo: billing.promo) } ?? OrderBill(terms.currency)
     }
 }

@@ -6,6 +6,8 @@ extension ActivityAction {
     static let orderRefunded = ActivityAction("order-refunded", "refunded an order")
     static let orderWaived = ActivityAction("order-waived", "waived the bill of an order")
     static let orderCorrected = ActivityAction("order-corrected", "lowered the bill of an order")
+    static let orderRaised = ActivityAction("order-raised", "raised the bill of an order")
+    static let orderFinished = ActivityAction("order-finished", "ended an order and set its bill")
     static let orderCashConfirmed = ActivityAction("order-cash-confirmed", "decided that an order was paid in cash")
     static let orderCashDenied = ActivityAction("order-cash-denied", "decided that an order was not paid in cash")
 }

@@ -12,7 +12,7 @@ package struct InvoiceID: HomedIdentifier {
 package struct OrderBilling: Record, Hashable {
     /// An estimate until the order has ended. It includes the tip of the current payment.
     package internal(set) var bill: OrderBill
-    package let promo: PromoTerms?
+    package internal(set) var promo: PromoTerms?
     /// The latest attempt to pay.
     package internal(set) var payment: OrderPayment?
     package internal(set) var invoice: InvoiceID?
@@ -20,9 +20,11 @@ package struct OrderBilling: Record, Hashable {
     package internal(set) var credited: OrderBill
     /// The part of the bill that chargebacks currently reverse.
     package internal(set) var chargedBack: OrderBill
-    /// The gross to which a manager has lowered the bill.
+    /// The gross to which a manager has corrected the bill.
     package internal(set) var correctedPrice: Int64?
     package internal(set) var correctionReason: String?
+    /// The manager who made the latest correction. Nil for one below feature level 8.
+    package internal(set) var correctedBy: UserID?
     /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax. The
     /// managers of a trusted seller do not.
     package internal(set) var cashGuarantor: UserID?
@@ -50,6 +52,7 @@ package struct OrderBilling: Record, Hashable {
         correctedPrice = try reader.signed(ifPresent: 7)
         correctionReason = try reader.text(ifPresent: 8)
         cashGuarantor = try reader.id(ifPresent: 9)
+        correctedBy = try reader.id(ifPresent: 10)
         guard credited.currency == bill.currency, chargedBack.currency == bill.currency else {
             throw RecordError("an order's amounts have different currencies")
         }
@@ -66,6 +69,7 @@ package struct OrderBilling: Record, Hashable {
         writer.signed(7, correctedPrice)
         writer.text(8, correctionReason)
         writer.id(9, cashGuarantor)
+        writer.id(10, correctedBy)
     }
 }
 

@@ -24,8 +24,10 @@ package struct OrderPayments: Sendable {
 
     /// Pays an order, or announces cash. For its requester.
     ///
-    /// - Parameter answer: Builds the response. The order is closed, unless the gateway or the associate has yet to
-    ///   confirm the payment.
+    /// - Parameters:
+    ///   - seen: The total without a tip that the requester has seen, or nil to accept any.
+    ///   - answer: Builds the response. The order is closed, unless the gateway or the associate has yet to confirm the
+    ///     payment.
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`,
     ///   `insufficient-funds`, `bill-changed`, and those of a card payment.
     /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`; ``GatewayUnavailable``; or a store error.
@@ -33,17 +35,19 @@ package struct OrderPayments: Sendable {
         _ id: OrderID,
         with source: OrderPaymentSource,
         tip: Int64,
+        seen: Int64? = nil,
         by actor: Actor,
         once key: RequestKey,
         answer: (OrderView) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try Self.validate(tip: tip)
         if case .card(let card) = source {
-            return try await pay(id, by: card, tip: tip, by: actor, once: key, answer: answer)
+            return try await pay(id, by: card, tip: tip, seen: seen, by: actor, once: key, answer: answer)
         }
         return try await Requests(context.services).run(key, .init(.changedOrder, id)) { txn in
             var editor = try await OrderEditor(try await ownOrder(id, actor, txn), context, in: txn)
             try Self.requirePayable(editor.order, isCash: source == .cash, at: editor.now)
+            try Self.requireNotRaised(editor.order, above: seen)
             let isRepeated = editor.order.billing.payment?.status == .awaitingCash && editor.order.bill.tip == tip
             editor.order.billing.bill.tip = tip
             if source == .wallet {
@@ -64,6 +68,7 @@ package struct OrderPayments: Sendable {
         _ id: OrderID,
         by card: CardSource,
         tip: Int64,
+        seen: Int64?,
         by actor: Actor,
         once key: RequestKey,
         answer: (OrderView) -> RecordedResponse
@@ -84,6 +89,7 @@ package struct OrderPayments: Sendable {
             // The amount is final and checked only if the order was already unpaid in the snapshot.
             try Self.requirePayable(known.status == .unpaid ? editor.order : known, isCash: false, at: editor.now)
             guard editor.order.bill.gross == bill.gross else { throw DomainError.billChanged }
+            try Self.requireNotRaised(editor.order, above: seen)
             try editor.take(.paymentBegan, by: actor.user)
             editor.order.billing.bill.tip = tip
             editor.order.billing.payment = OrderPayment(.card, .processing, at: editor.now, id: payment.id)
@@ -102,13 +108,17 @@ package struct OrderPayments: Sendable {
     ///
     /// With a trusted seller, the associate always owes them, and may withdraw their denial by confirming.
     ///
-    /// - Parameter tip: Nil for the tip that the requester has announced, if any.
-    /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`.
+    /// - Parameters:
+    ///   - tip: Nil for the tip that the requester has announced, if any.
+    ///   - seen: The total without a tip that the user has seen, or nil to accept any.
+    /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`,
+    ///   `bill-changed`.
     /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`; or a store error.
     package func confirmCash(
         _ id: OrderID,
         received: Bool,
         tip: Int64?,
+        seen: Int64? = nil,
         by actor: Actor,
         once key: RequestKey,
         answer: (OrderView) -> RecordedResponse
@@ -120,6 +130,7 @@ package struct OrderPayments: Sendable {
             try Self.requireUnpaid(found.record, as: role)
             var editor = try await OrderEditor(found.record, context, in: txn)
             if received {
+                try Self.requireNotRaised(editor.order, above: seen)
                 try await editor.confirmCash(tip: tip, by: actor.user, as: role)
             } else {
                 try await editor.denyCash(by: actor.user, as: role)
@@ -163,6 +174,11 @@ package struct OrderPayments: Sendable {
         throw .invalid("/tip", "out-of-range", "must be from 0 to \(BillPrices.fees.upperBound) minor units")
     }
 
+    /// Nobody pays, or confirms cash for, more than the total that they have seen.
+    @inline(never) private static func requireNotRaised(_ order: Order, above seen: Int64?) throws(DomainError) {
+        if let seen, order.bill.total - order.bill.tip > seen { throw .billChanged }
+    }
+
     @inline(never) private static func requireUnpaid(_ order: Order, as role: Order.Role) throws(DomainError) {
         switch order.status {
         case .unpaid: return
@@ -197,7 +213,7 @@ extension Order {
 extension DomainError {
     static let walletTooLow = DomainError(.conflict, "insufficient-funds", "The wallet balance is too low.")
 
-    static let billChanged = DomainError(.conflict, "bill-changed", "The bill was just lowered. Nothing was paid.")
+    static let billChanged = DomainError(.conflict, "bill-changed", "The bill has just changed. Nothing was paid.")
 
     static let orderBalanceLimit = DomainError(
         .conflict,

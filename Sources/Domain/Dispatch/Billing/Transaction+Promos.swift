@@ -5,6 +5,7 @@ package import KVStore
 ///
 ///     request made     reserves `maxDiscount`
 ///     work ended       keeps only the discount of the bill
+///     bill raised      reserves the higher discount, as far as the budget allows
 ///     order closed     the discount is used
 ///     otherwise        everything returns
 extension Transaction {
@@ -45,6 +46,22 @@ extension Transaction {
         put(promo, at: key)
         (use.amount, use.order) = (amount, order)
         if amount == 0 { delete(useKey) } else { put(use, at: useKey) }
+    }
+
+    /// Raises a request's reservation to an amount, or as far as the budget allows, and returns what is reserved then.
+    func raisePromo(_ terms: PromoTerms, of request: UInt64, to amount: Int64) async throws -> Int64 {
+        let key = BillingKeys.promo(terms.code)
+        let useKey = BillingKeys.use(of: terms.code, by: request)
+        let reserved = try await record(PromoUse.self, at: useKey)?.record.amount ?? 0
+        guard var promo = try await record(DispatchPromo.self, at: key)?.record else {
+            throw TransactionError.unreadable("the promo code of request \(request) is missing")
+        }
+        let added = min(amount - reserved, promo.remaining)
+        guard added > 0 else { return reserved }
+        promo.reserved += added
+        put(promo, at: key)
+        put(PromoUse(code: terms.code, request: request, amount: reserved + added), at: useKey)
+        return reserved + added
     }
 
     @inline(never)

@@ -30,7 +30,7 @@ package struct Assignments: Sendable {
             if try await Self.associate(of: request, txn) != user {
                 guard request.isAssignable(at: editor.now) else { throw request.illegalTransition }
                 if let obstacle = try await txn.obstacle(toAssigning: request, to: user, context) {
-                    throw DomainError(.conflict, "associate-unavailable", "The associate \(obstacle.rawValue).")
+                    throw DomainError(.conflict, "associate-unavailable", "The associate \(obstacle.phrase).")
                 }
                 try await editor.assign(to: user, by: manager)
                 try await editor.save()
@@ -100,13 +100,26 @@ extension DispatchRequest {
     var illegalTransition: DomainError { .illegalTransition(from: status.name, possible: []) }
 }
 
-/// Why a request cannot be assigned to an associate. The raw value continues a sentence about them.
-package enum AssignmentObstacle: String, Sendable {
-    case notEngaged = "has not accepted an engagement with this organization"
-    case isRequester = "made this request"
-    case unqualified = "lacks a required skill, or does not work in this zone"
+/// Why a request cannot be assigned to an associate.
+package enum AssignmentObstacle: Hashable, Sendable {
+    case notEngaged
+    case isRequester
+    case unqualified
+    /// The associate owes this amount, which exceeds the limit. Only the charity that owns the site is told.
+    case inDebt(Money)
     /// A block, a debt or too many assignments. They may concern other organizations, so they are not told apart.
-    case unavailable = "cannot take this work at present"
+    case unavailable
+
+    /// Continues a sentence about the associate.
+    package var phrase: String {
+        switch self {
+        case .notEngaged: "has not accepted an engagement with this organization"
+        case .isRequester: "made this request"
+        case .unqualified: "lacks a required skill, or does not work in this zone"
+        case .inDebt: "owes more than the site allows"
+        case .unavailable: "cannot take this work at present"
+        }
+    }
 }
 
 extension RecordView {
@@ -121,8 +134,11 @@ extension RecordView {
         if user == request.requester { return .isRequester }
         guard Qualification(engagement).covers(request) else { return .unqualified }
         let debtLimit = Int64(context.settings[.dispatchDebtLimit])
-        guard associate.assignments.count < MatchingLimits.assignments, try await mayServe(request, user),
-            try await associateBalances(of: user).allSatisfy({ $0.amount >= -debtLimit })
+        if let balance = try await associateBalances(of: user).first(where: { $0.amount < -debtLimit }) {
+            let ownsSite = try await siteCharity() == request.terms.organization
+            return ownsSite ? .inDebt(Money(-balance.amount, balance.currency)) : .unavailable
+        }
+        guard associate.assignments.count < MatchingLimits.assignments, try await mayServe(request, user)
         else { return .unavailable }
         return nil
     }

@@ -9,6 +9,9 @@ package struct DispatchBoard: Sendable {
 
     /// Why a manager should act, most urgent first.
     package enum Concern: Comparable, Sendable {
+        case unansweredDoor
+        /// The associate arrived a while ago, and has neither started nor reported a no-show.
+        case notStarted
         /// The associate has arrived at a caller, who has no page with the code.
         case awaitsStart
         case late
@@ -43,7 +46,7 @@ package struct DispatchBoard: Sendable {
     init(_ requests: [DispatchRequest], _ orders: [OrderView], isComplete: Bool, at now: Instant) {
         let waiting = requests.map { Item(subject: .request($0), concern: $0.concern(at: now), time: $0.neededAt) }
         let running = orders.map {
-            Item(subject: .order($0), concern: $0.order.concern(at: now), time: $0.order.acceptedAt)
+            Item(subject: .order($0), concern: $0.order.concern(at: now), time: $0.order.scheduledAt)
         }
         items = (waiting + running).sorted { first, second in
             if first.concern == second.concern { return first.time < second.time }
@@ -64,9 +67,14 @@ extension DispatchRequest {
 }
 
 extension Order {
+    /// The time by which managers know the order: the booked start, or else the acceptance.
+    package var scheduledAt: Instant { details.startsAt ?? acceptedAt }
+
     fileprivate func concern(at now: Instant) -> DispatchBoard.Concern? {
         switch status {
+        case _ where unansweredDoor == .unseen: .unansweredDoor
         case .accepted: now > arriveBy ? .late : nil
+        case .arrived where now >= startBy ?? .latest: .notStarted
         case .arrived: details.isForCaller ? .awaitsStart : nil
         case .started: now >= overrunAt ?? .latest ? .overrun : nil
         case .unpaid where billing.payment?.status == .disputed: .cashDisputed

@@ -3,7 +3,8 @@ internal import KVStore
 
 /// Reads what managers need in order to dispatch.
 package struct DispatchBoards: Sendable {
-    /// The limit for each of: open requests, unserved requests, ongoing orders and unfinished orders.
+    /// The limit for each of: open requests, unserved requests, ongoing orders, unfinished orders and unanswered
+    /// doors.
     private static let maxItems = 200
 
     private let context: DispatchContext
@@ -16,10 +17,13 @@ package struct DispatchBoards: Sendable {
         try await context.services.requireManager(manager, of: organization, snapshot)
         let requests = try await unmatchedRequests(to: organization, snapshot)
         let orders = try await unfinishedOrders(of: organization, snapshot)
+        let doorList = OrderKeys.index(.unansweredDoors, of: .organization(organization))
+        let doors = try await first(Order.lists, doorList, snapshot)
+        let others = orders.items.filter { $0.unansweredDoor != .unseen }
         return DispatchBoard(
             requests.items.map { DispatchRequestView($0, for: manager).request },
-            try await snapshot.orderViews(of: orders.items) { _ in .manager },
-            isComplete: requests.isComplete && orders.isComplete,
+            try await snapshot.orderViews(of: doors.items + others) { _ in .manager },
+            isComplete: requests.isComplete && orders.isComplete && doors.isComplete,
             at: snapshot.timestamp.instant
         )
     }
@@ -107,6 +111,8 @@ package struct DispatchBoards: Sendable {
         let snapshot = try await context.services.database.snapshot()
         let (remembering, organization) = (snapshot.remembering(), request.terms.organization)
         let avoided = try await snapshot.dispatchRating(of: request.requester, as: .requester).avoided
+        let now = snapshot.timestamp.instant
+        let period = WorkPeriod(of: request, at: now)
         var candidates: [Candidate] = []
         for engaged in associates {
             guard let associate = try await remembering.associate(engaged.engagement.user)?.record else { continue }
@@ -115,7 +121,7 @@ package struct DispatchBoards: Sendable {
                 isWorking = try await snapshot.order(id)?.record.organization == organization
             }
             let overlapping = try await snapshot.assignedRequests(of: associate).first {
-                $0.id != request.id && $0.terms.organization == organization && $0.period.overlaps(request.period)
+                $0.id != request.id && $0.terms.organization == organization && period.overlaps($0, at: now)
             }
             let obstacle = try await remembering.obstacle(toAssigning: request, to: associate.user, context)
             candidates.append(
@@ -129,13 +135,5 @@ package struct DispatchBoards: Sendable {
             )
         }
         return candidates
-    }
-}
-
-extension DispatchRequest {
-    /// The time that the journey and the work are expected to take.
-    fileprivate var period: Range<Instant> {
-        let minutes = details.minutes ?? terms.rules.minimumMinutes
-        return neededAt.advanced(by: .zero - MatchingLimits.searchLead)..<neededAt.advanced(by: .seconds(minutes * 60))
     }
 }

@@ -37,6 +37,7 @@ extension DispatchRequestEditor {
             let due = request.searchFrom
             request.assignment?.dueAt = due
             try await change(user) { _ in }
+            try await withdrawOffer(to: user) { WorkPeriod(of: $0, at: now).overlaps(request, at: now) }
         } else if try await isBusy(user) {
             try await wait(for: user)
         } else {
@@ -57,6 +58,8 @@ extension DispatchRequestEditor {
             announce(.assignmentDue, associate: user, by: nil)
             return try await saveWithOrder(for: user, context)
         } else if now < waitingDeadline {
+            let isWaiting = try await txn.associate(user)?.record.dueAssignments.contains(request.id) == true
+            if !isWaiting, txn.level >= .attendedOrders { announce(.assignmentDelayed, associate: user) }
             try await wait(for: user)
         } else {
             try await endAssignment(as: .assignmentWithdrawn, by: nil)
@@ -112,12 +115,17 @@ extension DispatchRequestEditor {
         }
     }
 
+    /// Withdraws an associate's open offer, if its request conflicts with this one.
+    private func withdrawOffer(to user: UserID, if conflicts: (DispatchRequest) -> Bool) async throws {
+        guard let offer = try await txn.openOffer(to: user) else { return }
+        var other = try await DispatchRequestEditor(offer.request, in: txn)
+        guard conflicts(other.request) else { return }
+        try await other.endOffer(as: .withdrawn)
+        try await other.save()
+    }
+
     private mutating func saveWithOrder(for user: UserID, _ context: DispatchContext) async throws {
-        if let offer = try await txn.openOffer(to: user) {
-            var other = try await DispatchRequestEditor(offer.request, in: txn)
-            try await other.endOffer(as: .withdrawn)
-            try await other.save()
-        }
+        try await withdrawOffer(to: user) { _ in true }
         let order = OrderID(try await context.services.ids.mint(at: [Home(namedBy: request.id)])[0])
         // An associate who sets out after the booked start is late, whatever the order's `arriveBy`.
         if let start = request.details.startsAt, now > start { request.terms = request.terms.withoutCancelFee }

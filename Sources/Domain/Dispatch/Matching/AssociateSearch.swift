@@ -19,6 +19,8 @@ struct AssociateSearch: Record, Hashable {
     let skipped: [UserID]
     /// See ``DispatchRequest/missed``.
     private(set) var missed: [UserID] = []
+    /// The expected duration of a search that has no request. It is not stored.
+    private(set) var minutes: Int?
     var unknownFields = UnknownFields()
 
     /// Returns nil unless the request is searching.
@@ -38,7 +40,14 @@ struct AssociateSearch: Record, Hashable {
     }
 
     /// The search that a request for a service would begin.
-    init(for service: DispatchService, in zone: ServiceZone, at place: GeoPoint, by user: UserID, now: Instant) {
+    init(
+        for service: DispatchService,
+        in zone: ServiceZone,
+        at place: GeoPoint,
+        minutes: Int?,
+        by user: UserID,
+        now: Instant
+    ) {
         request = 0
         createdAt = now
         until = .latest
@@ -49,6 +58,7 @@ struct AssociateSearch: Record, Hashable {
         self.zone = zone.name.searchable
         skills = service.details.skills.map(\.searchable)
         skipped = [user]
+        self.minutes = minutes ?? service.details.terms.minimumMinutes
     }
 
     func isWaiting(at now: Instant) -> Bool { needsOffer && now < until }

@@ -7,7 +7,7 @@ internal import KVStore
 ///
 /// It walks the positions in memory, nearest first, and reads the records of only those users whom it passes. If the
 /// nearest users are of no use and the organization is small, it reads the organization's associates instead. Either
-/// way, it reads no record twice.
+/// way, it reads no user's records twice.
 struct CandidateFinder {
     let snapshot: Snapshot
     private let positions: Positions
@@ -18,6 +18,8 @@ struct CandidateFinder {
     private var pools: [OrganizationID: [UserID]?] = [:]
     private var isInDebt: [UserID: Bool] = [:]
     private var isBlocked: [UserID: Bool] = [:]
+    /// The requests that are assigned to each associate.
+    private var assigned: [UserID: [DispatchRequest]] = [:]
     private var taken: Set<UserID> = []
 
     private static let firstBatch = 32
@@ -41,7 +43,7 @@ struct CandidateFinder {
     private struct FreeAssociate {
         let engagement: Engagement
         let qualification: Qualification
-        let lastOrderAt: Instant?
+        let associate: Associate
     }
 
     init(_ snapshot: Snapshot, _ positions: Positions, debtLimit: Int) {
@@ -61,7 +63,9 @@ struct CandidateFinder {
     mutating func best(for search: AssociateSearch) async throws -> Candidate? {
         var walk = walk(for: search)
         while let band = try await nextBand(of: &walk, search.firstRound) {
-            for candidate in try await ranked(band) where try await mayWork(candidate.user) { return candidate }
+            for candidate in try await ranked(band) where try await mayWork(candidate.user, on: search) {
+                return candidate
+            }
         }
         return try await first(of: search.missed, for: search)
     }
@@ -74,7 +78,7 @@ struct CandidateFinder {
             for candidate in band {
                 guard let free = known[Member(user: candidate.user, organization: search.organization)] ?? nil,
                     let shown = free.engagement.discloseAvailability(candidate, at: level),
-                    try await mayWork(candidate.user)
+                    try await mayWork(candidate.user, on: search)
                 else { continue }
                 found.append(shown)
                 if found.count == limit { return found }
@@ -91,7 +95,7 @@ struct CandidateFinder {
     private mutating func first(of users: [UserID], for search: AssociateSearch) async throws -> Candidate? {
         let near = users.compactMap { locate($0, for: search) }
         if near.isEmpty { return nil }
-        for candidate in try await qualified(near, for: search) where try await mayWork(candidate.user) {
+        for candidate in try await qualified(near, for: search) where try await mayWork(candidate.user, on: search) {
             return candidate
         }
         return nil
@@ -171,7 +175,7 @@ struct CandidateFinder {
             guard let free = known[Member(user: candidate.user, organization: search.organization)] ?? nil,
                 free.qualification.covers(search)
             else { return nil }
-            return Candidate(user: candidate.user, meters: candidate.meters, lastOrderAt: free.lastOrderAt)
+            return Candidate(user: candidate.user, meters: candidate.meters, lastOrderAt: free.associate.lastOrderAt)
         }
     }
 
@@ -190,7 +194,7 @@ struct CandidateFinder {
             known[member] = FreeAssociate(
                 engagement: engagement,
                 qualification: Qualification(engagement),
-                lastOrderAt: associate.lastOrderAt
+                associate: associate
             )
         }
     }
@@ -222,10 +226,27 @@ struct CandidateFinder {
         return ranks.sorted { $0.key < $1.key }.map(\.candidate)
     }
 
-    private mutating func mayWork(_ user: UserID) async throws -> Bool {
+    private mutating func mayWork(_ user: UserID, on search: AssociateSearch) async throws -> Bool {
         if try await owesTooMuch(user) { return false }
+        if try await isBooked(user, during: search) { return false }
         if isBlocked[user] == nil { isBlocked[user] = try await snapshot.isBlocked(user) }
         return isBlocked[user] == false
+    }
+
+    /// Reads the search's request only for an associate who has assignments.
+    private mutating func isBooked(_ user: UserID, during search: AssociateSearch) async throws -> Bool {
+        guard let free = known[Member(user: user, organization: search.organization)] ?? nil,
+            !free.associate.assignments.isEmpty
+        else { return false }
+        if assigned[user] == nil { assigned[user] = try await snapshot.assignedRequests(of: free.associate) }
+        return try await period(of: search)?.isTaken(by: assigned[user] ?? [], at: snapshot.timestamp.instant) ?? false
+    }
+
+    private func period(of search: AssociateSearch) async throws -> WorkPeriod? {
+        let now = snapshot.timestamp.instant
+        if let minutes = search.minutes { return WorkPeriod(from: now, minutes: minutes) }
+        let request = try await snapshot.dispatchRequest(DispatchRequestID(search.request))
+        return request.map { WorkPeriod(of: $0.record, at: now) }
     }
 
     /// The limit applies to each currency separately.

@@ -104,6 +104,7 @@ struct DispatchRequestEditor {
             Qualification(engagement).covers(search)
         else { return false }
         if try await txn.isBlocked(user) { return false }
+        if try await txn.isBooked(associate, during: request, at: now) { return false }
         request.missed.removeAll { $0 == user }
         let offer = DispatchOffer(id, of: request, to: user, meters: meters, at: now)
         try txn.insert(offer, at: MatchingKeys.offer(id, to: user))

@@ -14,9 +14,8 @@ package struct DispatchRequestView: Sendable {
     init(_ request: DispatchRequest, for reader: UserID) {
         var request = request
         isForManager = request.requester != reader
-        // Managers get the number with the order. A caller receives no notifications, so they may need it earlier.
-        let mayNeedCall = request.details.isForCaller && (request.isOpen || request.status == .noAssociate)
-        if isForManager, !mayNeedCall { request.details.contactPhone = nil }
+        // Managers get the number with the order. A caller receives no notifications, so they always get theirs.
+        if isForManager, !request.details.isForCaller { request.details.contactPhone = nil }
         self.request = request
     }
 }

@@ -150,7 +150,14 @@ package struct DispatchServices: Sendable {
                 else { continue }
                 hasMore = items.count == limit
                 if hasMore { break }
-                let search = AssociateSearch(for: service, in: zone, at: place, by: user, now: services.now)
+                let search = AssociateSearch(
+                    for: service,
+                    in: zone,
+                    at: place,
+                    minutes: minutes,
+                    by: user,
+                    now: services.now
+                )
                 let free = try await finder.nearest(
                     for: search,
                     limit: MatchingLimits.countedAssociates,

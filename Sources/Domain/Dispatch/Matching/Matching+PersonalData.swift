@@ -100,7 +100,8 @@ extension MatchingPart {
         }
     }
 
-    /// The record stays, because idempotency records refer to it. Without zones, it takes no requests.
+    /// The record stays, because idempotency records refer to it. Without zones, it takes no requests. A
+    /// sweep cancels its bookings.
     @Sendable private static func eraseService(
         _ entry: Stored<MatchingEntry>,
         _ context: inout ErasureContext
@@ -110,6 +111,9 @@ extension MatchingPart {
         guard let stored = try await context.snapshot.dispatchService(DispatchServiceID(entry.record.id)),
             !stored.record.details.zones.isEmpty
         else { return }
+        _ = try await context.registry.services.database.transact { txn in
+            try await txn.sweepRights(of: .organization(stored.record.organization), at: txn.now())
+        }
         var service = stored.record
         service.details = .init(name: "[erased]", zones: [], terms: service.details.terms)
         context.replace(stored, with: service)

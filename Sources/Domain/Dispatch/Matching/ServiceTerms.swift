@@ -9,7 +9,7 @@ package struct ServiceTerms: Record, Hashable {
     package var taxBasisPoints = 0
     /// At least this many minutes are billed.
     package var minimumMinutes = 0
-    /// The work is stopped after this many minutes.
+    /// At most this many minutes are billed.
     package var maximumMinutes = 480
     /// Associates who are farther from the place get no offer.
     package var searchMeters = 10_000

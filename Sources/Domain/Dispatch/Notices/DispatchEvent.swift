@@ -33,6 +33,8 @@ struct DispatchEvent: Job {
         case assignmentRevoked = 21
         /// A timer has turned an assignment into an order.
         case assignmentDue = 22
+        /// An accepted assignment is due, and its associate is still on another order.
+        case assignmentDelayed = 23
 
         /// An entry of the order's history: see ``DispatchEvent/change``.
         case orderChanged = 32
@@ -41,6 +43,7 @@ struct DispatchEvent: Job {
         case cashContested = 35
         case overdue = 36
         case complaint = 37
+        case notStarted = 38
 
         case engaged = 48
         case dismissed = 49

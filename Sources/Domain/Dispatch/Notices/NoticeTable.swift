@@ -4,8 +4,9 @@ internal import KVStore
 
 /// Maps each event of dispatch to its recipients and their notices.
 ///
-/// Each ending and each movement of money reaches every party who did not cause it. Payments sends the notices that
-/// all sales share: the payer's about a refund or a declined card, and those about payouts and settled debts.
+/// Each ending and each movement of money reaches every party who did not cause it. A caller has no account, so
+/// the managers are told when their order ends. Payments sends the notices that all sales share: the payer's about a
+/// refund or a declined card, and those about payouts and settled debts.
 enum NoticeTable {
     private typealias Row = NoticeRow
 
@@ -15,8 +16,18 @@ enum NoticeTable {
         let (request, order) = (context.request, context.order)
         let isUnpaid = order?.status.isFinal == false
         let needsManagers = request?.status != .cancelled && !context.isBarred
+        let isForCaller = (order?.details ?? request?.details)?.isForCaller == true
         return switch context.event.kind {
-        case .booked: [Row(.managers, ManagerNotices.booked, if: needsManagers)]
+        case .booked:
+            [
+                Row(
+                    .requester,
+                    MatchingNotices.booked,
+                    .includesActor,
+                    if: context.level >= .attendedOrders && needsManagers && !isForCaller
+                ),
+                Row(.managers, ManagerNotices.booked, if: needsManagers),
+            ]
         case .offered: [Row(.associate, MatchingNotices.offer, .omitsMail, if: context.openOffer != nil)]
         case .searchResumed: [Row(.requester, MatchingNotices.searching)]
         case .reopened: [Row(.requester, MatchingNotices.searching, variant: "reopened")]
@@ -24,9 +35,13 @@ enum NoticeTable {
             [Row(.requester, MatchingNotices.unserved), Row(.managers, ManagerNotices.unserved, if: needsManagers)]
         case .requestCancelled:
             [
-                // An order's own change notifies its parties. Otherwise only the requester's erasure has no actor.
-                Row(.requester, OrderNotices.withdrawn, if: request?.order == nil && context.event.actor != nil),
-                Row(.managers, ManagerNotices.cancelled, if: request?.details.startsAt != nil && !context.isBarred),
+                // An order's own change notifies its parties. The request of an erased requester has no place.
+                Row(.requester, OrderNotices.withdrawn, if: request?.order == nil && request?.details.place != nil),
+                Row(
+                    .managers,
+                    ManagerNotices.cancelled,
+                    if: request?.details.startsAt != nil && (isForCaller || !context.isBarred)
+                ),
             ]
 
         case .assignmentOffered: [Row(.associate, AssignmentNotices.offered, if: context.awaitsAnswer)]
@@ -46,8 +61,11 @@ enum NoticeTable {
             ]
         case .assignmentRevoked: [Row(.associate, OrderNotices.cancelled, variant: "assignment")]
         case .assignmentDue: [Row(.associate, AssignmentNotices.due)]
+        case .assignmentDelayed:
+            [Row(.managers, ManagerNotices.late, variant: "busy", if: request?.assignment?.isAccepted == true)]
 
-        case .orderChanged: rowsOfChange(context)
+        case .orderChanged: rowsOfChange(context) + managersRowsOfEnding(context)
+        case .notStarted: [Row(.managers, ManagerNotices.late, variant: "start", if: order?.status == .arrived)]
         case .late: [Row(.managers, ManagerNotices.late, if: order?.status == .accepted)]
         case .overrun: [Row(.managers, ManagerNotices.overrun, if: order?.wasLeftRunning == true)]
         case .cashContested:
@@ -55,12 +73,7 @@ enum NoticeTable {
         case .overdue:
             [
                 Row(.requester, MoneyNotices.reminder, if: isUnpaid),
-                Row(
-                    .managers,
-                    MoneyNotices.reminder,
-                    variant: "caller",
-                    if: isUnpaid && order?.details.isForCaller == true
-                ),
+                Row(.managers, MoneyNotices.reminder, variant: "caller", if: isUnpaid && isForCaller),
             ]
         case .complaint: [Row(.managers, ManagerNotices.complaint)]
 
@@ -87,7 +100,7 @@ enum NoticeTable {
         case .accepted: [Row(.requester, OrderNotices.accepted)]
         case .arrived: [Row(.requester, OrderNotices.arrived, .omitsMail)]
         case .started: [Row(.requester, OrderNotices.started, .omitsMail)]
-        case .stopped, .noShow, .corrected: bills
+        case .stopped, .finished, .noShow, .corrected: bills
         // The requester gets the request's event, `searchResumed` or `unserved`.
         case .cancelled, .expired, .reassigned: [Row(.associate, OrderNotices.cancelled)]
         case .requestCancelled:
@@ -120,8 +133,20 @@ enum NoticeTable {
                 Row(.associate, MoneyNotices.chargeback, variant: isUndone ? "undone" : nil),
                 Row(.managers, MoneyNotices.sellerChargeback, variant: isUndone ? "undone" : nil),
             ]
-        case .paymentBegan, .paymentDeclined, .released, .archived: []
+        case .paymentBegan, .paymentDeclined, .released, .archived, .doorSeen: []
         }
+    }
+
+    /// Only a manager can finish a caller's order, or cancel its request without reporting a no-show.
+    private static func managersRowsOfEnding(_ context: EventContext) -> [Row] {
+        guard let order = context.order, let event = context.event.change?.event else { return [] }
+        if event == .noShow || event == .requestCancelled {
+            return [Row(.managers, ManagerNotices.unansweredDoor, if: order.unansweredDoor != nil)]
+        }
+        let isCallersEnding = order.details.isForCaller && (event == .stopped || event.searchesAgain)
+        let variant = event == .stopped ? nil : "dropped"
+        let isKnown = context.level >= .attendedOrders
+        return [Row(.managers, ManagerNotices.callerOrderEnded, variant: variant, if: isCallersEnding && isKnown)]
     }
 }
 

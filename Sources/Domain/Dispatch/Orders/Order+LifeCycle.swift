@@ -5,6 +5,9 @@ package import DomainCore
 ///        ├────────────┴───── with a fee ────┘  ▼           │
 ///        ▼                                   closed ◀──────┘
 ///     cancelled
+///
+/// A missing step proves nothing, because a phone may have no signal. An order therefore waits until a person ends it,
+/// and its managers are alerted when a step is overdue. They can bill it from any status before `unpaid`.
 extension Order {
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case accepted = 1
@@ -46,7 +49,7 @@ extension Order {
         case stopped = 4
         /// The associate cancelled.
         case cancelled = 5
-        /// The associate was not there an hour after ``Order/arriveBy``.
+        /// The associate was not there an hour after ``Order/arriveBy``. Only below feature level 8.
         case expired = 6
         case requestCancelled = 7
         case requestCancelledWithFee = 8
@@ -66,8 +69,12 @@ extension Order {
         case archived = 20
         /// A manager took the order from its associate, or a right that the order depends on has ended.
         case reassigned = 21
-        /// A manager lowered the bill.
+        /// A manager changed the bill, or a delayed stop lowered it.
         case corrected = 22
+        /// A manager ended the order, and stated how long the work took.
+        case finished = 23
+        /// A manager has seen that nobody answered the door.
+        case doorSeen = 24
 
         /// The name used in the API, such as `no-show`.
         package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
@@ -85,6 +92,7 @@ extension Order {
         .init(.accepted, .requestCancelled, .cancelled), .init(.arrived, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelledWithFee, .unpaid), .init(.arrived, .requestCancelledWithFee, .unpaid),
         .init(.arrived, .noShow, .unpaid),
+        .init(.accepted, .finished, .unpaid), .init(.arrived, .finished, .unpaid), .init(.started, .finished, .unpaid),
         .init(.unpaid, .paid, .closed), .init(.unpaid, .waived, .closed), .init(.unpaid, .paymentBegan, .processing),
         .init(.processing, .paymentSucceeded, .closed), .init(.processing, .paymentDeclined, .unpaid),
     ])
@@ -105,7 +113,10 @@ extension Order {
         arrivedAt.map { max($0, details.startsAt ?? $0).advanced(by: .seconds(terms.rules.noShowSeconds)) }
     }
 
-    /// The time at which the work is stopped. Nil before it starts.
+    /// Managers are alerted if the associate has arrived, and the work has not started by this time.
+    var startBy: Instant? { noShowAt?.advanced(by: OrderLimits.startDelay) }
+
+    /// The time after which further work is not billed. Nil before it starts.
     package var stopAt: Instant? { startedAt?.advanced(by: .seconds(terms.rules.maximumMinutes * 60)) }
 
     /// Managers are alerted if the work goes on at this time. Nil before it starts.
@@ -126,8 +137,10 @@ extension Order {
         return status == .accepted && now >= freeUntil && now <= arriveBy
     }
 
-    /// What the order's one ``deadlineTimer`` does next, and when. Nil for a debt, and once the order is archived.
+    /// What the order's one ``deadlineTimer`` does next, and when. Nil for a debt, once the order is archived, and
+    /// while it waits for a person to end it.
     var timer: (event: Event, due: Instant)? {
+        if endsOnlyByHand, endedAt == nil { return nil }
         let next: (event: Event, due: Instant?) =
             switch status {
             case .accepted: (.expired, arriveBy.advanced(by: OrderLimits.timeout))
@@ -143,7 +156,9 @@ extension Order {
 package enum OrderLimits {
     /// The time from acceptance until `arriveBy`.
     static let travelTime = Duration.seconds(30 * 60)
-    /// How long a timer waits for the associate's own step: to arrive, or to report a no-show.
+    /// How long the start may be missing after a no-show could have been reported, before managers are alerted.
+    static let startDelay = Duration.seconds(10 * 60)
+    /// How long a timer below feature level 8 waits for the associate to arrive, or to report a no-show.
     static let timeout = Duration.seconds(3_600)
     static let archiveAfter = Duration.seconds(90 * 86_400)
     static let overrunMinutes = 30

@@ -3,8 +3,8 @@ internal import DomainPositions
 internal import KVStore
 
 extension Order {
-    /// Takes the step that the parties have left out, releases the associate, reminds of the bill, or archives the order.
-    /// See ``timer``.
+    /// Releases the associate, reminds of the bill, or archives the order. Below feature level 8, it also takes the step
+    /// that the parties have left out. See ``timer``.
     static let deadlineTimer = RecordTimer<Self>(
         JobKind(217, "order-timer"),
         subject: { $0.id.rawValue },

@@ -39,6 +39,11 @@ package struct Order: Record, Hashable {
     package internal(set) var isArchived = false
     /// Nil unless the order has been a debt at feature level 7 or above.
     var reminder: Reminder?
+    /// Whether only a person can end the order. It is stored, because nodes of every feature level must derive the
+    /// same ``timer`` from a record.
+    var endsOnlyByHand = false
+    /// Set if the associate has reported that nobody was at the place.
+    package internal(set) var unansweredDoor: UnansweredDoor?
     /// The event that caused the latest commit with a new status. Repeating its step changes nothing.
     var lastEvent = Event.accepted
     /// The number of history entries.
@@ -90,6 +95,8 @@ package struct Order: Record, Hashable {
         lastEvent = try reader.choice(20)
         revision = try reader.number(21)
         stoppedAt = try reader.instant(ifPresent: 22)
+        endsOnlyByHand = try reader.flag(ifPresent: 23) ?? false
+        unansweredDoor = try reader.choice(ifPresent: 24)
         reminder = try reader.choice(ifPresent: 29)
     }
 
@@ -116,6 +123,8 @@ package struct Order: Record, Hashable {
         writer.choice(20, lastEvent)
         writer.number(21, revision)
         writer.instant(22, stoppedAt)
+        writer.flag(23, endsOnlyByHand ? true : nil)
+        writer.choice(24, unansweredDoor)
         writer.choice(29, reminder)
     }
 }

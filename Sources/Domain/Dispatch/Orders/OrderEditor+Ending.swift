@@ -12,6 +12,7 @@ extension OrderEditor {
     /// Ends the wait for the requester. The fee is due only if the associate came in time and is measured at the place.
     /// Otherwise the order is cancelled with its request.
     mutating func endWaiting(by actor: UserID?, _ positions: Positions) async throws {
+        if txn.level >= .attendedOrders { order.unansweredDoor = .unseen }
         if order.arrivedInTime, order.isAssociatePresent(positions) { return try await end(with: .noShow, by: actor) }
         try await end(with: .requestCancelled, by: actor)
         var search = try await DispatchRequestEditor(order.request, in: txn)
@@ -35,9 +36,10 @@ extension OrderEditor {
 }
 
 extension Order {
-    /// Returns the minutes to bill for work until a time, or nil unless they lower an unpaid bill.
+    /// Returns the minutes to bill for work until a time, or nil unless they lower an unpaid bill. A device
+    /// does not overrule a manager's correction.
     func lowerMinutes(until end: Instant) -> Int? {
-        guard status == .unpaid, let startedAt, let minutes else { return nil }
+        guard status == .unpaid, billing.correctedBy == nil, let startedAt, let minutes else { return nil }
         let worked = terms.prices.billedMinutes(from: startedAt, to: end)
         return worked < minutes ? worked : nil
     }

@@ -27,6 +27,8 @@ package struct OrderEditor {
         self.txn = txn
         self.context = context
         stored = order
+        // This also disarms the timer of an order that began at an earlier feature level.
+        if txn.level >= .attendedOrders, order.endedAt == nil { self.order.endsOnlyByHand = true }
     }
 
     // MARK: Events
@@ -56,8 +58,8 @@ package struct OrderEditor {
         switch event {
         case .arrived: order.arrivedAt = now
         case .started: order.startedAt = now
-        case .stopped:
-            let end = min(now, order.stopAt ?? now)
+        case .stopped, .finished:
+            let end = order.endsOnlyByHand ? now : min(now, order.stopAt ?? now)
             (order.outcome, order.endedAt) = (.completed, end)
             order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? end, to: end)
         case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow:
@@ -68,6 +70,7 @@ package struct OrderEditor {
             setReleaseTime()
         case .released: setReleaseTime()
         case .archived: order.isArchived = true
+        case .doorSeen: order.unansweredDoor = .seen
         case .accepted, .paymentBegan, .paymentDeclined, .cashOffered, .cashDisputed, .refunded, .disputeChanged,
             .corrected:
             break
@@ -91,6 +94,9 @@ package struct OrderEditor {
         for entry in unsaved {
             txn.put(entry, at: OrderKeys.history(of: order.id).appending(entry.sequence))
             try await announce(entry)
+        }
+        if order.awaitsStart, stored?.awaitsStart != true, let startBy = order.startBy {
+            try txn.announce(DispatchEvent(.notStarted, order), due: max(now, startBy))
         }
         if stored?.needsCode == true, !order.needsCode { txn.delete(OrderKeys.codeTries(of: order.id)) }
         if stored?.releasedAt == nil, order.releasedAt != nil {
@@ -162,6 +168,8 @@ extension OrderEditor {
 
 extension Order {
     var needsCode: Bool { status == .accepted || status == .arrived }
+
+    fileprivate var awaitsStart: Bool { status == .arrived && endsOnlyByHand }
 }
 
 extension Order.Event {

@@ -26,6 +26,8 @@ package enum OrderKeys {
         case open
         /// The orders that a requester has yet to pay.
         case unpaid
+        /// An organization's orders whose unanswered door no manager has seen.
+        case unansweredDoors
 
         fileprivate var number: UInt8 {
             switch self {
@@ -33,6 +35,7 @@ package enum OrderKeys {
             case .list(let list): list.rawValue
             case .open: 16
             case .unpaid: 17
+            case .unansweredDoors: 18
             }
         }
     }
@@ -72,6 +75,10 @@ package enum OrderKeys {
         if order.status == .unpaid || order.status == .processing {
             let key = index(.unpaid, of: .user(order.requester)).appendingNewestFirst(order.id)
             entries.append(IndexEntry(key, OrderEntry(order.id, paymentDueAt: order.paymentDueAt)))
+        }
+        if order.unansweredDoor == .unseen {
+            let key = index(.unansweredDoors, of: .organization(order.organization)).appendingNewestFirst(order.id)
+            entries.append(IndexEntry(key, OrderEntry(order.id)))
         }
         return entries
     }

@@ -73,7 +73,10 @@ package enum OrderStep: Hashable, Sendable {
 }
 
 extension Order {
-    func allows(_ event: Event) -> Bool { Self.status(after: event, from: status) != nil }
+    /// Returns whether the status allows a step's event. The correction of an ongoing order finishes it.
+    func allows(_ event: Event) -> Bool {
+        Self.status(after: event == .corrected && endedAt == nil ? .finished : event, from: status) != nil
+    }
 
     /// Returns the steps that the status allows a caller to take.
     func possibleSteps(for role: Role, isManager: Bool) -> [OrderStep.Kind] {

@@ -27,7 +27,8 @@ package struct OrderView: Hashable, Sendable {
     ) {
         var (order, requester) = (order, requester)
         requester.name = order.details.callerName ?? requester.name
-        if order.endedAt != nil { order.details.contactPhone = nil }
+        let keepsContact = role == .manager && order.keepsContactForManagers
+        if order.endedAt != nil, !keepsContact { order.details.contactPhone = nil }
         if disclosure != .everything { order.details.erase() }
         if disclosure == .nothing { requester.name = ClientDisclosure.withheldName }
         self.order = order

@@ -7,6 +7,8 @@ internal import KVStore
 extension Orders {
     /// Makes a request's next offer to the associate whom a manager has chosen. They may still decline it.
     ///
+    /// Only the API's released member `associateId` uses this. The pages choose an associate with ``Assignments``.
+    ///
     /// - Throws: `associate-unavailable` whatever the reason, which could reveal where an invited user is.
     func offer(_ id: DispatchRequestID, to user: UserID, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(id, in: txn)

@@ -23,6 +23,9 @@ package struct Orders: Sendable {
         let (found, role) = try await snapshot.order(id, for: actor, context)
         var view = try await snapshot.orderView(of: found.record, as: role)
         view.isManager = try await isManager(actor, of: found.record, as: role, snapshot)
+        if view.isManager, found.record.keepsContactForManagers {
+            view.order.details.contactPhone = found.record.details.contactPhone
+        }
         return view
     }
 

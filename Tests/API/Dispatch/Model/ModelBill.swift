@@ -53,6 +53,8 @@ struct ModelPrices {
     let taxBasisPoints: Int
     let commissionBasisPoints: Int
 
+    func gross(minutes: Int) -> Int { baseFee + minuteFee * minutes }
+
     func bill(gross: Int, hasPromo: Bool) -> ModelBill {
         let discount = hasPromo ? min(gross * Self.percentOff / 100, Self.maxDiscount) : 0
         return ModelBill(

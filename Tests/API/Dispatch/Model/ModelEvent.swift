@@ -2,9 +2,12 @@
 enum ModelEvent: CaseIterable {
     // Requests
     case booked, offered, unserved, assigned, assignmentConfirmed, assignmentDeclined, assignmentDue, caller
-    case refusedForDebt
+    case refusedForDebt, bookingReceived, bookingDelayed
     // Work
     case accepted, arrived, started, givenBack, reassigned, cancelled, bookingCancelled, cancelledWithFee, noShow
+    case callerOrderEnded
+    // Late and missing taps
+    case late, notStarted, overrun, finished, raised
     // Bills
     case billed, corrected, discount, freeVisit, waiver, reminded, callerOverdue, closed
     case walletPayment, cardPayment, lateCardPayment, cardDeclined
@@ -26,6 +29,11 @@ enum ModelEvent: CaseIterable {
     var notices: [Role: String] {
         switch self {
         case .booked: [.managers: "dispatch-booked"]
+        case .bookingReceived: [.requester: "order-booked"]
+        case .bookingDelayed, .late, .notStarted: [.managers: "dispatch-late"]
+        case .overrun: [.managers: "dispatch-overrun"]
+        case .noShow: [.managers: "dispatch-no-show"]
+        case .callerOrderEnded: [.managers: "dispatch-caller-order"]
         case .offered: [.associate: "order-offer"]
         case .unserved: [.requester: "order-unserved", .managers: "dispatch-unserved"]
         case .assigned: [.associate: "order-assignment"]

@@ -66,6 +66,7 @@ struct ModelRequest {
     let isBooking: Bool
 
     var path: String { "/v1/dispatch/requests/\(id)" }
+    var assignmentPath: String { "/v1/associates/me/assignments/\(id)" }
 }
 
 final class ModelOrder {

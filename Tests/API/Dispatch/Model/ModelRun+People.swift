@@ -32,11 +32,14 @@ extension ModelRun {
     func endEngagement(
         of associate: ModelPerson,
         with seller: ModelSeller,
-        losing order: ModelOrder? = nil
+        ending order: ModelOrder? = nil
     ) async throws {
         let actor = pick([associate, pick(seller.managers)])
         seller.associates.removeAll { $0 === associate }
-        if let order { site.announce(.reassigned, order.request, by: actor) }
+        if let order {
+            if order.status == .cancelled { site.announce(.reassigned, order.request, by: actor) }
+            site.announceEnd(of: order, by: actor)
+        }
         site.announce(actor === associate ? .left : .dismissed, to: associate, of: seller)
         try await send(.delete, "\(seller.path)/associates/\(associate.user.id)", as: actor)
         try await settle(seconds: 1)

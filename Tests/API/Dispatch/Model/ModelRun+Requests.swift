@@ -4,6 +4,7 @@ import HTTPTypes
 @testable import APITestSupport
 
 extension ModelRun {
+    static let expectedMinutes = 60
     private static let bookingDays = 2
 
     /// Takes one request from its entry to the end of the work.
@@ -13,28 +14,77 @@ extension ModelRun {
         try await settle(seconds: 301)
         let seller = site.sellers[dice.oneIn(4) ? 1 : 0]
         if seller.associates.isEmpty { try await engageAssociate(for: seller) }
-        guard let request = try await enterRequest(to: seller) else { return }
-        let id = try await request.isBooking ? assign(request) : acceptOffer(of: request)
-        let order = ModelOrder(id: id, request)
-        site.orders.append(order)
+        guard let order = try await dice.oneIn(8) ? overlapBooking(of: seller) : takeRequest(to: seller) else { return }
         try await serve(order)
         if order.status == .unpaid, !dice.oneIn(3) { try await pay(order) }
     }
 
+    private func takeRequest(to seller: ModelSeller) async throws -> ModelOrder? {
+        let seconds = dice.oneIn(5) ? Self.bookingDays * 86_400 + 600 : nil
+        guard let request = try await enterRequest(to: seller, by: pickClient(), startsIn: seconds) else { return nil }
+        if request.isBooking {
+            try await assign(request)
+            site.announce(.assignmentDue, request)
+            site.announce(.accepted, request)
+            try await pass(days: Self.bookingDays)
+        } else {
+            site.announce(.offered, request)
+            try await settle()
+            site.announce(.accepted, request)
+            try await post(api.offer(to: request.associate.user) + "/accept", as: request.associate)
+        }
+        return try await order(of: request)
+    }
+
+    /// An associate has a booking in 45 minutes, so the search skips them for an hour's work. A manager gives it to them
+    /// all the same, and the booking waits for its end.
+    private func overlapBooking(of seller: ModelSeller) async throws -> ModelOrder? {
+        guard let booking = try await enterRequest(to: seller, by: pickClient(), startsIn: 45 * 60) else { return nil }
+        try await assign(booking)
+        guard let request = try await enterRequest(to: seller, by: nil, startsIn: nil) else { return nil }
+        try await settle(seconds: 2)
+        try await offerByHand(request)
+        try await post(request.assignmentPath + "/accept", as: request.associate)
+        let first = try await order(of: request)
+        try await arrive(at: first)
+        try await start(first)
+        let minutes = dice.number(in: 31...38)
+        site.announce(.bookingDelayed, booking)
+        try await settle(seconds: minutes * 60 - 30)
+        try await stop(first, minutes: minutes)
+        first.isOverdue = true
+        site.announce(.assignmentDue, booking)
+        site.announce(.accepted, booking)
+        try await settle(seconds: 301)
+        return try await order(of: booking)
+    }
+
+    /// Returns nil for a caller.
+    private func pickClient() -> ModelPerson? { dice.oneIn(8) ? nil : pick(requesters) }
+
+    private func order(of request: ModelRequest) async throws -> ModelOrder {
+        let id = try await send(.get, request.path, as: request.seller.owner)["orderId"].string ?? ""
+        let order = ModelOrder(id: id, request)
+        site.orders.append(order)
+        return order
+    }
+
     /// Returns nil if the requester has an overdue bill.
-    private func enterRequest(to seller: ModelSeller) async throws -> ModelRequest? {
-        let requester = dice.oneIn(8) ? nil : pick(requesters)
+    private func enterRequest(
+        to seller: ModelSeller,
+        by requester: ModelPerson?,
+        startsIn seconds: Int?
+    ) async throws -> ModelRequest? {
         let (author, associate) = (requester ?? pick(seller.managers), pick(seller.associates))
-        let (hasPromo, isBooking) = (requester != nil && dice.oneIn(3), dice.oneIn(5))
-        var members = [#""serviceId": "\#(seller.service)""#, #""place": \#(DispatchAPI.place)"#, #""minutes": 60"#]
+        let hasPromo = requester != nil && dice.oneIn(3)
+        var members = [#""serviceId": "\#(seller.service)""#, #""place": \#(DispatchAPI.place)"#]
+        members.append(#""minutes": \#(Self.expectedMinutes)"#)
         if requester == nil {
             members.append(#""callerName": "A caller""#)
             site.events.insert(.caller)
         }
         if hasPromo { members.append(#""promoCode": "SPRING""#) }
-        if isBooking {
-            members.append(#""startsAt": "\#(now.advanced(by: .seconds(Self.bookingDays * 86_400 + 600)))""#)
-        }
+        if let seconds { members.append(#""startsAt": "\#(now.advanced(by: .seconds(seconds)))""#) }
         let (path, body) = ("/v1/dispatch/requests", "{\(members.joined(separator: ", "))}")
         if let debt = site.orders.first(where: { $0.status == .unpaid && $0.requester === author }) {
             site.events.insert(.refusedForDebt)
@@ -49,37 +99,26 @@ extension ModelRun {
             requester: requester,
             associate: associate,
             hasPromo: hasPromo,
-            isBooking: isBooking
+            isBooking: seconds != nil
         )
-        site.announce(isBooking ? .booked : .offered, request, by: author)
+        guard request.isBooking else { return request }
+        site.announce(.booked, request, by: author)
+        site.announce(.bookingReceived, request)
         try await settle()
         return request
     }
 
-    /// Returns the order's id.
-    private func acceptOffer(of request: ModelRequest) async throws -> String {
-        site.announce(.accepted, request)
-        let id = try await create(api.offer(to: request.associate.user) + "/accept", as: request.associate)
-        try await settle()
-        return id
-    }
-
-    /// Offers a booking by hand, waits until ten minutes before its start, and returns the order's id.
-    private func assign(_ request: ModelRequest) async throws -> String {
-        let (associate, path) = (request.associate, "/v1/associates/me/assignments/\(request.id)")
+    /// Offers a booking by hand until its associate accepts it.
+    private func assign(_ request: ModelRequest) async throws {
         try await offerByHand(request)
         if dice.oneIn(3) {
             site.announce(.assignmentDeclined, request)
-            try await send(.delete, path, as: associate)
+            try await send(.delete, request.assignmentPath, as: request.associate)
             try await settle()
             try await offerByHand(request)
         }
         site.announce(.assignmentConfirmed, request)
-        try await post(path + "/accept", as: associate)
-        site.announce(.assignmentDue, request)
-        site.announce(.accepted, request)
-        try await pass(days: Self.bookingDays)
-        return try await send(.get, request.path, as: request.seller.owner)["orderId"].string ?? ""
+        try await post(request.assignmentPath + "/accept", as: request.associate)
     }
 
     private func offerByHand(_ request: ModelRequest) async throws {

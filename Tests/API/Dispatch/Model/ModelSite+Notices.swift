@@ -15,6 +15,11 @@ extension ModelSite {
         notify(event, parties, managers: request.seller.managers, by: actor, amount: amount)
     }
 
+    /// Notifies the managers that an order was stopped or has lost its associate, if its client is a caller.
+    func announceEnd(of order: ModelOrder, by actor: ModelPerson) {
+        if order.requester == nil { announce(.callerOrderEnded, order.request, by: actor) }
+    }
+
     /// Notifies of an associate's balance or engagement.
     func announce(_ event: ModelEvent, to associate: ModelPerson, of seller: ModelSeller? = nil, amount: Int? = nil) {
         notify(event, [(.associate, associate)], managers: seller?.managers ?? [], by: nil, amount: amount)

@@ -34,7 +34,8 @@ extension DispatchAudit {
         let limit = history.contains { $0.event == .corrected } ? order.billing.correctedPrice ?? 0 : .max
         if history.contains(where: { $0.event == .stopped }), let start = order.startedAt, let end = order.endedAt {
             let worked = (max(0, Int64(end.milliseconds) - Int64(start.milliseconds)) + 59_999) / 60_000
-            gross = rules.baseFee + rules.minuteFee * max(worked, Int64(rules.minimumMinutes)) + order.terms.surcharge
+            let minutes = min(max(worked, Int64(rules.minimumMinutes)), Int64(rules.maximumMinutes))
+            gross = rules.baseFee + rules.minuteFee * minutes + order.terms.surcharge
             gross = min(gross, limit)
             if let promo = plan.providers.first(where: { $0.promo.code == order.details.promoCode })?.promo {
                 switch promo.reduction {

@@ -65,8 +65,8 @@ struct DispatchBoardClient: Sendable {
             try await $0.registry[Orders.self].order(id, for: user.actor).order
         }
         guard let order = found else { return }
-        if (order.details.contactPhone == nil) != (order.endedAt != nil) {
-            cluster.fail("order \(id) is \(order.status), and wrongly shows or hides its contact number")
+        if order.details.contactPhone == nil {
+            cluster.fail("order \(id) is \(order.status), and hides its caller's number from a manager")
         }
         switch order.status {
         case .accepted: try await world.take(.arrive(code: order.code), on: order, by: user, name)

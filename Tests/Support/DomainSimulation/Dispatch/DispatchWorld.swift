@@ -143,14 +143,18 @@ final class DispatchWorld: Sendable {
     func take(_ step: OrderStep, on order: Order, by user: UserID, _ name: String) async throws {
         let id = order.id
         let done = try await client.send("steps: \(step.kind.rawValue)", name, as: user) { node, key, respond in
-            // A delayed correction may find a lower bill than its own.
+            // A delayed correction may find a lower bill than its own, which it cannot raise below feature level 8.
             try await Self.refusing(step.kind == .correct ? "invalid" : "wrong-code") {
                 try await node.registry[Orders.self].take(step, on: id, by: user.actor, once: key) { _ in respond(0) }
             }
         }
         guard done != nil else { return }
         if case .correct(let correction) = step, let price = correction.price {
-            expect("the price of order \(id)") { $0.order(id)?.bill.gross ?? .max <= price }
+            // Another correction may have raised the price since.
+            expect("the price of order \(id)") { records in
+                guard let order = records.order(id) else { return false }
+                return order.bill.gross <= price || order.billing.correctionReason != correction.reason
+            }
         }
         let event: Order.Event =
             switch step {

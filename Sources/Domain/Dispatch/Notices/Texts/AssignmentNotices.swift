@@ -37,19 +37,19 @@ enum AssignmentNotices {
         [
             .english: .linked(
                 "A helper has confirmed: {service}",
-                "Your booking for {time} has a helper. We will notify you when they set out."
+                "Your booking for {time} has a helper. We will remind you shortly before the start."
             ),
             .german: .linked(
                 "Eine Hilfe hat zugesagt: {service}",
-                "Ihre Buchung für {time} ist besetzt. Wir melden uns, wenn die Hilfe aufbricht."
+                "Ihre Buchung für {time} ist besetzt. Wir erinnern Sie kurz vor dem Beginn."
             ),
             .spanish: .linked(
                 "Un ayudante ha confirmado: {service}",
-                "Su reserva para el {time} ya tiene ayudante. Le avisaremos cuando se ponga en camino."
+                "Su reserva para el {time} ya tiene ayudante. Se lo recordaremos poco antes del inicio."
             ),
             .french: .linked(
                 "Une aide a confirmé : {service}",
-                "Votre réservation du {time} est pourvue. Nous vous préviendrons quand votre aide sera en route."
+                "Votre réservation du {time} est pourvue. Nous vous le rappellerons peu avant le début."
             ),
         ]
     )

@@ -3,7 +3,10 @@ internal import DomainNotifications
 
 /// The notifications for managers. They name no person and no place, so an erasure need not find them.
 enum ManagerNotices {
-    static let all = [booked, unserved, late, overrun, cashDisputed, serviceHidden, cancelled, complaint]
+    static let all = [
+        booked, unserved, late, overrun, unansweredDoor, callerOrderEnded, cashDisputed, serviceHidden, cancelled,
+        complaint,
+    ]
 
     static let booked = Notice(
         193,
@@ -60,23 +63,73 @@ enum ManagerNotices {
         [
             .english: .linked(
                 "A helper is late: {service}",
-                "You can give the order to another helper, or cancel it."
+                "No arrival was reported. You can give the order to another helper, cancel it, or bill it."
             ),
             .german: .linked(
                 "Eine Hilfe verspätet sich: {service}",
-                "Sie können den Auftrag neu vergeben oder stornieren."
+                "Es wurde keine Ankunft gemeldet. Sie können den Auftrag neu vergeben, stornieren oder abrechnen."
             ),
             .spanish: .linked(
                 "Un ayudante se retrasa: {service}",
-                "Puede asignar el pedido a otra persona o cancelarlo."
+                "No consta su llegada. Puede asignar el pedido a otra persona, cancelarlo o facturarlo."
             ),
             .french: .linked(
                 "Un intervenant est en retard : {service}",
-                "Vous pouvez réattribuer la commande ou l'annuler."
+                "Aucune arrivée n'est signalée. Vous pouvez réattribuer la commande, l'annuler ou la facturer."
             ),
         ]
     )
     .exempt(.recipient)
+    .adding(
+        variant: "start",
+        [
+            .english: .linked(
+                "The work has not started: {service}",
+                "The helper has arrived, and has reported nothing since. Please ask what happened. You can "
+                    + "bill or cancel the order on its page."
+            ),
+            .german: .linked(
+                "Die Arbeit hat nicht begonnen: {service}",
+                "Die Hilfe ist angekommen und hat seitdem nichts gemeldet. Bitte fragen Sie nach. Auf der "
+                    + "Seite des Auftrags können Sie ihn abrechnen oder stornieren."
+            ),
+            .spanish: .linked(
+                "El trabajo no ha empezado: {service}",
+                "El ayudante ha llegado y no ha comunicado nada desde entonces. Pregunte qué ha pasado. "
+                    + "Puede facturar o cancelar el pedido en su página."
+            ),
+            .french: .linked(
+                "Le travail n'a pas commencé : {service}",
+                "L'intervenant est arrivé et n'a rien signalé depuis. Merci de vous renseigner. Vous pouvez "
+                    + "facturer ou annuler la commande sur sa page."
+            ),
+        ]
+    )
+    .adding(
+        variant: "busy",
+        [
+            .english: .linked(
+                "A helper is still busy: {service}",
+                "They are booked for {time}, and their previous order has not ended. You can offer the "
+                    + "booking to another helper."
+            ),
+            .german: .linked(
+                "Eine Hilfe ist noch beschäftigt: {service}",
+                "Sie ist für {time} gebucht, und ihr voriger Auftrag ist nicht beendet. Sie können die "
+                    + "Buchung einer anderen Hilfe anbieten."
+            ),
+            .spanish: .linked(
+                "Un ayudante sigue ocupado: {service}",
+                "Tiene una reserva para el {time} y su pedido anterior no ha terminado. Puede ofrecer la "
+                    + "reserva a otra persona."
+            ),
+            .french: .linked(
+                "Un intervenant est encore occupé : {service}",
+                "Il est réservé pour le {time} et sa commande précédente n'est pas terminée. Vous pouvez "
+                    + "proposer la réservation à une autre personne."
+            ),
+        ]
+    )
 
     static let overrun = Notice(
         196,
@@ -85,23 +138,103 @@ enum ManagerNotices {
         [
             .english: .linked(
                 "An order has run over its time: {service}",
-                "If nobody stopped the clock, you can stop it and lower the bill."
+                "If nobody stopped the clock, you can end the order and bill its real length."
             ),
             .german: .linked(
                 "Ein Auftrag hat seine Zeit überschritten: {service}",
-                "Falls niemand die Zeit angehalten hat, können Sie das tun und den Betrag senken."
+                "Falls niemand die Zeit angehalten hat, können Sie den Auftrag mit seiner echten Dauer abrechnen."
             ),
             .spanish: .linked(
                 "Un pedido ha superado su tiempo: {service}",
-                "Si nadie detuvo el tiempo, puede detenerlo y rebajar la cuenta."
+                "Si nadie detuvo el tiempo, puede terminar el pedido y facturar su duración real."
             ),
             .french: .linked(
                 "Une commande a dépassé sa durée : {service}",
-                "Si personne n'a arrêté le temps, vous pouvez l'arrêter et réduire le montant."
+                "Si personne n'a arrêté le temps, vous pouvez terminer la commande et facturer sa durée réelle."
             ),
         ]
     )
     .exempt(.recipient)
+
+    static let unansweredDoor = Notice(
+        189,
+        "dispatch-no-show",
+        .orders,
+        [
+            .english: .linked(
+                "Nobody answered the door: {service}",
+                "The helper met nobody at the place. Please check on the client. The order stays on the "
+                    + "board until a manager marks it as seen."
+            ),
+            .german: .linked(
+                "Niemand hat geöffnet: {service}",
+                "Die Hilfe hat am Ort niemanden angetroffen. Bitte erkundigen Sie sich nach der Person. Der "
+                    + "Auftrag bleibt in der Übersicht, bis die Leitung ihn als gesehen markiert."
+            ),
+            .spanish: .linked(
+                "Nadie abrió la puerta: {service}",
+                "El ayudante no encontró a nadie en el lugar. Compruebe que el cliente está bien. El pedido "
+                    + "sigue en el panel hasta que un responsable lo marque como visto."
+            ),
+            .french: .linked(
+                "Personne n'a ouvert : {service}",
+                "L'intervenant n'a trouvé personne sur place. Merci de prendre des nouvelles du client. La "
+                    + "commande reste au tableau jusqu'à ce qu'un responsable la marque comme vue."
+            ),
+        ]
+    )
+    .exempt(.recipient)
+
+    static let callerOrderEnded = Notice(
+        224,
+        "dispatch-caller-order",
+        .orders,
+        [
+            .english: .linked(
+                "A caller's visit has ended: {service}",
+                "The bill is {amount}. If that is wrong, correct it before it is paid."
+            ),
+            .german: .linked(
+                "Ein telefonisch bestellter Einsatz ist beendet: {service}",
+                "Zu zahlen sind {amount}. Falls das nicht stimmt, korrigieren Sie den Betrag vor der "
+                    + "Zahlung."
+            ),
+            .spanish: .linked(
+                "Ha terminado una visita pedida por teléfono: {service}",
+                "La cuenta es de {amount}. Si no es correcta, corríjala antes de que se pague."
+            ),
+            .french: .linked(
+                "Une visite demandée par téléphone est terminée : {service}",
+                "Le montant est de {amount}. S'il est inexact, corrigez-le avant le paiement."
+            ),
+        ]
+    )
+    .exempt(.recipient)
+    .adding(
+        variant: "dropped",
+        [
+            .english: .linked(
+                "A caller's helper is not coming: {service}",
+                "The caller gets no notifications, so please call them. The order's page leads to the new "
+                    + "search."
+            ),
+            .german: .linked(
+                "Die Hilfe für eine telefonische Anfrage kommt nicht: {service}",
+                "Wer angerufen hat, erhält keine Nachricht. Bitte rufen Sie zurück. Die Seite des Auftrags "
+                    + "führt zur neuen Suche."
+            ),
+            .spanish: .linked(
+                "El ayudante de una solicitud telefónica no acudirá: {service}",
+                "Quien llamó no recibe avisos, así que llámele. La página del pedido lleva a la nueva "
+                    + "búsqueda."
+            ),
+            .french: .linked(
+                "L'intervenant d'une demande par téléphone ne viendra pas : {service}",
+                "La personne qui a appelé n'est pas prévenue : merci de la rappeler. La page de la commande "
+                    + "mène à la nouvelle recherche."
+            ),
+        ]
+    )
 
     static let cashDisputed = Notice(
         197,
@@ -135,19 +268,20 @@ enum ManagerNotices {
         [
             .english: .linked(
                 "An admin has hidden your service: {service}",
-                "It takes no requests, and its ongoing orders end. Contact the site's administrators."
+                "It takes no requests, and its orders and bookings end. Contact the site's administrators."
             ),
             .german: .linked(
                 "Ihr Dienst wurde ausgeblendet: {service}",
-                "Er nimmt keine Anfragen an, und laufende Aufträge enden. Wenden Sie sich an die Betreiber."
+                "Er nimmt keine Anfragen an, und Aufträge und Buchungen enden. Wenden Sie sich an die Betreiber."
             ),
             .spanish: .linked(
                 "Se ha ocultado su servicio: {service}",
-                "No admite solicitudes y sus pedidos en curso terminan. Contacte con quienes administran el sitio."
+                "No admite solicitudes y sus pedidos y reservas terminan. Contacte con quienes administran el sitio."
             ),
             .french: .linked(
                 "Votre service a été masqué : {service}",
-                "Il ne reçoit plus de demandes et ses commandes prennent fin. Contactez les responsables du site."
+                "Il ne reçoit plus de demandes, et ses commandes et réservations prennent fin. Contactez les "
+                    + "responsables du site."
             ),
         ]
     )

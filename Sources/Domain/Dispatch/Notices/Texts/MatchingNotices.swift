@@ -3,7 +3,32 @@ internal import DomainNotifications
 
 /// The notifications about a search.
 enum MatchingNotices {
-    static let all = [offer, searching, unserved]
+    static let all = [booked, offer, searching, unserved]
+
+    static let booked = Notice(
+        188,
+        "order-booked",
+        .orders,
+        [
+            .english: .linked(
+                "We have received your booking: {service}",
+                "It is for {time}. We will notify you when a helper has accepted it."
+            ),
+            .german: .linked(
+                "Wir haben Ihre Buchung erhalten: {service}",
+                "Sie gilt für {time}. Wir melden uns, sobald eine Hilfe zugesagt hat."
+            ),
+            .spanish: .linked(
+                "Hemos recibido su reserva: {service}",
+                "Es para el {time}. Le avisaremos cuando un ayudante la acepte."
+            ),
+            .french: .linked(
+                "Nous avons reçu votre réservation : {service}",
+                "Elle est pour le {time}. Nous vous préviendrons quand une aide l'aura acceptée."
+            ),
+        ]
+    )
+    .exempt(.recipient)
 
     static let offer = Notice(
         210,

@@ -14,22 +14,22 @@ enum OrderNotices {
         .orders,
         [
             .english: .linked(
-                "A helper is on the way: {service}",
+                "A helper is expected: {service}",
                 "The helper should be there by {time}. When you meet, give them the code from the order's "
                     + "page."
             ),
             .german: .linked(
-                "Hilfe ist unterwegs: {service}",
+                "Ihre Hilfe wird erwartet: {service}",
                 "Ihre Hilfe sollte bis {time} da sein. Nennen Sie ihr beim Treffen den Code von der Seite des"
                     + " Auftrags."
             ),
             .spanish: .linked(
-                "Su ayudante está en camino: {service}",
+                "Se espera a su ayudante: {service}",
                 "Debería llegar antes del {time}. Cuando se encuentren, dele el código de la página del "
                     + "pedido."
             ),
             .french: .linked(
-                "Votre aide est en route : {service}",
+                "Votre aide est attendue : {service}",
                 "Votre aide devrait arriver avant le {time}. À son arrivée, donnez-lui le code qui figure sur"
                     + " la page de la commande."
             ),
@@ -346,11 +346,17 @@ enum OrderNotices {
             .spanish: "El trabajo ha terminado.",
             .french: "Le travail est terminé.",
         ],
+        Order.Event.finished.name: [
+            .english: "A manager has recorded how long the work took.",
+            .german: "Die Organisation hat die Dauer der Arbeit eingetragen.",
+            .spanish: "Un responsable ha anotado la duración del trabajo.",
+            .french: "Un responsable a indiqué la durée du travail.",
+        ],
         Order.Event.corrected.name: [
-            .english: "The organization has lowered it.",
-            .german: "Die Organisation hat den Betrag gesenkt.",
-            .spanish: "La organización la ha rebajado.",
-            .french: "L'organisation l'a réduit.",
+            .english: "It was corrected.",
+            .german: "Der Betrag wurde korrigiert.",
+            .spanish: "Se ha corregido.",
+            .french: "Il a été corrigé.",
         ],
         Order.Event.noShow.name: [
             .english: "This is the fee for a missed appointment.",

@@ -1,0 +1,42 @@
+internal import DomainCore
+internal import KVStore
+
+/// The time that an associate needs for the journey to a place and for the work there.
+///
+/// The automatic search skips an associate who has accepted a booking whose period overlaps that of the request. A
+/// manager is only warned, and may overlap bookings on purpose.
+struct WorkPeriod {
+    private let range: Range<Instant>
+
+    init(from start: Instant, minutes: Int) {
+        range = start.advanced(by: .zero - MatchingLimits.searchLead)..<start.advanced(by: .seconds(minutes * 60))
+    }
+
+    /// Work that is overdue cannot begin before `now`.
+    init(of request: DispatchRequest, at now: Instant) {
+        self.init(
+            from: max(request.neededAt, now),
+            minutes: request.details.minutes ?? request.terms.rules.minimumMinutes
+        )
+    }
+
+    func overlaps(_ request: DispatchRequest, at now: Instant) -> Bool {
+        range.overlaps(WorkPeriod(of: request, at: now).range)
+    }
+
+    /// Returns whether any of an associate's assigned requests is accepted, and overlaps this period.
+    func isTaken(by assigned: [DispatchRequest], at now: Instant) -> Bool {
+        assigned.contains { $0.assignment?.isAccepted == true && overlaps($0, at: now) }
+    }
+}
+
+extension Transaction {
+    /// Returns whether an associate has accepted a booking, of any organization, that overlaps a request.
+    func isBooked(_ associate: Associate, during request: DispatchRequest, at now: Instant) async throws -> Bool {
+        var assigned: [DispatchRequest] = []
+        for id in associate.assignments {
+            if let found = try await dispatchRequest(id) { assigned.append(found.record) }
+        }
+        return WorkPeriod(of: request, at: now).isTaken(by: assigned, at: now)
+    }
+}

@@ -1,0 +1,160 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import KVStore
+import ModelStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APIPlatform
+@testable import APITestSupport
+
+extension DispatchAPI {
+    /// Returns the path of an order that Mia has entered for a caller, and at which Alan has arrived.
+    fileprivate func arrivalAtCaller(_ service: String) async throws -> String {
+        try await request(service, by: mia, #", "callerName": "Edna", "contactPhone": "+4930901820""#)
+        let order = "/v1/orders/" + (try await post(offer(to: alan) + "/accept", as: alan).json["id"].string ?? "")
+        try await post(order + "/arrive", as: alan)
+        return order
+    }
+
+    /// Returns the path of an order whose start and stop came together, 50 minutes after the arrival.
+    fileprivate func visitWithoutSignal(_ service: String, _ members: String = "") async throws -> String {
+        let path = try await order(service, members).order
+        try await post(path + "/arrive", as: alan)
+        try await pass(seconds: 2_960)
+        try await post(path + "/start", as: alan, code(of: path))
+        try await pass(seconds: 10)
+        try await requireComparison(post(path + "/stop", as: alan).json["minutes"].int, ==, 1)
+        return path
+    }
+
+    @discardableResult
+    fileprivate func bill(_ order: String, minutes: Int) async throws -> APIResponse {
+        try await post(order + "/correct", as: mia, #"{"minutes": \#(minutes), "reason": "No signal"}"#)
+    }
+}
+
+extension String {
+    fileprivate var asPage: String { String(dropFirst("/v1".count)) }
+}
+
+/// Visits whose steps come late or never, and clients who do not answer the door.
+@Suite struct UnfinishedVisitTests {
+    // MARK: Raising a bill
+
+    @Test func aManagerRaisesABillAndNobodyPaysItUnseen() async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.visitWithoutSignal(api.service())
+            let (rita, alan) = (try await api.browser("rita"), try await api.browser("alan"))
+            let payment = try await rita.open(order.asPage).form(order.asPage + "?pay-bill")
+            let cash = try await alan.open(order.asPage).form(order.asPage + "?cash")
+            try await api.post(order + "/payment", as: api.rita, #"{"source": {"type": "cash"}, "tip": 100}"#)
+            try await api.pass(seconds: 3_600)
+            try await expectEqual(api.bill(order, minutes: 51).code, "invalid")
+            for _ in 0..<2 {
+                let raised = try await api.bill(order, minutes: 50).json
+                expectEqual(raised["bill"]["total"].int, 3_500)
+                expectEqual(raised["payment"], .null)
+                expectEqual(raised["correctedById"].string, api.mia.id)
+            }
+            try await rita.send(payment, ["source": "cash"]).shows(
+                "has just changed",
+                "Name of mia corrected",
+                "$35.00"
+            )
+            try await alan.send(cash, ["step": "cash-received"]).shows("has just changed")
+            try await alan.take("cash-received", on: order.asPage).shows("$35.00 was paid in cash")
+        }
+    }
+
+    @Test(arguments: [false, true]) func aRaisedBillGetsAsMuchDiscountAsTheBudgetHas(isTaken: Bool) async throws {
+        try await DispatchAPI.run { api in
+            let promo = #"{"code": "TEN", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 700}"#
+            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            let service = try await api.service()
+            let order = try await api.visitWithoutSignal(service, #", "promoCode": "TEN""#)
+            if isTaken { try await api.request(service, #", "promoCode": "TEN""#) }
+            try await expectEqual(api.bill(order, minutes: 50).json["bill"]["discount"].int, isTaken ? 200 : 350)
+            try await expectEqual(api.post(order + "/cash", as: api.alan, #"{"received": true}"#).status, 200)
+        }
+    }
+
+    // MARK: Missing steps
+
+    @Test(arguments: ["accepted", "arrived", "started"]) func anOrderWaitsForAManager(status: String) async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.order(api.service(), #", "minutes": 120"#).order
+            if status == "arrived" { try await api.post(order + "/arrive", as: api.alan) }
+            if status == "started" { try await api.start(order) }
+            try await api.pass(seconds: 86_400)
+            try await expectEqual(api.status(of: order), status)
+            try await expectEqual(api.alerts(of: api.mia), [status == "started" ? "dispatch-overrun" : "dispatch-late"])
+            let mia = try await api.browser("mia")
+            let labels = ["accepted": "Helper is late", "arrived": "Not started", "started": "Running long"]
+            try await mia.open(api.scene).shows(labels[status] ?? "")
+            // Without the code, a seller that does not own the site can bill only the estimate.
+            try await mia.open(order.asPage).shows("At most \(status == "started" ? 480 : 120)")
+            try await mia.take("correct", on: order.asPage, ["minutes": "120", "why": "Forgot"]).shows("To pay $70.00")
+            try await expectEqual(api.notices(of: api.rita).last, "order-bill")
+        }
+    }
+
+    @Test(arguments: [false, true]) func aTimerOfLevelSevenEndsAnOrderOnlyUntilTheUpgrade(isUpgraded: Bool) async throws
+    {
+        try await DispatchAPI.run { api in
+            api.server.backend.level = 7
+            let order = try await api.order(api.service()).order
+            try await api.post(order + "/arrive", as: api.alan)
+            try await expectEqual(api.bill(order, minutes: 1).code, "upgrade-not-finished")
+            if isUpgraded { api.server.backend.level = .newest }
+            try await api.pass(seconds: 4_000)
+            try await expectEqual(api.status(of: order), isUpgraded ? "arrived" : "cancelled")
+            try await expectEqual(api.alerts(of: api.mia), isUpgraded ? ["dispatch-late"] : [])
+        }
+    }
+
+    // MARK: Unanswered doors
+
+    @Test(arguments: ["free", "fee", "late"]) func anUnansweredDoorStaysOnTheBoardUntilItIsSeen(
+        visit: String
+    ) async throws {
+        try await DispatchAPI.run { api in
+            let service = try await api.service(visit == "free" ? "" : DispatchAPI.prices)
+            let order = try await api.order(service, #", "contactPhone": "+4930901820""#).order
+            if visit == "late" { try await api.pass(seconds: 1_801) }
+            try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
+            try await api.pass(seconds: 301)
+            try api.move(api.alan, to: 0)
+            try await expectEqual(api.post(order + "/no-show", as: api.alan).json["contactPhone"], .null)
+            try await expectEqual(api.alerts(of: api.mia).last, "dispatch-no-show")
+            try await api.pass(seconds: 7 * 86_400)
+
+            let mia = try await api.browser("mia")
+            let form = try await mia.open(order.asPage).form(order.asPage + "?door-seen")
+            let id = try require(OrderID(String(order.dropFirst("/v1/orders/".count))))
+            let alan = Actor(user: try require(UserID(api.alan.id)), roles: [])
+            await expectThrows(DomainError.self) {
+                try await api.server.platform.registry[Orders.self].markDoorSeen(of: id, by: alan)
+            }
+            try await mia.open(order.asPage).shows("Nobody was at the location", "Call +4930901820")
+            try await mia.open(api.scene).shows("Nobody answered")
+            try await mia.send(form, ["step": "door-seen"]).shows(visit == "fee" ? "Payment overdue" : "Nothing needs")
+            try await mia.open(api.scene + "/board?list=cancelled").shows(
+                visit == "fee" ? "Unpaid" : "Nobody was there"
+            )
+        }
+    }
+
+    @Test(arguments: ["stop", "cancel"]) func managersLearnOfACallersEndingAndKeepTheNumber(step: String) async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.arrivalAtCaller(api.service())
+            let code = try await api.get(order, as: api.mia).json["code"].string ?? ""
+            if step == "stop" { try await api.post(order + "/start", as: api.mia, #"{"code": "\#(code)"}"#) }
+            try await expectEqual(api.post("\(order)/\(step)", as: api.alan).json["contactPhone"], .null)
+            try await expectEqual(api.alerts(of: api.mia), ["dispatch-caller-order"])
+            try await expectEqual(api.get(order, as: api.mia).json["contactPhone"].string, "+4930901820")
+        }
+    }
+}
