@@ -60,7 +60,15 @@ final class ReplayMiddleware: RouterMiddleware {
         _ operation: APIKit.Operation,
         _ context: APIContext
     ) async throws -> Response? {
-        guard let key = try? await operation.key(of: request, context, dependencies) else { return nil }
+        let found: RequestKey?
+        do {
+            found = try await operation.key(of: request, context, dependencies)
+        } catch {
+            // An invalid request has had no effect. Under overload, the refusal must not claim that.
+            if (error as? Problem)?.status.kind == .serverError { throw error }
+            return nil
+        }
+        guard let key = found else { return nil }
         return try await withUnknownOutcome(of: key) {
             let snapshot = try await platform.services.database.snapshot()
             if let replay = try await replay(key, operation, context, snapshot) { return replay }

@@ -45,22 +45,32 @@ final class StoredResponses: Sendable {
         }
 
         let rule = Self.rules.first { $0.schemaName == schema?.name }
-        let candidates: [String?]
+        func read(_ template: String) async throws -> Response? {
+            try await response(ofFirst: [Self.filling(template, write?.parameters, body)], context)
+        }
+        let resource: Response?
+        var isAdmitted = false
         switch rule?.resource(body) ?? .usual {
         case .own: return stored
-        case .path(let template): candidates = [Self.filling(template, write?.parameters, body)]
-        case .usual: candidates = [stored.location] + (write == nil ? [] : Self.enclosingPaths(of: path))
+        case .path(let template): resource = try await read(template)
+        case .pathOrAdmin(let template):
+            resource = try await read(template)
+            isAdmitted = context.caller?.role == .admin
+        case .paths(let first, let second): resource = try await read(first) == nil ? nil : try await read(second)
+        case .usual:
+            let paths = [stored.location] + (write == nil ? [] : Self.enclosingPaths(of: path))
+            resource = try await response(ofFirst: paths, context)
         }
-        guard let read = candidates.compactMap({ $0.flatMap(reads.match) }).first,
-            let resource = try await response(of: read, context)
-        else { return Self.withholding(stored, body, schema) }
+        guard resource != nil || isAdmitted else { return Self.withholding(stored, body, schema) }
         guard let revise = rule?.revise else { return stored }
-        let current = try JSONParser.parse(await resource.body.collected())
+        var current = JSONInput.null
+        if let resource { current = try JSONParser.parse(await resource.body.collected()) }
         return revise(stored, body, current) ?? Self.withholding(stored, body, schema)
     }
 
-    /// Runs a `GET` route as the caller. Returns nil if the route refuses them.
-    private func response(of read: RouteMatcher.Match, _ context: APIContext) async throws -> Response? {
+    /// Runs the `GET` route of the first path that has one, as the caller. Returns nil if the route refuses them.
+    private func response(ofFirst paths: [String?], _ context: APIContext) async throws -> Response? {
+        guard let read = paths.compactMap({ $0.flatMap(reads.match) }).first else { return nil }
         guard read.route.operation.access != .admins || context.caller?.role == .admin else { return nil }
         var context = context
         context.coreContext.parameters = read.parameters

@@ -21,11 +21,11 @@ enum DispatchResponses {
 
 extension DispatchCapability: StoredResponseProvider {
     package static let storedResponseRules = [
-        DispatchResponses.order.rule(reading: "/v1/orders/{id}"),
-        DispatchResponses.request.rule(reading: "/v1/dispatch/requests/{id}"),
-        DispatchResponses.feedback.rule(reading: "/v1/orders/{orderId}/feedback", itemWithSame: "authorId"),
+        DispatchResponses.order.rule(reading: .path("/v1/orders/{id}")),
+        DispatchResponses.request.rule(reading: .path("/v1/dispatch/requests/{id}")),
+        DispatchResponses.feedback.rule(reading: .path("/v1/orders/{orderId}/feedback"), itemWithSame: "authorId"),
         // All credit notes of an order name the same buyer.
-        DispatchResponses.refund.rule(reading: "/v1/orders/{orderId}/refunds", itemWithSame: "orderId"),
+        DispatchResponses.refund.rule(reading: .pathOrAdmin("/v1/orders/{orderId}/refunds"), itemWithSame: "orderId"),
         // No route shows an offer that was declined. An offer does not identify its client.
         StoredResponseRule(AssociateSchemas.offer.schema) { _ in .own },
     ]

@@ -48,14 +48,14 @@ struct PrivateMembers<View: Sendable>: Sendable {
     /// Returns the rule that fills a stored response from a resource.
     ///
     /// - Parameter member: If the resource is a list, the member that identifies the item with the values.
-    func rule(reading path: String, itemWithSame member: String? = nil) -> StoredResponseRule {
+    func rule(reading resource: StoredResponseRule.Resource, itemWithSame member: String? = nil) -> StoredResponseRule {
         let fill: StoredResponseRule.Revision = { stored, body, resource in
             guard let member, case .array(let items)? = resource.value(of: "items") else {
                 return filling(stored, from: resource)
             }
             return filling(stored, from: items.first { $0.value(of: member) == body.value(of: member) })
         }
-        return StoredResponseRule(schema.schema, revise: fill) { _ in .path(path) }
+        return StoredResponseRule(schema.schema, revise: fill) { _ in resource }
     }
 
     private func json(_ view: View) -> JSONInput? { try? JSONParser.parse(schema.text(view)) }

@@ -13,6 +13,10 @@ package struct StoredResponseRule: Sendable {
         /// The path of a `GET` route. A name in braces is a parameter of the request's path, or else a member of the
         /// stored body.
         case path(String)
+        /// The same, for a write that admits admins although the read does not. They need no access to the resource.
+        case pathOrAdmin(String)
+        /// Two such paths, which must both be readable. The response is revised with the second.
+        case paths(String, String)
         /// The response has only the caller's own data, so it needs no check.
         case own
     }

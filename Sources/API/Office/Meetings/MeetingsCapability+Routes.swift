@@ -13,7 +13,10 @@ extension MeetingsCapability: StoredResponseProvider {
         // Other staff can read a meeting too, but without its minutes and files. Only organizers list its attendees.
         StoredResponseRule(MeetingSchemas.meeting.schema) { meeting in
             let isRestricted = meeting.text(of: "minutes") != nil || meeting.value(of: "attachmentIds") != .array([])
-            return .path(isRestricted ? "/v1/meetings/{id}/attendees" : "/v1/meetings/{id}")
+            if isRestricted { return .path("/v1/meetings/{id}/attendees") }
+            // An admin can cancel any meeting.
+            let isCancelled = meeting.text(of: "status") == "cancelled"
+            return isCancelled ? .pathOrAdmin("/v1/meetings/{id}") : .path("/v1/meetings/{id}")
         }
     ]
 }

@@ -15,9 +15,14 @@ extension SupportCapability: RouteProvider, ProblemProvider {
 extension SupportCapability: StoredResponseProvider {
     package static let storedResponseRules = [
         // A requester can list a case's messages too. Only agents see internal ones, and the history.
-        StoredResponseRule(SupportSchemas.message.schema) { message in
-            message.value(of: "internal") == .bool(true) ? .path("/v1/support/cases/{caseId}/history") : .usual
-        },
+        StoredResponseRule(
+            SupportSchemas.message.schema,
+            revise: { stored, _, current in current.text(of: "subject") == SupportMessage.erasedText ? nil : stored },
+            resource: { message in
+                let path = "/v1/support/cases/{caseId}"
+                return .paths(path + (message.value(of: "internal") == .bool(true) ? "/history" : "/messages"), path)
+            }
+        ),
         // A case's subject changes only if its author is erased. Agents can still read the rest of that case.
         StoredResponseRule(
             SupportSchemas.supportCase.schema,

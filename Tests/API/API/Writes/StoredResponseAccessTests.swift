@@ -143,6 +143,33 @@ import Testing
         }
     }
 
+    @Test func anAgentLosesTheirMessageInAnErasedCase() async throws {
+        try await WriteScene.run { scene in
+            let client = scene.client
+            let agent = try await Self.settingRole("agent", of: client.user("ada"), client)
+            let call = #"{"requester": "ben@example.org", "subject": "A", "text": "B"}"#
+            let logged = try await Self.post("/v1/support/calls", call, as: agent, client)
+            let path = try "/v1/support/cases/\(logged.response.requiredID())"
+            let message = try await Self.post(path + "/messages", #"{"text": "Zebra"}"#, as: agent, client)
+            try await expectContains(Self.storedBody(of: message, as: agent, client), "Zebra")
+            try await expectComparison(client.send(.delete, path).status, <, 300)
+            try await expectNotContains(Self.storedBody(of: message, as: agent, client), "Zebra")
+        }
+    }
+
+    @Test func anAdminKeepsTheResponseOfCancellingAnotherTeamsMeeting() async throws {
+        try await WriteScene.run { scene in
+            let client = scene.client
+            let admin = try await Self.settingRole("admin", of: client.user("ada"), client)
+            let host = try await client.user("ben")
+            let meeting = #"{"name": "Board", "start": "2030-01-01T10:00", "timeZone": "UTC"}"#
+            let created = try await Self.post("/v1/meetings", meeting, as: host, client)
+            let path = try "/v1/meetings/\(created.response.requiredID())"
+            let cancelled = try await Self.post(path + "/cancel", "{}", as: admin, client)
+            try await expectEqual(Self.storedBody(of: cancelled, as: admin, client), cancelled.response.text)
+        }
+    }
+
     // MARK: The scripts
 
     private static func walk(
