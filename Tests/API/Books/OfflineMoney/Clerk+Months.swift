@@ -36,7 +36,8 @@ extension Clerk {
         }
         var files: [(lines: Range<Int>, layout: BankLayout)] = []
         for month in months.dropFirst(Self.carefulMonths) {
-            try await enterSomeGifts(of: month)
+            // A record that awaits its line stops many preselections, so most months have none.
+            if dice.oneIn(4) { try await enterSomeGifts(of: month) }
             let copies = dice.oneIn(5) ? 0 : dice.number(in: 1...2)
             files += dice.shuffled(layouts).prefix(copies).map { (month.lines, $0) }
         }

@@ -16,7 +16,9 @@ import Testing
         try await check(seed) { try await $0.runHastily() }
     }
 
-    @Test(.serialized, arguments: seeds) func unreadMonthsLoseDoubleAndMisplaceNoGift(seed: UInt64) async throws {
+    /// In seed 26, a spreadsheet makes a second record for a donor who pays from another person's account.
+    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "1,3,6,26", long: "1..300"))
+    func unreadMonthsLoseDoubleAndMisplaceNoGift(seed: UInt64) async throws {
         try await check(seed) { try await $0.runMonthsHastily() }
     }
 

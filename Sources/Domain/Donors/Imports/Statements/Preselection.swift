@@ -88,7 +88,7 @@ struct Preselection {
         switch option.action {
         case .match where entry.isElsewhere:
             // Most such gifts never reach the bank on a line of their own, so the amount is not enough.
-            return option.evidence < .nothing || entry.item.names.isEmpty || row.isRememberedDonor(of: entry)
+            return option.evidence < .nothing || entry.item.names.isEmpty || row.mayBeRememberedDonor(of: entry)
         case .match:
             let isOld = firstDay.map { entry.date < $0 } == true && option.distance > Self.maxDaysOfDoubt
             return !isOld && (option.fits || option.evidence < .nothing)
@@ -108,5 +108,11 @@ extension StatementRow {
     fileprivate func isRememberedDonor(of entry: BankEntry) -> Bool {
         guard case .gift(let known?, _) = remembered else { return false }
         return entry.item.donor == known.id
+    }
+
+    /// A spreadsheet without email addresses may have made a second record for the remembered donor.
+    fileprivate func mayBeRememberedDonor(of entry: BankEntry) -> Bool {
+        guard case .gift(let known?, _) = remembered, let name = known.name else { return false }
+        return entry.item.names.contains { PersonName($0).mayBe(PersonName(name)) }
     }
 }
