@@ -20,8 +20,14 @@ extension Operation {
         _ context: APIContext,
         _ dependencies: RouteDependencies
     ) async throws -> RequestKey? {
-        let validator = RequestValidator(self)
-        let json = takesFile ? nil : try await validator.json(request, dependencies)
-        return try validator.key(request, context, json)
+        if takesFile { return try key(of: request, context, json: nil) }
+        let json = try await RequestValidator(self).json(request, dependencies)
+        return try key(of: request, context, json: json)
+    }
+
+    /// Inlined, it crashes the optimizer of Swift 6.3 ("While splitting coroutine").
+    @inline(never)
+    private func key(of request: Request, _ context: APIContext, json: JSONInput?) throws -> RequestKey? {
+        try RequestValidator(self).key(request, context, json)
     }
 }
