@@ -33,7 +33,11 @@ extension DispatchAPI {
             try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
             try await api.pass(seconds: 301)
             _ = try await alan.take("position", on: page.address, ["place": "47, 8"])
-            try await expectEqual(api.post(order + "/no-show", as: api.alan).json["code"].string, "too-far")
+            for _ in 0..<2 {
+                let reported = try await api.post(order + "/no-show", as: api.alan).json
+                expectEqual(reported["status"].string, "cancelled")
+            }
+            try await expectEqual(api.alerts(of: api.mia).last, "dispatch-no-show")
         }
     }
 

@@ -81,6 +81,19 @@ extension String {
         }
     }
 
+    @Test func aSellerThatDoesNotOwnTheSiteBillsNoTimeBeforeTheArrival() async throws {
+        try await DispatchAPI.run { api in
+            let order = try await api.order(api.service(), #", "minutes": 120"#).order
+            try await api.pass(seconds: 120)
+            try await expectEqual(api.bill(order, minutes: 1).code, "invalid")
+            try await api.pass(seconds: 7_200)
+            try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
+            try await api.pass(seconds: 590)
+            try await expectEqual(api.bill(order, minutes: 11).code, "invalid")
+            try await expectEqual(api.bill(order, minutes: 10).status, 200)
+        }
+    }
+
     // MARK: Missing steps
 
     @Test(arguments: ["accepted", "arrived", "started"]) func anOrderWaitsForAManager(status: String) async throws {

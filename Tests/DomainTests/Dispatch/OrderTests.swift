@@ -178,7 +178,7 @@ private struct OrderScene {
         }
     }
 
-    @Test func arrivalAndNoShowNeedAnAccuratePositionAtThePlace() async throws {
+    @Test func anArrivalAndAFeeNeedAnAccuratePositionAtThePlace() async throws {
         try await OrderScene.run { scene async throws in
             let (world, place) = (scene.world, try DispatchWorld.point())
             try await world.pass(seconds: 1)
@@ -186,10 +186,10 @@ private struct OrderScene {
             try await expectEqual(scene.refusal(.arrive(code: nil)), "too-far")
             try await scene.take(.arrive(code: scene.accepted.code))
             try await world.pass(seconds: 301)
-            try await expectEqual(scene.refusal(.noShow), "too-far")
-            try world.move(scene.alan, to: 4_000)
-            try await expectEqual(scene.refusal(.noShow), "too-far")
-            try await expectEqual(scene.after(3_600).status, .arrived)
+            let reported = try await scene.take(.noShow)
+            expectEqual(reported.status, .cancelled)
+            expectEqual(reported.bill.total, 0)
+            expectEqual(reported.unansweredDoor, .unseen)
         }
     }
 

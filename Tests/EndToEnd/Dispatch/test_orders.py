@@ -162,7 +162,6 @@ def guesses(scene):
     with concurrent.futures.ThreadPoolExecutor(len(wrong)) as pool:
         statuses = collections.Counter(pool.map(guess, range(len(wrong))))
     check(statuses == {422: 5, 429: 25}, "of 30 concurrent wrong codes on three nodes, five are tried", statuses)
-    check(scene.alan.ask("POST", f"{order}/no-show").json["code"] == "too-far", "a no-show needs presence")
     move(scene.alan, PLACE["latitude"])
     check(scene.alan.call("POST", f"{order}/no-show")["bill"]["total"] == 500, "a no-show costs the fee")
     scene.alan.call("POST", f"{order}/cash", {"received": True})

@@ -96,7 +96,11 @@ package enum DispatchRequestSchemas {
             details.note = body.optional("note", MatchingRules.note)
             details.promoCode = body.alternative("promoCode", MatchingRules.promoCode)
             details.contactPhone =
-                body.alternative("contactPhone", .contactNumber, "Shown while the order runs.")?.number
+                body.alternative(
+                    "contactPhone",
+                    .contactNumber,
+                    "For the associate while the order runs, and for managers."
+                )?.number
             details.callerName = body.alternative(
                 "callerName",
                 MatchingRules.name,

@@ -98,8 +98,9 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .noShow,
                 "Reports that nobody came, and bills the cancellation fee.",
-                "For an associate who is at the place, `noShowSeconds` after both the arrival and `startsAt`. "
-                    + "After an arrival later than `arriveBy`, it cancels the order and its request without a fee.",
+                "For the associate, `noShowSeconds` after both the arrival and `startsAt`. After an arrival later "
+                    + "than `arriveBy`, or without a position at the place, it cancels the order and its request "
+                    + "without a fee.",
                 problems: [.tooEarly, .tooFar]
             ),
             route(.waive, "Closes an unpaid order without payment or invoice.", "For managers and admins.") {

@@ -52,7 +52,11 @@ extension OrderEditor {
         guard corrected.computedBill != order.bill || corrected.minutes != order.minutes else { return }
         let old = order.bill
         let isRaised = corrected.computedBill.gross > old.gross
-        if isRaised, txn.level < .attendedOrders { throw DomainError.upgradeNotFinished }
+        let hasMoreMinutes = corrected.minutes ?? 0 > order.minutes ?? 0
+        if isRaised || hasMoreMinutes, txn.level < .attendedOrders { throw DomainError.upgradeNotFinished }
+        if isRaised, order.billing.payment?.status == .disputed {
+            throw DomainError.invalid("/minutes", "invalid", "cannot raise the bill until the disputed cash is decided")
+        }
         order = corrected
         if isRaised { try await reserveHigherDiscount() }
         let difference = abs(order.computedBill.total - old.total)
@@ -70,6 +74,12 @@ extension OrderEditor {
         guard txn.level >= .attendedOrders else { throw DomainError.upgradeNotFinished }
         guard correction.minutes != nil else {
             throw DomainError.invalid("/minutes", "missing", "is required until the work has ended")
+        }
+        // Otherwise such a seller could bill a request in the moment of accepting it.
+        if order.arrivedAt == nil, now < order.arriveBy,
+            order.isLimitedToEstimate(hasTrustedSeller: try await txn.hasTrustedSeller(order))
+        {
+            throw DomainError.invalid("/minutes", "invalid", "cannot be billed until the arrival is made or overdue")
         }
         try take(.finished, by: manager)
         order = try await applying(correction, by: manager)
@@ -98,10 +108,11 @@ extension OrderEditor {
 extension Order {
     /// Returns the most minutes that a manager can bill: those from the arrival to the end, by the cluster's clock.
     ///
-    /// An arrival that is missing or late may have been tapped without a signal, so the time then counts from the
-    /// acceptance.
+    /// Without an arrival, the time counts from the acceptance. So it does after a late one, which may have been tapped
+    /// without a signal, unless anybody could have founded the seller.
     package func maxMinutes(at now: Instant, hasTrustedSeller: Bool) -> Int {
-        let arrival = arrivedInTime ? arrivedAt : nil
+        let doubtsArrival = !arrivedInTime && (hasTrustedSeller || details.isForCaller)
+        let arrival = doubtsArrival ? nil : arrivedAt
         let elapsed = terms.prices.billedMinutes(from: arrival ?? acceptedAt, to: endedAt ?? now)
         guard isLimitedToEstimate(hasTrustedSeller: hasTrustedSeller) else { return elapsed }
         return min(elapsed, max(details.minutes ?? 0, terms.rules.minimumMinutes))

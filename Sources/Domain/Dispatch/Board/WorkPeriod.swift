@@ -6,6 +6,9 @@ internal import KVStore
 /// The automatic search skips an associate who has accepted a booking whose period overlaps that of the request. A
 /// manager is only warned, and may overlap bookings on purpose.
 struct WorkPeriod {
+    /// The length of work for which the requester has given no estimate.
+    private static let assumedMinutes = 60
+
     private let range: Range<Instant>
 
     init(from start: Instant, minutes: Int) {
@@ -16,7 +19,7 @@ struct WorkPeriod {
     init(of request: DispatchRequest, at now: Instant) {
         self.init(
             from: max(request.neededAt, now),
-            minutes: request.details.minutes ?? request.terms.rules.minimumMinutes
+            minutes: request.details.minutes ?? max(request.terms.rules.minimumMinutes, Self.assumedMinutes)
         )
     }
 

@@ -104,8 +104,9 @@ extension Orders {
         {
             return false
         }
-        // A no-show after a late arrival cancels the request.
-        if step == .noShow, order.lastEvent == .requestCancelled, order.arrivedAt != nil, !order.arrivedInTime {
+        // A no-show after a late arrival, or without a position at the place, cancels the request.
+        let wasLate = order.arrivedAt != nil && !order.arrivedInTime
+        if step == .noShow, order.lastEvent == .requestCancelled, wasLate || order.unansweredDoor != nil {
             return false
         }
         if order.lastEvent == step.kind.event { return false }
@@ -139,7 +140,9 @@ extension Orders {
         at now: Instant
     ) throws(DomainError) {
         if step == .noShow, let earliest = order.noShowAt, now < earliest { throw .tooEarlyForNoShow(until: earliest) }
-        guard step == .arrive(code: nil) || step == .noShow, !order.isAssociatePresent(positions) else { return }
+        // Managers must learn of each unanswered door. Without a position at the place, it earns no fee.
+        let needsPresence = step == .arrive(code: nil) || step == .noShow && database.level < .attendedOrders
+        guard needsPresence, !order.isAssociatePresent(positions) else { return }
         throw .tooFar(advice: step == .noShow ? "Send one, or cancel the order." : "Send one, or the requester's code.")
     }
 

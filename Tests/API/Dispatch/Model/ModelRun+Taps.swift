@@ -23,7 +23,8 @@ extension ModelRun {
     /// The signal returns when the work is done, so the start, and sometimes the arrival too, come just before the stop.
     func delayTaps(of order: ModelOrder) async throws {
         let minutes = dice.number(in: 35...55)
-        let isArrivalLate = dice.oneIn(2)
+        // Any other seller can bill only from the arrival that Gala has received.
+        let isArrivalLate = dice.oneIn(2) && (order.requester == nil || site.isTrusted(order.seller))
         if !isArrivalLate { try await arrive(at: order) }
         site.announce(isArrivalLate ? .late : .notStarted, order.request)
         try await settle(seconds: minutes * 60 - 40)
