@@ -55,7 +55,7 @@ class BankPage:
         headers = {"Content-Type": "multipart/form-data; boundary=" + BOUNDARY}
         location = self.post(self.path + "?send", body + f"--{BOUNDARY}--\r\n", headers).headers["Location"]
         if "/statements/" in location:
-            # From feature level 8, the page shows the columns of a new layout first.
+            # Later releases show, at any feature level, the columns of a new layout first.
             form = urllib.parse.urlencode(self.fields(location))
             location = self.post(location.partition("?")[0] + "?send", form, FORM).headers["Location"]
         return urllib.parse.parse_qs(urllib.parse.urlsplit(location).query)["uploaded"][0]

@@ -108,7 +108,7 @@ extension StatementRow.Doubt {
             return "Another statement has this amount on \(DonorsText.day(other.date))\(text). "
                 + "If it is the same payment, choose “Not for these books”."
         case .recorded: return "Your books may have this money already. See the choices that begin with “Recorded”."
-        case .sharedText: return "Several donors have given this amount under this name. Choose whose gift it is."
+        case .sharedText: return "Several donors may give this amount under this name. Choose whose money it is."
         case .returnedMoney:
             return "This may be a refund or a bounce. If that is not offered, confirm its gift or its deposit first."
         case .overlookedRefund(let refund):

@@ -149,6 +149,14 @@ extension ImportLayout {
         }
         var errors = ValidationErrorCollector()
         chooseColumns(correction, &errors)
+        let statementColumns = [
+            ("/direction", correction.direction?.column), ("/payer", correction.textColumns?.payer),
+            ("/description", correction.textColumns?.description),
+        ]
+        for (pointer, index) in statementColumns {
+            guard let index, !headers.indices.contains(index) else { continue }
+            errors.add(pointer, "out-of-range", "must be one of the file's \(headers.count) columns")
+        }
         rules?.choose(correction, listed: listed, &errors)
         try errors.finish()
         chosenTextColumns = correction.textColumns ?? chosenTextColumns

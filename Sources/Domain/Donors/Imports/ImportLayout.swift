@@ -45,7 +45,7 @@ package struct ImportLayout: Record, Hashable {
     }
 
     package func title(ofColumn index: Int) -> String {
-        headers[index].isEmpty ? "Column \(index + 1)" : headers[index]
+        headers.indices.contains(index) && !headers[index].isEmpty ? headers[index] : "Column \(index + 1)"
     }
 
     /// Returns whether a text begins with a table whose header names an amount and a date.

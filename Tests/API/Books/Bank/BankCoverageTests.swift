@@ -124,4 +124,16 @@ import Testing
             expect(table.rows[0].decisionText.hasPrefix("Recorded"))
         }
     }
+
+    @Test func aSpreadsheetsGiftIsPreselectedOnlyIfItCanBeConfirmed() async throws {
+        try await TreasurerScene.run { scene in
+            let gifts = ["2031-02-01,Ada Alder,40,RF771234"]
+            try await scene.create(scene.previewStatement(gifts, header: "Date,Name,Amount,Reference") + "/confirm")
+            var table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,RF771234,40.00,,"])
+            expect(table.rows[0].decisionText.hasPrefix("Recorded"))
+            scene.server.backend.level = .bankLines
+            try await table.reload()
+            expectEqual(table.rows.map(\.decision), [""])
+        }
+    }
 }

@@ -71,4 +71,16 @@ import Testing
             try await expectEqual(scene.items("/receipts").count, issued)
         }
     }
+
+    @Test func aDepositsLineKeepsNoName() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.cheque(20_000, on: "2031-03-01")
+            var table = try await scene.bankTable(with: ["2031-03-02,Tom Shaw,,200.00,,"])
+            try await table.decideFirst(as: "Deposit of")
+            try require(table.rows.isEmpty)
+            let id = try require(try await scene.items("/imports").first?["id"].string)
+            let page = try await table.browser.open(table.path + "/statements/\(id)")
+            page.text.expect(has: "200.00", lacks: "Shaw")
+        }
+    }
 }

@@ -129,4 +129,17 @@ import Testing
             rows.expect(has: "Ada Alder", "Ben Birch")
         }
     }
+
+    @Test(arguments: ["direction", "payer", "description"])
+    func aColumnThatTheFileLacksIsRefused(field: String) async throws {
+        let file = Array("Date,Name,Amount,Flag\n2031-02-03,Ada Alder,50.00,I\n".utf8)
+        try await TreasurerScene.run { scene in
+            let table = try await scene.bankTable()
+            let form = try await table.browser.send(table.page.form(), ["event": scene.event], file: file).form()
+            for _ in 0..<2 {
+                let refused = try await table.browser.send(form, [field: "150"])
+                expectEqual(refused.status, 422, "\(refused.text)")
+            }
+        }
+    }
 }

@@ -159,4 +159,29 @@ import Testing
             table.page.text.expect(has: "$60.00 went to this payer on 5 March 2031")
         }
     }
+
+    @Test(arguments: ["gift", "ignored"], ["03", "08"])
+    func aMemoryDecidesNeitherOfTwoEqualLines(decision: String, day: String) async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2031-01-03,J SMITH,DONATION,10.00,,"])
+            table.set("decision", of: table.rows[0], to: decision)
+            table.set("remember", of: table.rows[0], to: "on")
+            try await table.confirm()
+            table = try await scene.bankTable(with: ["03", day].map { "2031-02-\($0),J SMITH,DONATION,10.00,," })
+            expectEqual(table.rows.map(\.decision), ["", ""])
+            expectContains(table.rows[0].html, "Several donors")
+        }
+    }
+
+    @Test func aMemoryLeavesOutNoLineWhoseTextADonorHasUsed() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["03", "20"].map { "2031-01-\($0),J SMITH,ROOF,10.00,," })
+            table.set("decision", of: table.rows[0], to: "gift")
+            table.set("decision", of: table.rows[1], to: "ignored")
+            table.set("remember", of: table.rows[1], to: "on")
+            try await table.confirm()
+            table = try await scene.bankTable(with: ["2031-02-03,J SMITH,ROOF,10.00,,"])
+            expectEqual(table.rows.map(\.decision), [""])
+        }
+    }
 }

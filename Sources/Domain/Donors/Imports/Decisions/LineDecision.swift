@@ -113,9 +113,12 @@ package struct LineDecision: Record, Hashable {
     }
 
     /// Removes a booked line's text if it is a placeholder, or if no erasure would find it. Only a donor's erasure
-    /// searches the lines, so a buyer's or a helper's name must not stay.
+    /// searches the lines, so a buyer's or a helper's name must not stay. A deposit may hold a buyer's cheque.
     mutating func dropUnerasableText(at level: FeatureLevel) {
-        let namesOthers = parts.contains { $0.target?.kind == .sale || $0.target?.kind == .payout && $0.amount < 0 }
+        let namesOthers = parts.contains { part in
+            let kind = part.target?.kind
+            return kind == .sale || kind == .deposit || kind == .payout && part.amount < 0
+        }
         let isWorthKeeping = level >= .bankProof && !namesOthers && text?.isSubstitute == false
         if isInBooks, !isWorthKeeping { text = nil }
     }

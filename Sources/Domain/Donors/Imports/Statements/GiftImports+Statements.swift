@@ -44,7 +44,10 @@ extension GiftImports {
         if lines.isEmpty { return Page(items: [], places: [], next: found.next) }
         let statements = try await snapshot.statements(of: organization)
         var rows = try await rows(of: lines, in: statements, snapshot)
-        var preselection = Preselection(firstDay: statements.days?.lowerBound)
+        var preselection = Preselection(
+            firstDay: statements.days?.lowerBound,
+            canMatchElsewhere: context.database.level >= .bankProof
+        )
         if page.after != nil || found.next != nil {
             preselection.pageDays = lines[0].date...lines[lines.count - 1].date
         }

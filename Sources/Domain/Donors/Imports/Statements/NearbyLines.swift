@@ -4,6 +4,8 @@ internal import DomainCore
 struct NearbyLines {
     /// A word that most lines have, in more different texts than this, is the bank's own wording and not a name.
     private static let maxTextsOfOneParty = 3
+    /// A weekly standing order that the bank books a day late is still further from the next one.
+    private static let maxDaysBetweenTwins = 5
 
     private let byMoney: [Money: [LineDecision]]
     private let byParty: [String: [LineDecision]]
@@ -39,6 +41,19 @@ struct NearbyLines {
             guard abs(other.date.daysSince1970 - line.date.daysSince1970) <= maxDays else { return false }
             let otherWords = Self.ownWords(of: other)
             return words.isEmpty || otherWords.isEmpty || !words.isDisjoint(with: otherWords)
+        }
+    }
+
+    /// Returns whether another payment has the line's amount and text at about the same time.
+    func hasTwin(of line: LineDecision) -> Bool {
+        guard let payment = line.facts.regularPayment else { return false }
+        return byMoney[line.money, default: []].contains { other in
+            guard other.id != line.id, other.text?.isSubstitute == false,
+                abs(other.date.daysSince1970 - line.date.daysSince1970) <= Self.maxDaysBetweenTwins,
+                other.facts.regularPayment == payment
+            else { return false }
+            // A later export's copy of the line has its own doubt.
+            return !originals(of: other).contains { $0.id == line.id }
         }
     }
 

@@ -39,7 +39,10 @@ struct PayerMemory {
         of organization: OrganizationID,
         _ snapshot: Snapshot
     ) async throws -> [LineID: LineAnswer.Rest] {
-        let candidates = lines.map { [digest(of: $0), $0.standingOrder].compactMap(\.self) }
+        // Earlier releases also remembered payees. Such a memory would hide that a line may be a refund.
+        let candidates = lines.map { line -> [UInt64] in
+            line.money.amount < 0 ? [] : [digest(of: line), line.standingOrder].compactMap(\.self)
+        }
         let digests = Set(candidates.joined()).sorted()
         let lists = digests.map { DecisionKeys.memory(of: $0, organization) }
         let found = try await snapshot.decisions(under: lists, limit: 1, of: organization)

@@ -18,6 +18,8 @@ struct Preselection {
 
     /// The day of the first line of all statements.
     let firstDay: CalendarDate?
+    /// Whether the cluster's level lets a line be matched with money that was received elsewhere.
+    let canMatchElsewhere: Bool
     /// The days of these rows, if other pages have more. A movement outside them may belong to one of those.
     var pageDays: ClosedRange<CalendarDate>?
 
@@ -26,6 +28,8 @@ struct Preselection {
         let wanted = Dictionary(likely.joined().flatMap(\.entries).map { ($0.key, 1) }, uniquingKeysWith: +)
         let chosen = zip(rows, likely).map { row, options -> LineOption? in
             guard options.count == 1, options[0].entries.allSatisfy({ wanted[$0.key] == 1 }) else { return nil }
+            let isElsewhere = options[0].entries.contains { $0.action == .match && $0.isElsewhere }
+            if isElsewhere, !canMatchElsewhere { return nil }
             return Self.isProven(options[0], for: row) ? options[0] : nil
         }
         let taken = Set(chosen.flatMap { $0?.entries ?? [] }.map(\.key))
@@ -56,7 +60,9 @@ struct Preselection {
             return (LineAnswer(options: [chosen.id]), chosen.evidence == .name ? .name : .reference)
         }
         guard rivals.isEmpty else { return nil }
-        if let rest = row.remembered, rest == .ignored || row.doubt == nil { return (LineAnswer(rest: rest), .payer) }
+        if let rest = row.remembered, row.doubt == nil || rest == .ignored && row.mayBeRepetition {
+            return (LineAnswer(rest: rest), .payer)
+        }
         return row.money.amount < 0 && row.doubt == nil ? (LineAnswer(rest: .ignored), .expense) : nil
     }
 

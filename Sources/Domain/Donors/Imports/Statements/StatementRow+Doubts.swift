@@ -12,7 +12,7 @@ extension StatementRow {
             if mayReturnMoney(book, nearby) { doubt = originals.first.map(Doubt.repetition) ?? .returnedMoney }
         } else if let original = originals.first {
             doubt = .repetition(original)
-        } else if sharesTextWithAnotherDonor(book) {
+        } else if remembered != nil, nearby.hasTwin(of: line) || sharesTextWithAnotherDonor(book) {
             doubt = .sharedText
         } else if remembered == nil, let refund = nearby.overlookedRefund(of: line) {
             doubt = .overlookedRefund(refund)
@@ -36,7 +36,8 @@ extension StatementRow {
 
     /// Returns whether a donor other than the remembered one has given this amount under the line's text or name.
     private func sharesTextWithAnotherDonor(_ book: BankBook) -> Bool {
-        guard case .gift(let known, _) = remembered else { return false }
+        var known: DonorChoice?
+        if case .gift(let choice, _) = remembered { known = choice }
         let words = LineWords(line.facts)
         let payment = line.facts.regularPayment
         return [book.entries, book.explained].joined().contains { entry in

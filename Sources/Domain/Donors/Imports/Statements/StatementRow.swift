@@ -53,7 +53,7 @@ package struct StatementRow: Sendable {
         case repetition(LineDecision)
         /// The books have a movement that the line may be.
         case recorded
-        /// Several donors have given this amount under its text.
+        /// Several payers may use its amount and its text.
         case sharedText
         /// It may be a refund or a bounce.
         case returnedMoney
