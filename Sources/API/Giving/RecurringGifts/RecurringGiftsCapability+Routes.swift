@@ -1,7 +1,13 @@
+package import APIKit
 package import APIPlatform
 
 extension RecurringGiftsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [RecurringGiftRoutes.self]
+}
+
+extension RecurringGiftsCapability: StoredResponseProvider {
+    /// Only its donor gets a recurring gift as a stored response, which they keep after they have ended the gift.
+    package static let storedResponseRules = [StoredResponseRule(RecurringGiftSchemas.gift.schema) { _ in .own }]
 }
 
 extension RecurringGiftsCapability: DonationOutcomeProvider {

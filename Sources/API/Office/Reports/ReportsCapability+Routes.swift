@@ -8,6 +8,15 @@ extension ReportsCapability: RouteProvider {
     ]
 }
 
+extension ReportsCapability: StoredResponseProvider {
+    package static let storedResponseRules = [
+        // A report may be deleted within the life of its response. Whoever may order one can list the schedules.
+        StoredResponseRule(ReportSchemas.report.schema) { report in
+            .path("/v1/report-schedules?organizationId=" + (report.text(of: "organizationId") ?? ""))
+        }
+    ]
+}
+
 extension Platform {
     package var reports: Reports { registry[Reports.self] }
     package var reportDefinitions: ReportDefinitions { registry[ReportDefinitions.self] }

@@ -16,7 +16,7 @@ import Testing
     /// The schemas of responses that need no role, because they are public or have only the caller's own data.
     private static let unrestricted: Set<String?> = [
         "Organization", "Event", "MatchingPledge", "TicketType", "DispatchService",
-        "Attachment", "Ticket", "WaitlistEntry", "Membership", "DispatchOffer", "AssociateRepayment",
+        "Attachment", "Ticket", "WaitlistEntry", "Membership", "DispatchOffer", "AssociateRepayment", "RecurringGift",
     ]
 
     @Test func onlySignUpAndGuestLoginHandleTheirOwnReplays() async throws {
