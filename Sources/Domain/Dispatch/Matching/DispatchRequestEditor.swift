@@ -96,21 +96,15 @@ struct DispatchRequestEditor {
 
     /// Makes an offer, unless the request or the associate has changed since the associate was chosen.
     ///
-    /// - Parameter mayOverlap: Whether a manager has chosen the associate, and so accepts an overlap with their bookings.
     /// - Returns: Whether the offer was made.
-    mutating func makeOffer(
-        _ id: DispatchOfferID,
-        to user: UserID,
-        meters: Int,
-        mayOverlap: Bool = false
-    ) async throws -> Bool {
+    mutating func makeOffer(_ id: DispatchOfferID, to user: UserID, meters: Int) async throws -> Bool {
         guard let search = AssociateSearch(request), search.isWaiting(at: now), search.mayAsk(user),
             var associate = try await txn.associate(user)?.record, associate.isFree,
             let engagement = try await txn.engagement(of: user, in: search.organization),
             Qualification(engagement).covers(search)
         else { return false }
         if try await txn.isBlocked(user) { return false }
-        if !mayOverlap, try await txn.isBooked(associate, during: request, at: now) { return false }
+        if try await txn.isBooked(associate, during: request, at: now) { return false }
         request.missed.removeAll { $0 == user }
         let offer = DispatchOffer(id, of: request, to: user, meters: meters, at: now)
         try txn.insert(offer, at: MatchingKeys.offer(id, to: user))

@@ -18,12 +18,7 @@ extension Orders {
             let meters = editor.request.details.place?.distanceMeters(to: position.point),
             meters <= Double(terms.rules.searchMeters),
             try await txn.associateBalances(of: user).allSatisfy({ $0.amount >= -debtLimit }),
-            try await editor.makeOffer(
-                context.services.ids.mint(),
-                to: user,
-                meters: Int(meters.rounded()),
-                mayOverlap: true
-            )
+            try await editor.makeOffer(context.services.ids.mint(), to: user, meters: Int(meters.rounded()))
         else { throw DomainError.associateUnavailable }
         try await editor.save()
     }
