@@ -30,7 +30,7 @@ import Testing
         query-changed owner | PATCH /report-definitions/{report-definitions} {"query": "select at, id from gifts"} \
         | /report-definitions/{report-definitions} +step=save&query=select at, id from gifts
         webhook-saved owner | POST {org}/webhooks {"url": "https://example.org/new"} | {org}/webhooks url=https://example.org/new
-        associate-engaged owner | PUT {org}/associates/{tom} {"skills": []} | /dispatch/{organizations}/helpers/new person=tom
+        associate-engaged owner | PUT {org}/associates/{tom} {"skills": []} | /dispatch/{organizations}/helpers/new person=@tom
         email-changed admin | PATCH /users/me {"email": "new@example.org"} | /me/settings +email=new@example.org
         invitation-sent owner | POST {org}/invitations {"email": "a@example.org", "role": "owner"} \
         | {org}/team email=a@example.org&role=owner

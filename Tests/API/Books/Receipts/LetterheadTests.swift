@@ -44,7 +44,9 @@ import Testing
             ] {
                 let mail = try require(world.sentMails.first { $0.value("Gala-Notice") == kind }, "\(kind)")
                 expectEqual(mail.value("From"), "River Homes via Gala <gala@localhost>", "\(kind)")
-                expectEqual(mail.value("Reply-To"), "<help@river.example>", "\(kind)")
+                // A reply to an invitation is a message for the meeting's organizers.
+                let replyTo = kind == "meeting-invited" ? "<gala+" : "<help@river.example>"
+                expectEqual(mail.value("Reply-To")?.hasPrefix(replyTo), true, "\(kind)")
                 String(decoding: mail.body, as: UTF8.self).replacing("=\r\n", with: "")
                     .expect(has: "Hello", "Charity 112233", "/o/\(world.organization)/logo")
             }
