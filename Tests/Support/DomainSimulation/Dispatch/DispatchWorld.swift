@@ -167,7 +167,13 @@ final class DispatchWorld: Sendable {
             case .reassign: .reassigned
             case .correct: .corrected
             }
-        expect("\(event.name) of order \(id)") { $0.history(of: id).contains { $0.event == event } }
+        expect("\(event.name) of order \(id)") { records in
+            // A no-show that earns no fee cancels the request, and is recorded as an unanswered door.
+            let isUnansweredDoor = event == .noShow && records.order(id)?.unansweredDoor != nil
+            return records.history(of: id).contains {
+                $0.event == event || isUnansweredDoor && $0.event == .requestCancelled
+            }
+        }
     }
 
     func confirmCash(_ order: Order, by user: UserID, _ name: String) async throws {
