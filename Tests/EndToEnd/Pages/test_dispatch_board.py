@@ -142,7 +142,7 @@ def test_a_manager_serves_a_caller_and_pauses_the_service(scene):
 
 
 def test_a_manager_bills_a_visit_that_was_started_without_a_signal(scene):
-    agency = Agency(scene.cluster, "signal", 59, minuteFee=50, minimumMinutes=0, taxBasisPoints=2_000)
+    agency = Agency(scene.cluster, "basement", 59, minuteFee=50, minimumMinutes=0, taxBasisPoints=2_000)
     client, helper = Person(scene.cluster, "signalada", "Ada"), engage(agency)
     order = agency.order(helper, client, ["arrive"])
     # The shortest visit that costs more than one whose start and stop come together.
