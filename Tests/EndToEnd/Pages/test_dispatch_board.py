@@ -143,7 +143,7 @@ def test_a_manager_serves_a_caller_and_pauses_the_service(scene):
 
 def test_a_manager_bills_a_visit_that_was_started_without_a_signal(scene):
     agency = Agency(scene.cluster, "basement", 59, minuteFee=50, minimumMinutes=0, taxBasisPoints=2_000)
-    client, helper = Person(scene.cluster, "signalada", "Ada"), engage(agency)
+    client, helper = Person(scene.cluster, "basementada", "Ada"), engage(agency)
     order = agency.order(helper, client, ["arrive"])
     # The shortest visit that costs more than one whose start and stop come together.
     second_minute = time.monotonic() + 61
@@ -177,10 +177,10 @@ def test_a_manager_bills_a_visit_that_was_started_without_a_signal(scene):
 
 
 def test_an_unanswered_door_stays_on_the_board_until_a_manager_has_seen_it(scene):
-    agency = Agency(scene.cluster, "door", 61, minuteFee=0, cancelFee=0, noShowSeconds=0)
+    agency = Agency(scene.cluster, "door", 58, minuteFee=0, cancelFee=0, noShowSeconds=0)
     helper = engage(agency)
     order = agency.order(helper, agency.manager, ["arrive"], callerName="Edna", contactPhone="+4930901820")
-    with phone(scene, helper, 61) as ivo, scene.visitor(agency.manager, width=PHONE) as mia:
+    with phone(scene, helper, 58) as ivo, scene.visitor(agency.manager, width=PHONE) as mia:
         mia.go(f"/dispatch/{agency.id}")
         ivo.go(order)
         appears(ivo, "You are at the location")
