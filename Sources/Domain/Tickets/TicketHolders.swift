@@ -59,6 +59,16 @@ public struct TicketHolders: Sendable {
         once key: RequestKey,
         answer: (VisibleTicket) -> RecordedResponse
     ) async throws -> IdempotentResult {
+        try await give(id, toUser: username, once: key) { ticket, _ in answer(ticket) }
+    }
+
+    /// Does the same, and tells `answer` whether the caller has acted for the organization.
+    package func give(
+        _ id: TicketID,
+        toUser username: Username,
+        once key: RequestKey,
+        answer: (VisibleTicket, _ isByOrganizer: Bool) -> RecordedResponse
+    ) async throws -> IdempotentResult {
         let user = key.caller
         return try await requests.run(key, .init(.ticketChange, id)) { txn in
             let stored = try await txn.ticket(id)
@@ -67,7 +77,7 @@ public struct TicketHolders: Sendable {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             let ticket = try await give(stored.record, to: receiver, by: user, in: txn)
-            return answer(VisibleTicket(ticket: ticket, code: nil))
+            return answer(VisibleTicket(ticket: ticket, code: nil), stored.record.isKeptByOrganization)
         }
     }
 
@@ -91,7 +101,7 @@ public struct TicketHolders: Sendable {
         toAddress address: String,
         name: String?,
         once key: RequestKey,
-        answer: (VisibleTicket) -> RecordedResponse
+        answer: (VisibleTicket, _ isByOrganizer: Bool) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try validate(address, name)
         let user = key.caller
@@ -100,7 +110,7 @@ public struct TicketHolders: Sendable {
             try await requireHolder(user, of: stored.record, in: txn)
             let receiver = try await txn.guestUser(for: address, context.secrets).id
             var ticket = try await transferred(stored.record, to: receiver, in: txn)
-            let response = answer(VisibleTicket(ticket: ticket, code: nil))
+            let response = answer(VisibleTicket(ticket: ticket, code: nil), stored.record.isKeptByOrganization)
             (ticket.attendee, ticket.isPassedByMail) = (name.map { TicketAttendee(name: $0) }, true)
             // A host answers the questions for the guest whom they name.
             if stored.record.isWithHost, name != nil, stored.record.attendee?.name == name {

@@ -15,7 +15,7 @@ internal import NIOCore
 ///
 /// The access rule is therefore that of the read, and is not written a second time. The resource follows from the
 /// request's path and the response, so nothing more is stored, and the responses of earlier releases get the same check.
-/// A `StoredResponseRule` names another resource if the usual one shows some of its readers less than the response has.
+/// A `StoredResponseRule` names another resource if the usual one does not have the same readers as the response.
 final class StoredResponses: Sendable {
     private static let rules = Assembly.parts(as: (any StoredResponseProvider.Type).self)
         .flatMap { $0.storedResponseRules }
@@ -44,14 +44,31 @@ final class StoredResponses: Sendable {
             return context.caller?.role == .admin ? stored : Self.withholding(stored, body, schema)
         }
 
-        let rule = Self.rules.first { $0.schemaName == schema?.name }
+        let rules: [StoredResponseRule?] = Self.rules.filter { $0.schemaName == schema?.name }
+        for rule in rules.isEmpty ? [nil] : rules {
+            if let disclosed = try await apply(rule, to: stored, body, path: path, context) { return disclosed }
+        }
+        return Self.withholding(stored, body, schema)
+    }
+
+    /// Returns the response if a rule admits the caller. Without a rule, the usual resource decides.
+    private func apply(
+        _ rule: StoredResponseRule?,
+        to stored: RecordedResponse,
+        _ body: JSONInput,
+        path: String,
+        _ context: APIContext
+    ) async throws -> RecordedResponse? {
+        let write = writes.match(path)
         func read(_ template: String) async throws -> Response? {
             try await response(ofFirst: [Self.filling(template, write?.parameters, body)], context)
         }
         let resource: Response?
         var isAdmitted = false
         switch rule?.resource(body) ?? .usual {
-        case .own: return stored
+        case .own:
+            resource = nil
+            isAdmitted = true
         case .path(let template): resource = try await read(template)
         case .pathOrAdmin(let template):
             resource = try await read(template)
@@ -61,11 +78,11 @@ final class StoredResponses: Sendable {
             let paths = [stored.location] + (write == nil ? [] : Self.enclosingPaths(of: path))
             resource = try await response(ofFirst: paths, context)
         }
-        guard resource != nil || isAdmitted else { return Self.withholding(stored, body, schema) }
+        guard resource != nil || isAdmitted else { return nil }
         guard let revise = rule?.revise else { return stored }
         var current = JSONInput.null
         if let resource { current = try JSONParser.parse(await resource.body.collected()) }
-        return revise(stored, body, current) ?? Self.withholding(stored, body, schema)
+        return revise(stored, body, current)
     }
 
     /// Runs the `GET` route of the first path that has one, as the caller. Returns nil if the route refuses them.

@@ -28,5 +28,8 @@ extension DispatchCapability: StoredResponseProvider {
         DispatchResponses.refund.rule(reading: .pathOrAdmin("/v1/orders/{orderId}/refunds"), itemWithSame: "orderId"),
         // No route shows an offer that was declined. An offer does not identify its client.
         StoredResponseRule(AssociateSchemas.offer.schema) { _ in .own },
+        StoredResponseRule(DispatchServiceSchemas.service.schema) { _ in .usual },
+        // The route of a service is public and omits a hidden one, which its managers still see on their pages.
+        StoredResponseRule(DispatchServiceSchemas.service.schema) { _ in .path("/v1/organizations/{id}/associates") },
     ]
 }

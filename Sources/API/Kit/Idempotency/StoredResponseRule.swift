@@ -6,6 +6,8 @@ package protocol StoredResponseProvider: Capability {
 }
 
 /// Names the resource that a caller must be able to read in order to get a stored response of one schema.
+///
+/// A schema has several rules if its readers come by different routes. The first rule that admits the caller applies.
 package struct StoredResponseRule: Sendable {
     package enum Resource: Sendable {
         /// The response's `Location`, or else the nearest resource at or above the request's path.
@@ -28,7 +30,7 @@ package struct StoredResponseRule: Sendable {
     /// Chooses the resource for a stored body.
     package let resource: @Sendable (JSONInput) -> Resource
     /// Adapts a stored response to the resource as the caller sees it now, for example by filling its placeholders.
-    /// Returns nil to withhold the response.
+    /// Returns nil if the rule does not admit the caller.
     package let revise: Revision?
 
     package init(_ schema: Schema, revise: Revision? = nil, resource: @escaping @Sendable (JSONInput) -> Resource) {

@@ -17,7 +17,9 @@ extension MeetingsCapability: StoredResponseProvider {
             // An admin can cancel any meeting.
             let isCancelled = meeting.text(of: "status") == "cancelled"
             return isCancelled ? .pathOrAdmin("/v1/meetings/{id}") : .path("/v1/meetings/{id}")
-        }
+        },
+        // An attendee can read the minutes and files in any role.
+        StoredResponseRule(MeetingSchemas.meeting.schema) { _ in .path("/v1/meetings/{id}/rsvp") },
     ]
 }
 

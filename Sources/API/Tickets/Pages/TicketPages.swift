@@ -178,13 +178,14 @@ struct TicketPages: SimplePageGroup {
         var members = [JSONInput.Member(name: isAddress ? "email" : "username", value: .string(recipient))]
         if isAddress, let name { members.append(.init(name: "name", value: .string(name))) }
         let key = try call.key(for: .transferTicket.with(id), choosing: .object(members))
-        let (holders, answer) = (platform.tickets.holders, { TicketSchemas.ticket.recorded($0, status: 200) })
+        let holders = platform.tickets.holders
+        let answer = TicketSchemas.transferred
         do {
             _ = try await call.runIdempotent {
                 guard let username else {
                     return try await holders.give(id, toAddress: typed, name: name, once: key, answer: answer)
                 }
-                return try await holders.give(id, to: username, once: key, answer: answer)
+                return try await holders.give(id, toUser: username, once: key, answer: answer)
             }
         } catch let error as DomainError where error.matches(.unknownUser) || error.faults.first?.pointer == "/email" {
             var form = call.form.renewed()

@@ -71,17 +71,19 @@ struct TicketRoutes: SimpleRouteGroup {
                     call.id("ticket"),
                     toAddress: address,
                     name: call.body.name,
-                    once: call.requiredKey
-                ) {
-                    TicketSchemas.ticket.recorded($0, status: 200)
-                }
+                    once: call.requiredKey,
+                    answer: TicketSchemas.transferred
+                )
             }
             guard let username = Username(call.body.username?.trimmed ?? "") else {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
-            return try await holders.give(call.id("ticket"), to: username, once: call.requiredKey) { ticket in
-                TicketSchemas.ticket.recorded(ticket, status: 200)
-            }
+            return try await holders.give(
+                call.id("ticket"),
+                toUser: username,
+                once: call.requiredKey,
+                answer: TicketSchemas.transferred
+            )
         }
     }
 

@@ -11,7 +11,13 @@ extension TicketsCapability: RouteProvider {
 
 extension TicketsCapability: StoredResponseProvider {
     package static let storedResponseRules = [
-        // The response to a transfer shows the caller's former ticket, without the new code.
-        StoredResponseRule(TicketSchemas.ticket.schema) { _ in .own }
+        // The response to a holder's transfer shows their former ticket, without the new code.
+        StoredResponseRule(
+            TicketSchemas.ticket.schema,
+            revise: { stored, _, _ in stored.location == nil ? stored : nil },
+            resource: { _ in .own }
+        ),
+        // The response to an organizer has the ticket's `Location`.
+        StoredResponseRule(TicketSchemas.ticket.schema) { _ in .usual },
     ]
 }

@@ -59,6 +59,22 @@ import Testing
         }
     }
 
+    @Test func aReplayedInvitationIsLoggedAsAReadOfItsLink() async throws {
+        try await StaffScene.run { scene in
+            let olga = try await scene.client.user("olga")
+            let id = try await scene.must(#"POST /organizations {"name": "A"}"#, as: olga)
+            let path = "/v1/organizations/\(id)/invitations"
+            let headers: HTTPFields = [.authorization: olga.authorization, .idempotencyKey: "once"]
+            let body = #"{"email": "new@example.org", "role": "owner"}"#
+            // The first request is no read, and the second replay is within the same hour.
+            for count in [0, 1, 1] {
+                try await expectEqual(scene.client.send(.post, path, headers, body: body).status, 201)
+                let reads = try await scene.log().filter { $0["action"].string == "invitations-read" }
+                expectEqual(reads.count, count)
+            }
+        }
+    }
+
     @Test func theLedgersExportNeedsARecentLogin() async throws {
         try await StaffScene.run { scene in
             let old = try await scene.oldAdmin().user

@@ -64,15 +64,29 @@ import Testing
                 as: max,
                 client
             )
+            let attended = try await Self.post("/v1/meetings", meeting + #", "minutes": "Okapis"}"#, as: max, client)
+            let attendees = try "/v1/meetings/\(attended.response.requiredID())/attendees"
+            _ = try await Self.post(attendees, #"{"attendees": [{"username": "max"}]}"#, as: max, client)
+            let service = try await Self.hiddenService(of: id, as: max, client)
+            let transfers = try await Self.transfers(in: id, as: max, client)
+            for sent in [service] + transfers.own + transfers.kept {
+                try await expectEqual(Self.storedBody(of: sent, as: max, client), sent.response.text, "\(sent.uri)")
+            }
 
             try await expectComparison(
                 client.send(.put, member, as: owner, body: #"{"role": "member"}"#).status,
                 <,
                 300
             )
-            try await expectEqual(Self.storedBody(of: plain, as: max, client), plain.response.text)
-            for sent in [minutes, contact] {
+            for sent in [plain, attended] + transfers.own {
+                try await expectEqual(Self.storedBody(of: sent, as: max, client), sent.response.text, "\(sent.uri)")
+            }
+            for sent in [minutes, contact, service] {
                 try await expectNotContains(Self.storedBody(of: sent, as: max, client), "Zebra", "\(sent.uri)")
+            }
+            for sent in transfers.kept {
+                let sale = try require(sent.response.json["reservationId"].string)
+                try await expectNotContains(Self.storedBody(of: sent, as: max, client), sale, "\(sent.uri)")
             }
             try await expectEqual(client.send(.delete, member, as: owner).status, 204)
             for sent in [plain, minutes, event, contact] {
@@ -168,6 +182,47 @@ import Testing
             let cancelled = try await Self.post(path + "/cancel", "{}", as: admin, client)
             try await expectEqual(Self.storedBody(of: cancelled, as: admin, client), cancelled.response.text)
         }
+    }
+
+    // MARK: A manager's requests
+
+    /// Creates a service, which an admin then hides.
+    private static func hiddenService(
+        of organization: String,
+        as manager: TestUser,
+        _ client: TestServer.Client
+    ) async throws -> SentRequest {
+        let zone = #"{"name": "Center", "latitude": 47, "longitude": 8, "radiusMeters": 3000}"#
+        let body = #"{"name": "Zebra", "currency": "USD", "baseFee": 1000, "zones": [\#(zone)]}"#
+        let sent = try await post("/v1/organizations/\(organization)/services", body, as: manager, client)
+        try await expectEqual(client.send(.post, "/v1/services/\(sent.response.requiredID())/hide").status, 200)
+        return sent
+    }
+
+    /// Transfers the manager's own tickets and tickets that the organization keeps, each to a user and to an address.
+    private static func transfers(
+        in organization: String,
+        as manager: TestUser,
+        _ client: TestServer.Client
+    ) async throws -> (own: [SentRequest], kept: [SentRequest]) {
+        func transfer(_ sale: SentRequest) async throws -> [SentRequest] {
+            var sent: [SentRequest] = []
+            for (index, receiver) in [#"{"username": "olga"}"#, #"{"email": "ada@example.org"}"#].enumerated() {
+                let ticket = try require(sale.response.json["tickets"].array?[index]["id"].string)
+                sent.append(try await post("/v1/tickets/\(ticket)/transfer", receiver, as: manager, client))
+            }
+            return sent
+        }
+        let dinner = #"{"organizationId": "\#(organization)", "name": "Dinner", "currency": "USD"}"#
+        let event = try await post("/v1/events", dinner, as: manager, client).response.requiredID()
+        let seat = #"{"name": "Seat", "price": 0}"#
+        let type = try await post("/v1/events/\(event)/ticket-types", seat, as: manager, client).response.requiredID()
+        let seats = #""ticketTypeId": "\#(type)", "quantity": 2"#
+        let reservation = #"{"eventId": "\#(event)", "items": [{\#(seats)}]}"#
+        let own = try await post("/v1/reservations", reservation, as: manager, client)
+        let order = #"{\#(seats), "name": "Ada", "payment": "free"}"#
+        let kept = try await post("/v1/events/\(event)/staff-orders", order, as: manager, client)
+        return try await (own: transfer(own), kept: transfer(kept))
     }
 
     // MARK: The scripts
