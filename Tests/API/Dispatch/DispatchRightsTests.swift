@@ -17,7 +17,7 @@ extension DispatchAPI {
         try await requireComparison(post("/v1/users/me/invitations/accept", as: user, body).status, ==, 204)
     }
 
-    fileprivate func moderate(_ path: String) async throws {
+    func moderate(_ path: String) async throws {
         try await requireComparison(client.send(.post, path).status, <, 300)
     }
 }

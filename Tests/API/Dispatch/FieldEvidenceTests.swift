@@ -55,14 +55,14 @@ extension DispatchAPI {
         }
     }
 
-    @Test(arguments: ["no-show", "cancellation"])
+    @Test(arguments: ["no-show", "cancellation", "cancellation an hour later"])
     func aLateArrivalForfeitsTheFee(ending: String) async throws {
         try await DispatchAPI.run { api in
             let (request, order) = try await api.order(api.service())
             try await api.pass(seconds: 1_801)
             try api.move(api.alan, to: 0)
             try await api.post(order + "/arrive", as: api.alan)
-            try await api.pass(seconds: 3_890)
+            try await api.pass(seconds: ending == "cancellation" ? 400 : 3_890)
             try api.move(api.alan, to: 0)
             switch ending {
             case "no-show":
@@ -71,7 +71,8 @@ extension DispatchAPI {
             default: try await api.post(request + "/cancel", as: api.rita)
             }
             let ended = try await api.get(order, as: api.rita).json
-            expectEqual(ended["status"].string, "cancelled")
+            // After an hour, work may have been done, so the order waits for a manager.
+            expectEqual(ended["status"].string, ending == "cancellation an hour later" ? "unpaid" : "cancelled")
             expectEqual(ended["bill"]["total"].int, 0)
             try await expectEqual(api.status(of: request), "cancelled")
         }

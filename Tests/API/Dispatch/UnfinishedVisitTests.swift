@@ -30,6 +30,28 @@ extension DispatchAPI {
         return path
     }
 
+    /// Returns the path of an order with the promo code `FREE`, which ended 50 minutes after the arrival.
+    fileprivate func endWithUnknownLength(_ service: String, by ending: String) async throws -> String {
+        let members = #", "minutes": 60, "promoCode": "FREE""#
+        if ending == "stop" { return try await visitWithoutSignal(service, members) }
+        let (request, path) = try await order(service, members)
+        try await post(path + "/arrive", as: alan)
+        let rita = try await browser("rita")
+        let page = request.replacing("/v1/dispatch", with: "/helpers") + "/cancel"
+        let earlier = try await rita.open(page).form(page + "?send")
+        try await pass(seconds: 2_970)
+        switch ending {
+        case "cancel":
+            let refused = try await rita.send(earlier, [:])
+            refused.shows("The cost of cancelling has changed", "whether any work is to be billed")
+            try await rita.send(refused.form(page + "?send"), [:]).shows("The visit has ended")
+        case "dismiss": _ = try await client.send(.delete, "\(organization)/associates/\(alan.id)", as: mia)
+        default: try await moderate("/v1/services/\(service)/hide")
+        }
+        try await pass(seconds: 1)
+        return path
+    }
+
     @discardableResult
     fileprivate func bill(_ order: String, minutes: Int) async throws -> APIResponse {
         try await post(order + "/correct", as: mia, #"{"minutes": \#(minutes), "reason": "No signal"}"#)
@@ -111,6 +133,39 @@ extension String {
             try await mia.open(order.asPage).shows("At most \(status == "started" ? 480 : 120)")
             try await mia.take("correct", on: order.asPage, ["minutes": "120", "why": "Forgot"]).shows("To pay $70.00")
             try await expectEqual(api.notices(of: api.rita).last, "order-bill")
+        }
+    }
+
+    /// A promo code covers the first 20 dollars of each bill.
+    @Test(arguments: ["stop", "cancel", "dismiss", "hide"], ["bill", "billOneMinute", "waive"])
+    func anOrderOfUnknownLengthStaysOpenUntilAManagerDecides(ending: String, decision: String) async throws {
+        try await DispatchAPI.run { api in
+            let promo = #"{"code": "FREE", "currency": "USD", "amountOff": 2000, "budget": 2000}"#
+            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            let service = try await api.service()
+            let order = try await api.endWithUnknownLength(service, by: ending)
+            try await api.pass(seconds: 100 * 86_400)
+            try await expectEqual(api.status(of: order), "unpaid")
+            // The first alert is about the missing start. Mia gets no second one for her own dismissal of the helper.
+            let alerts = try await api.alerts(of: api.mia).count { $0 == "dispatch-late" }
+            expectEqual(alerts, ending == "dismiss" ? 1 : 2)
+            let payment = #"{"source": {"type": "wallet"}, "tip": 100}"#
+            try await expectEqual(api.post(order + "/payment", as: api.rita, payment).code, "illegal-transition")
+            try await api.browser("rita").open(order.asPage).shows("There is nothing to pay until then")
+            if ending != "hide" { try await api.request(service) }
+
+            let mia = try await api.browser("mia")
+            try await mia.open(api.scene).shows("Length unknown")
+            try await expectEqual(api.bill(order, minutes: 52).code, "invalid")
+            switch decision {
+            case "bill":
+                try await mia.take("correct", on: order.asPage, ["minutes": "50", "why": "Asked"])
+                    .shows("50 min of help", "To pay $15.00")
+                try await expectEqual(api.post(order + "/cash", as: api.mia, #"{"received": true}"#).status, 200)
+            case "billOneMinute": try await expectEqual(api.bill(order, minutes: 1).status, 200)
+            default: try await mia.take("waive", on: order.asPage, ["reason": "No work"]).shows("was waived")
+            }
+            try await expectEqual(api.status(of: order), "closed")
         }
     }
 

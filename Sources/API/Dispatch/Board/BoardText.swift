@@ -89,6 +89,7 @@ struct BoardText: Sendable {
         switch concern {
         case .unansweredDoor: ("Nobody answered", "bad")
         case .notStarted: ("Not started", "bad")
+        case .awaitsMinutes: ("Length unknown", "bad")
         case .awaitsStart: ("Ready to start", "warn")
         case .late: ("Helper is late", "bad")
         case .associateBusy: ("Helper still busy", "warn")

@@ -138,39 +138,52 @@ struct DispatchRequestPages: DispatchPageGroup {
 
     // MARK: Cancelling
 
-    /// Returns the fee that a cancellation would cost now. That of a manager is free.
-    private func fee(of view: DispatchRequestView) async throws -> Money? {
-        guard !view.isForManager, let id = view.request.order,
-            let order = try await database.snapshot().order(id)?.record,
-            order.chargesCancellation(at: now)
-        else { return nil }
-        return order.terms.prices.feeBill.money
-    }
-
     private struct Cancellation: Sendable {
         let name: String
         let back: String
-        let fee: String?
+        var fee: String?
+        /// Whether a manager would decide the cost, because work may have been done without a start.
+        var mayBeBilled = false
+        /// The cost that the reader accepts by sending the form, or nil if the cancellation is free.
+        var terms: String?
+    }
+
+    /// Returns what a cancellation would cost now. That of a manager is free.
+    private func cancellation(of view: DispatchRequestView) async throws -> Cancellation {
+        var cancellation = Cancellation(name: view.request.terms.serviceName, back: view.request.id.page)
+        guard !view.isForManager, let id = view.request.order else { return cancellation }
+        let snapshot = try await database.snapshot()
+        guard let order = try await snapshot.order(id)?.record else { return cancellation }
+        let fee = order.cancellationFee(at: now)
+        if database.level >= .attendedOrders, order.status == .arrived,
+            try await snapshot.mayHideWork(order, worthMoreThan: fee?.gross ?? 0, at: now)
+        {
+            cancellation.mayBeBilled = true
+            cancellation.terms = "work"
+        } else if let fee {
+            cancellation.fee = MoneyText.exact(fee.money)
+            cancellation.terms = "accepted"
+        }
+        return cancellation
     }
 
     @Sendable private func showCancellation(_ call: PageCall) async throws -> PageReply {
         let found = try await find(call)
         let request = found.request
         if request.status == .cancelled || request.status == .noAssociate { return .redirect(request.id.page) }
-        let view = Cancellation(
-            name: request.terms.serviceName,
-            back: request.id.page,
-            fee: try await fee(of: found).map(MoneyText.exact)
-        )
-        return .page("helpers-cancel", view, title: tr("Cancel the request"))
+        return .page("helpers-cancel", try await cancellation(of: found), title: tr("Cancel the request"))
     }
 
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
         let (found, user) = (try await find(call), try call.user())
         let request = found.request
-        // A fee may have become due since the page was shown.
-        if !call.form.isTicked("fee"), try await fee(of: found) != nil {
-            throw call.form.rejecting(tr("Cancelling is no longer free. Nothing was cancelled"))
+        // The cost may have risen since the page was shown.
+        if let terms = try await cancellation(of: found).terms, call.form.text("fee") != terms {
+            throw call.form.rejecting(
+                call.form.text("fee") == nil
+                    ? tr("Cancelling is no longer free. Nothing was cancelled")
+                    : tr("The cost of cancelling has changed. Nothing was cancelled")
+            )
         }
         do {
             return try await call.submit(Endpoint.cancelDispatchRequest.with(request.id)) { key in

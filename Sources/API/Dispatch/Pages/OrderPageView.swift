@@ -105,6 +105,7 @@ struct OrderPageView: Sendable {
     var correction: FoldedForm?
     /// Who has corrected the bill, and why.
     var correctionNote: String?
+    var awaitsMinutes = false
     var canReassign = false
     /// Whether the reader is a manager, and none has seen the unanswered door.
     var hasUnseenDoor = false
@@ -128,7 +129,7 @@ struct OrderPageView: Sendable {
         phone = view.role == .requester ? nil : order.details.contactPhone
         facts = Self.facts(of: view, now: now)
         isEstimate = order.endedAt == nil
-        bill = order.status == .cancelled ? nil : Self.bill(of: order)
+        bill = isEstimate || order.hasBill ? Self.bill(of: order) : nil
         let back =
             switch view.role {
             case .requester: ResultView.Link(MenuEntry.orders.path, tr("Your orders"))
@@ -151,7 +152,7 @@ struct OrderPageView: Sendable {
         }
         if view.role == .requester, isEstimate { sharing = .optional }
         if view.role == .associate { addAssociateParts(order, form, now: now) }
-        if view.role != .requester, order.status != .cancelled, order.billing.payment?.status != .waived {
+        if view.role != .requester, bill != nil, order.billing.payment?.status != .waived {
             earnings = Self.earnings(of: view)
         }
         let hasNoFields = order.status == .processing || isEstimate && view.role != .associate
@@ -197,6 +198,7 @@ struct OrderPageView: Sendable {
         }
         guard order.status == .unpaid else { return }
         if view.isManager { waiver = LabelledField("reason", "Reason", hint: "Both parties see it", in: form) }
+        guard !order.awaitsMinutes else { return }
         let claim = order.billing.payment?.status
         let isDisputed = claim == .disputed
         guard view.role == .manager || view.role == .associate && (!isDisputed || view.isManager || hasTrustedSeller)

@@ -17,7 +17,8 @@ extension OrderPages {
                 limit += ". To bill more than the estimate, the helper must first enter the client’s code"
             }
             let fields = Self.correctionFields(order, limit: limit, form)
-            view.correction = .init(fields: fields, isOpen: form.text("step") == "correct")
+            view.correction = .init(fields: fields, isOpen: order.awaitsMinutes || form.text("step") == "correct")
+            view.awaitsMinutes = order.awaitsMinutes
             // A reload would discard what is being typed.
             view.withoutScript = nil
         }
@@ -29,7 +30,7 @@ extension OrderPages {
         let hint = (order.minutes.map { "Now \($0). " } ?? "") + limit
         let minutes = LabelledField("minutes", "Minutes to bill", hint: hint, mode: "numeric", in: form)
         let reason = LabelledField("why", "Reason for the bill", hint: "Both parties see it, with your name", in: form)
-        if order.endedAt == nil { return [minutes, reason] }
+        if !order.hasBill { return [minutes, reason] }
         let gross = MoneyText.exact(Money(order.bill.gross, order.bill.currency))
         let price = LabelledField(
             "price",

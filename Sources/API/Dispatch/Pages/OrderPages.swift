@@ -52,7 +52,9 @@ struct OrderPages: DispatchPageGroup {
         }
         var form = call.form
         var view = OrderPageView(found, searchesAgain: searchesAgain, form, platform.positions, now: now)
-        if found.role == .requester, order.status == .unpaid { view.payment = try await paymentForm(found, &form) }
+        if found.role == .requester, order.status == .unpaid, order.hasBill {
+            view.payment = try await paymentForm(found, &form)
+        }
         let hasTrustedSeller = try await database.snapshot().hasTrustedSeller(order)
         view.addSettlementForms(found, hasTrustedSeller: hasTrustedSeller, form)
         if found.isManager { addManagerForms(order, hasTrustedSeller: hasTrustedSeller, call.form, to: &view) }

@@ -13,6 +13,7 @@ struct OrderStatusText: Sendable {
         (headline, lead) =
             switch view.order.status {
             case .accepted, .arrived, .started: Self.ongoing(view)
+            case .unpaid where view.order.awaitsMinutes: (tr("The visit has ended"), Self.awaitingMinutes(view))
             case .unpaid: (Self.outcome(of: view.order), Self.unpaid(view))
             case .processing:
                 (
@@ -59,9 +60,15 @@ struct OrderStatusText: Sendable {
     private static func outcome(of order: Order) -> String {
         switch order.outcome {
         case .noShow: tr("Nobody was at the location")
-        case .cancelled: tr("Cancelled with a fee")
-        case .completed, nil: tr("\(DispatchText.duration(minutes: order.minutes ?? 0)) of help")
+        case .cancelled where order.isFeeDue: tr("Cancelled with a fee")
+        case .completed, .cancelled, nil: tr("\(DispatchText.duration(minutes: order.minutes ?? 0)) of help")
         }
+    }
+
+    private static func awaitingMinutes(_ view: OrderView) -> String {
+        view.isManager
+            ? "A step was late or missing. Please ask how long the work took and bill it, or waive the bill."
+            : tr("A manager will check how long the work took. There is nothing to pay until then.")
     }
 
     private static func unpaid(_ view: OrderView) -> String {
@@ -132,13 +139,14 @@ struct OrderStatusText: Sendable {
         case (.accepted, _): (tr("Expected"), "wait")
         case (.arrived, _): (tr("Arrived"), "wait")
         case (.started, _): (tr("At work"), "wait")
+        case (.unpaid, _) where order.awaitsMinutes: (tr("Not billed yet"), "wait")
         case (.unpaid, .disputed): (tr("Cash disputed"), "bad")
         case (.unpaid, _): (tr("Unpaid"), "warn")
         case (.processing, _): (tr("Being paid"), "wait")
         case (.closed, .waived): (tr("Waived"), "")
         case (.closed, _) where order.billing.settlement ?? .paid != .paid: label(of: order.billing.settlement ?? .paid)
         case _ where order.hasUnansweredDoor: (tr("Nobody was there"), "warn")
-        case _ where order.outcome == .cancelled, (.cancelled, _): (tr("Cancelled"), "")
+        case _ where order.outcome == .cancelled && order.minutes == nil, (.cancelled, _): (tr("Cancelled"), "")
         case (.closed, _): order.bill.total == 0 ? (tr("Completed"), "good") : label(of: .paid)
         }
     }
@@ -176,6 +184,7 @@ struct OrderStatusText: Sendable {
         case .reassigned: tr("The order was taken from the helper")
         case .corrected: tr("The bill was corrected")
         case .finished: tr("A manager ended the order and set its bill")
+        case .interrupted: tr("The order ended before a start was reported")
         case .doorSeen: tr("A manager saw that nobody was at the location")
         case .archived: tr("The order was archived")
         }
@@ -183,6 +192,9 @@ struct OrderStatusText: Sendable {
 }
 
 extension Order {
+    /// Whether the order has a bill that is not merely an estimate.
+    var hasBill: Bool { endedAt != nil && status != .cancelled && !awaitsMinutes }
+
     /// Below feature level 8, only the outcome records it, and not after a late arrival.
     fileprivate var hasUnansweredDoor: Bool { unansweredDoor != nil || outcome == .noShow }
 }
@@ -223,7 +235,7 @@ extension DispatchRow {
             detail: detail,
             time: Moment(order.acceptedAt, now: now)
         )
-        if order.endedAt != nil, order.status != .cancelled {
+        if order.hasBill {
             amount = MoneyText.exact((order.billing.net ?? order.bill).money)
         }
         let label = OrderStatusText.label(of: order)

@@ -21,18 +21,19 @@ package struct BillCorrection: Hashable, Sendable {
 
     @inline(never) fileprivate func applied(to order: Order, maxMinutes: Int) throws(DomainError) -> Order {
         if minutes == nil, price == nil { throw .invalid("/price", "missing", "is required without minutes") }
+        if minutes == nil, order.awaitsMinutes {
+            throw .invalid("/minutes", "missing", "is required, because the length of the work is unknown")
+        }
         var corrected = order
         var earlierPrice = order.billing.correctedPrice
         if let minutes {
-            guard let billed = order.minutes else {
-                throw .invalid("/minutes", "invalid", "must be left out for a cancellation fee")
-            }
+            if order.isFeeDue { throw .invalid("/minutes", "invalid", "must be left out for a cancellation fee") }
             let least = order.terms.rules.minimumMinutes
             guard minutes >= least, minutes <= maxMinutes else {
                 throw .invalid("/minutes", "out-of-range", "must be from \(least) to \(maxMinutes)")
             }
             corrected.minutes = minutes
-            if minutes > billed { earlierPrice = nil }
+            if minutes > order.minutes ?? 0 { earlierPrice = nil }
         }
         let limit = corrected.uncorrectedBill.gross
         if let price, !(0...limit).contains(price) {
@@ -49,7 +50,8 @@ extension OrderEditor {
     mutating func correct(_ correction: BillCorrection, by manager: UserID) async throws {
         if order.endedAt == nil { return try await finish(with: correction, by: manager) }
         let corrected = try await applying(correction, by: manager)
-        guard corrected.computedBill != order.bill || corrected.minutes != order.minutes else { return }
+        let isChanged = corrected.computedBill != order.bill || corrected.minutes != order.minutes
+        guard isChanged || order.awaitsMinutes else { return }
         let old = order.bill
         let isRaised = corrected.computedBill.gross > old.gross
         let hasMoreMinutes = corrected.minutes ?? 0 > order.minutes ?? 0
@@ -108,14 +110,18 @@ extension OrderEditor {
 extension Order {
     /// Returns the most minutes that a manager can bill: those from the arrival to the end, by the cluster's clock.
     ///
-    /// Without an arrival, the time counts from the acceptance. So it does after a late one, which may have been tapped
-    /// without a signal, unless anybody could have founded the seller.
+    /// If the arrival is missing or in doubt, the time counts from the acceptance.
     package func maxMinutes(at now: Instant, hasTrustedSeller: Bool) -> Int {
-        let doubtsArrival = !arrivedInTime && (hasTrustedSeller || details.isForCaller)
-        let arrival = doubtsArrival ? nil : arrivedAt
+        let arrival = doubtsArrival(hasTrustedSeller: hasTrustedSeller) ? nil : arrivedAt
         let elapsed = terms.prices.billedMinutes(from: arrival ?? acceptedAt, to: endedAt ?? now)
         guard isLimitedToEstimate(hasTrustedSeller: hasTrustedSeller) else { return elapsed }
         return min(elapsed, max(details.minutes ?? 0, terms.rules.minimumMinutes))
+    }
+
+    /// A late arrival may have been tapped earlier, without a signal. A seller that anybody could have founded does not
+    /// get the benefit of that doubt.
+    func doubtsArrival(hasTrustedSeller: Bool) -> Bool {
+        !arrivedInTime && (hasTrustedSeller || details.isForCaller)
     }
 
     /// Without the requester's code, nothing proves the visit. A seller that anybody could have founded can then bill

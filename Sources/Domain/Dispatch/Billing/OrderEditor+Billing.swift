@@ -10,12 +10,14 @@ internal import KVStore
 /// Ids are minted here, for each attempt anew: an order also closes within a timer or a cancellation, which cannot know
 /// beforehand that they need any.
 extension OrderEditor {
-    /// Replaces the estimate with the bill, and closes the order if that leaves nothing to pay.
+    /// Replaces the estimate with the bill. If that leaves nothing to pay, the order closes, unless a manager must
+    /// first state its minutes.
     mutating func settleEnd() async throws {
         order.billing.bill = order.computedBill
         try await txn.keepPromo(order.billing.promo, of: order.request.rawValue, amount: order.bill.discount)
         guard order.status == .unpaid, order.bill.total == 0 else { return }
-        try await close(paidBy: .nothing, .paid, by: nil)
+        guard try await mustAwaitMinutes() else { return try await close(paidBy: .nothing, .paid, by: nil) }
+        if order.releasedAt == nil { try take(.released, by: nil) }
     }
 
     /// Records that nobody pays. Nothing is booked, and the discount returns to its budget.

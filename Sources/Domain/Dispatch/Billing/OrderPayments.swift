@@ -76,7 +76,7 @@ package struct OrderPayments: Sendable {
         let known = try await ownOrder(id, actor, context.services.database.snapshot())
         var bill = known.bill
         bill.tip = tip
-        if known.status == .unpaid { try check(bill.money, by: card) }
+        if known.status == .unpaid, !known.awaitsMinutes { try check(bill.money, by: card) }
         let charge = CardOrder(
             payer: actor.user,
             money: bill.money,
@@ -181,6 +181,8 @@ package struct OrderPayments: Sendable {
 
     @inline(never) private static func requireUnpaid(_ order: Order, as role: Order.Role) throws(DomainError) {
         switch order.status {
+        case .unpaid where order.awaitsMinutes:
+            throw DomainError(.conflict, "illegal-transition", "A manager must first state how long the work took.")
         case .unpaid: return
         case .processing:
             throw DomainError(.conflict, "payment-in-progress", "A card payment of the order is under way.")

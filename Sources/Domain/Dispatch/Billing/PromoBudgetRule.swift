@@ -3,7 +3,7 @@ internal import DomainCore
 /// Verifies that budgets add up:
 ///
 /// - A code's reserved and used amounts are the sums of its uses, and within its budget.
-/// - An amount is reserved only for a request that has not ended, and used only by an invoice with that discount.
+/// - An amount is reserved only for a request or a bill that is open, and used only by an invoice with that discount.
 struct PromoBudgetRule: GlobalVerificationRule {
     private static let rule = "promo-budget"
 
@@ -45,8 +45,9 @@ struct PromoBudgetRule: GlobalVerificationRule {
             let label = "request \(use.request), which reserves promo code \(use.code),"
             return Expectation(Self.rule, MatchingKeys.request(DispatchRequestID(use.request)), label) {
                 (request: DispatchRequest) in
-                request.billing.promo?.code == use.code && request.status != .cancelled
-                    && request.status != .noAssociate
+                // The order of a cancelled request may still be billed, and checks the use itself.
+                let hasEnded = request.status == .noAssociate || request.status == .cancelled && request.order == nil
+                return request.billing.promo?.code == use.code && !hasEnded
             }
         }
         differences[use.code, default: (0, 0)].used -= Int128(use.amount)
@@ -56,9 +57,11 @@ struct PromoBudgetRule: GlobalVerificationRule {
     }
 
     private static func use(of order: Order) -> [Expectation] {
-        guard let code = order.billing.promo?.code, order.endedAt != nil, order.status != .cancelled else { return [] }
+        guard let code = order.billing.promo?.code, order.endedAt != nil, !order.lastEvent.searchesAgain else {
+            return []
+        }
         let (key, label) = (BillingKeys.use(of: code, by: order.request.rawValue), "the promo use of order \(order.id)")
-        guard order.bill.discount > 0, order.billing.payment?.status != .waived else {
+        guard order.status != .cancelled, order.bill.discount > 0, order.billing.payment?.status != .waived else {
             return [Expectation(rule, nothingAt: key, label)]
         }
         return [

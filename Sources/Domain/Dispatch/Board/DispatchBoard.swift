@@ -12,6 +12,8 @@ package struct DispatchBoard: Sendable {
         case unansweredDoor
         /// The associate arrived a while ago, and has neither started nor reported a no-show.
         case notStarted
+        /// The order has ended, and a manager must state how long the work took.
+        case awaitsMinutes
         /// The associate has arrived at a caller, who has no page with the code.
         case awaitsStart
         case late
@@ -77,6 +79,7 @@ extension Order {
         case .arrived where now >= startBy ?? .latest: .notStarted
         case .arrived: details.isForCaller ? .awaitsStart : nil
         case .started: now >= overrunAt ?? .latest ? .overrun : nil
+        case .unpaid where awaitsMinutes: .awaitsMinutes
         case .unpaid where billing.payment?.status == .disputed: .cashDisputed
         case .unpaid, .processing: now >= paymentDueAt ?? .latest ? .overdue : nil
         case .closed, .cancelled: nil

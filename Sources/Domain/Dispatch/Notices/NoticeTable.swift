@@ -108,6 +108,8 @@ enum NoticeTable {
                 Row(.associate, OrderNotices.cancelled),
                 Row(.requester, OrderNotices.withdrawn, if: context.level >= .managedOrders),
             ]
+        case .interrupted:
+            [Row(.associate, OrderNotices.cancelled), Row(.requester, OrderNotices.withdrawn, variant: "interrupted")]
         case .requestCancelledWithFee: [Row(.associate, OrderNotices.cancelled)] + bills
         case .cashOffered: [Row(.associate, OrderNotices.cash)]
         case .cashDisputed:
@@ -140,6 +142,9 @@ enum NoticeTable {
     /// Only a manager can finish a caller's order, or cancel its request without reporting a no-show.
     private static func managersRowsOfEnding(_ context: EventContext) -> [Row] {
         guard let order = context.order, let event = context.event.change?.event else { return [] }
+        if order.awaitsMinutes, event != .released {
+            return [Row(.managers, ManagerNotices.late, variant: "minutes")]
+        }
         if event == .noShow || event == .requestCancelled {
             return [Row(.managers, ManagerNotices.unansweredDoor, if: order.unansweredDoor != nil)]
         }

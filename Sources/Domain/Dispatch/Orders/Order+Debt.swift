@@ -11,15 +11,16 @@ extension Order {
 
     private static let reminderDelay = Duration.seconds(86_400)
 
-    fileprivate var isDebt: Bool { status == .unpaid || status == .processing }
+    var isDebt: Bool { status == .unpaid && !awaitsMinutes || status == .processing }
 
     /// Nil while the gateway decides on a payment.
     var remindAt: Instant? {
-        reminder == .pending && status == .unpaid ? paymentDueAt?.advanced(by: Self.reminderDelay) : nil
+        reminder == .pending && status == .unpaid && !awaitsMinutes
+            ? paymentDueAt?.advanced(by: Self.reminderDelay) : nil
     }
 
     var archiveAt: Instant? {
-        if isArchived || reminder != nil && isDebt { return nil }
+        if isArchived || awaitsMinutes || reminder != nil && isDebt { return nil }
         return (reminder == .done ? closedAt : endedAt)?.advanced(by: OrderLimits.archiveAfter)
     }
 

@@ -75,6 +75,8 @@ extension Order {
         case finished = 23
         /// A manager has seen that nobody answered the door.
         case doorSeen = 24
+        /// The requester cancelled, or a right ended, while the start was overdue. See ``Order/awaitsMinutes``.
+        case interrupted = 25
 
         /// The name used in the API, such as `no-show`.
         package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
@@ -91,7 +93,7 @@ extension Order {
         .init(.started, .reassigned, .cancelled), .init(.started, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelled, .cancelled), .init(.arrived, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelledWithFee, .unpaid), .init(.arrived, .requestCancelledWithFee, .unpaid),
-        .init(.arrived, .noShow, .unpaid),
+        .init(.arrived, .noShow, .unpaid), .init(.arrived, .interrupted, .unpaid),
         .init(.accepted, .finished, .unpaid), .init(.arrived, .finished, .unpaid), .init(.started, .finished, .unpaid),
         .init(.unpaid, .paid, .closed), .init(.unpaid, .waived, .closed), .init(.unpaid, .paymentBegan, .processing),
         .init(.processing, .paymentSucceeded, .closed), .init(.processing, .paymentDeclined, .unpaid),
@@ -129,12 +131,12 @@ extension Order {
     /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests.
     package var paymentDueAt: Instant? { endedAt?.advanced(by: .seconds(terms.rules.paymentSeconds)) }
 
-    /// Returns whether the requester would owe the cancellation fee. An associate who is late forfeits it.
-    package func chargesCancellation(at now: Instant) -> Bool {
-        guard terms.rules.cancelFee > 0 else { return false }
+    /// Returns the fee that the requester would owe for a cancellation, if any. An associate who is late forfeits it.
+    package func cancellationFee(at now: Instant) -> OrderBill? {
+        guard terms.rules.cancelFee > 0 else { return nil }
         let freeUntil = acceptedAt.advanced(by: .seconds(terms.rules.freeCancelSeconds))
-        if status == .arrived { return arrivedInTime }
-        return status == .accepted && now >= freeUntil && now <= arriveBy
+        let isDue = status == .arrived ? arrivedInTime : status == .accepted && now >= freeUntil && now <= arriveBy
+        return isDue ? terms.prices.feeBill : nil
     }
 
     /// What the order's one ``deadlineTimer`` does next, and when. Nil for a debt, once the order is archived, and

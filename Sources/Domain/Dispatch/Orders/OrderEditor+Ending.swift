@@ -15,9 +15,7 @@ extension OrderEditor {
         if txn.level >= .attendedOrders { order.unansweredDoor = .unseen }
         if order.arrivedInTime, order.isAssociatePresent(positions) { return try await end(with: .noShow, by: actor) }
         try await end(with: .requestCancelled, by: actor)
-        var search = try await DispatchRequestEditor(order.request, in: txn)
-        try await search.cancel(by: actor)
-        try await search.save()
+        try await cancelRequest(by: actor)
     }
 
     /// Stops the work, or corrects the unpaid bill of work that was stopped while this step was on its way.

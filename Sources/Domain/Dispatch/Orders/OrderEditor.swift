@@ -62,9 +62,9 @@ package struct OrderEditor {
             let end = order.endsOnlyByHand ? now : min(now, order.stopAt ?? now)
             (order.outcome, order.endedAt) = (.completed, end)
             order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? end, to: end)
-        case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow:
+        case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow, .interrupted:
             (order.outcome, order.endedAt, order.releasedAt) = (event == .noShow ? .noShow : .cancelled, now, now)
-            order.isFeeDue = order.status == .unpaid
+            order.isFeeDue = event == .requestCancelledWithFee || event == .noShow
         case .paid, .paymentSucceeded, .waived:
             order.closedAt = now
             setReleaseTime()
@@ -159,10 +159,26 @@ extension OrderEditor {
             throw order.illegalTransition(for: user.flatMap(order.party))
         }
         var editor = try await OrderEditor(order, context, in: txn)
-        let hasFee = user == order.requester && order.chargesCancellation(at: editor.now)
-        try await editor.end(with: hasFee ? .requestCancelledWithFee : .requestCancelled, by: user)
+        if user == order.requester {
+            try await editor.cancelByRequester()
+        } else {
+            try await editor.end(with: .requestCancelled, by: user)
+        }
         try await editor.save()
         return editor.order
+    }
+
+    private mutating func cancelByRequester() async throws {
+        let fee = order.cancellationFee(at: now)
+        if try await interrupt(ifWorthMoreThan: fee?.gross ?? 0, by: order.requester) { return }
+        try await end(with: fee == nil ? .requestCancelled : .requestCancelledWithFee, by: order.requester)
+    }
+
+    /// Cancels the request of an order that has ended by another event than the request's own cancellation.
+    func cancelRequest(by actor: UserID?) async throws {
+        var request = try await DispatchRequestEditor(order.request, in: txn)
+        try await request.cancel(by: actor)
+        try await request.save()
     }
 }
 

@@ -72,7 +72,7 @@ package enum OrderKeys {
             indexes.map { IndexEntry(index($0, of: owner).appendingNewestFirst(order.id), OrderEntry(order.id)) }
         }
         // An open card page must not let a debtor make new requests.
-        if order.status == .unpaid || order.status == .processing {
+        if order.isDebt {
             let key = index(.unpaid, of: .user(order.requester)).appendingNewestFirst(order.id)
             entries.append(IndexEntry(key, OrderEntry(order.id, paymentDueAt: order.paymentDueAt)))
         }

@@ -26,7 +26,7 @@ extension Orders {
 
 extension OrderEditor {
     /// Ends an ongoing order that its associate may no longer work on. Work that has started is stopped and billed.
-    /// Otherwise the request searches again.
+    /// If the start is overdue, a manager must state the minutes. Otherwise the request searches again.
     static func withdraw(
         _ order: Order,
         by actor: UserID?,
@@ -36,7 +36,11 @@ extension OrderEditor {
         guard order.endedAt == nil else { return }
         let release: Order.Event = actor == order.associate || txn.level < .managedOrders ? .cancelled : .reassigned
         var editor = try await OrderEditor(order, context, in: txn)
-        try await editor.end(with: order.status == .started ? .stopped : release, by: actor)
+        if try await editor.interrupt(ifWorthMoreThan: 0, by: actor) {
+            try await editor.cancelRequest(by: actor)
+        } else {
+            try await editor.end(with: order.status == .started ? .stopped : release, by: actor)
+        }
         try await editor.save()
     }
 }

@@ -13,7 +13,7 @@ import Testing
     /// The short run has two seeds for each kind of site, chosen to cover all events.
     @Test func booksReportsEarningsAndNoticesAgreeWithTheModel() async throws {
         let missing = NIOLockedValueBox(Set(ModelEvent.allCases))
-        for seed in TestTier.seeds(Self.variable, short: "7,19,32,60,65,96", long: "1..300") {
+        for seed in TestTier.seeds(Self.variable, short: "11,32,69,72,73,76", long: "1..300") {
             let sandbox = SandboxWorld()
             try await DispatchAPI.run(sandbox: sandbox) { api in
                 let run = ModelRun(api, sandbox, seed: seed)

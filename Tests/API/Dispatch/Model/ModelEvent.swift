@@ -7,7 +7,7 @@ enum ModelEvent: CaseIterable {
     case accepted, arrived, started, givenBack, reassigned, cancelled, bookingCancelled, cancelledWithFee, noShow
     case callerOrderEnded
     // Late and missing taps
-    case late, notStarted, overrun, finished, raised
+    case late, notStarted, overrun, finished, raised, interrupted, lengthUnknown
     // Bills
     case billed, corrected, discount, freeVisit, waiver, reminded, callerOverdue, closed
     case walletPayment, cardPayment, lateCardPayment, cardDeclined
@@ -30,7 +30,7 @@ enum ModelEvent: CaseIterable {
         switch self {
         case .booked: [.managers: "dispatch-booked"]
         case .bookingReceived: [.requester: "order-booked"]
-        case .bookingDelayed, .late, .notStarted: [.managers: "dispatch-late"]
+        case .bookingDelayed, .late, .notStarted, .lengthUnknown: [.managers: "dispatch-late"]
         case .overrun: [.managers: "dispatch-overrun"]
         case .noShow: [.managers: "dispatch-no-show"]
         case .callerOrderEnded: [.managers: "dispatch-caller-order"]
@@ -45,7 +45,7 @@ enum ModelEvent: CaseIterable {
         case .started: [.requester: "order-started"]
         case .givenBack: [.requester: "order-searching"]
         case .reassigned: [.requester: "order-searching", .associate: "order-cancelled"]
-        case .cancelled: [.requester: "order-withdrawn", .associate: "order-cancelled"]
+        case .cancelled, .interrupted: [.requester: "order-withdrawn", .associate: "order-cancelled"]
         case .bookingCancelled: [.managers: "dispatch-cancelled"]
         case .cancelledWithFee: [.associate: "order-cancelled"]
         case .billed: [.requester: "order-bill", .associate: "order-bill"]

@@ -16,8 +16,22 @@ extension ModelRun {
         site.announce(alert, order.request)
         try await pass(days: 2)
         let isProven = alert == .overrun || order.requester == nil || site.isTrusted(order.seller)
-        site.events.insert(.finished)
+        if alert == .notStarted, dice.oneIn(2) { try await interrupt(order) } else { site.events.insert(.finished) }
         try await billRealLength(of: order, in: 1...(isProven ? Self.maximumMinutes : Self.expectedMinutes))
+    }
+
+    /// The requester cancels, or the associate is dismissed, before a manager has finished the order.
+    private func interrupt(_ order: ModelOrder) async throws {
+        let canceller = dice.oneIn(2) ? order.requester : nil
+        let actor = canceller ?? pick(order.seller.managers)
+        site.announce(.interrupted, order.request, by: actor)
+        site.announce(.lengthUnknown, order.request, by: actor)
+        if order.request.isBooking { site.announce(.bookingCancelled, order.request, by: actor) }
+        if let canceller { return try await post(order.request.path + "/cancel", as: canceller) }
+        order.seller.associates.removeAll { $0 === order.associate }
+        site.announce(.dismissed, to: order.associate, of: order.seller)
+        try await send(.delete, "\(order.seller.path)/associates/\(order.associate.user.id)", as: actor)
+        try await settle(seconds: 1)
     }
 
     /// The signal returns when the work is done, so the start, and sometimes the arrival too, come just before the stop.

@@ -50,7 +50,9 @@ extension DispatchAudit {
             let isLate = since >= .seconds(rules.freeCancelSeconds)
             let isRequesters = end.actor == order.requester && (order.arrivedAt != nil || isLate)
             let isInTime = (order.arrivedAt ?? end.at).duration(since: order.acceptedAt) <= .seconds(30 * 60)
-            if end.event == .noShow || isRequesters, isInTime { gross = min(rules.cancelFee, limit) }
+            if end.event == .noShow || isRequesters && end.event != .interrupted, isInTime {
+                gross = min(rules.cancelFee, limit)
+            }
         }
         bill.tax = ((gross - bill.discount) * Int64(rules.taxBasisPoints) + 5_000) / 10_000
         bill.commission = gross * Int64(plan.commissionBasisPoints) / 10_000

@@ -148,6 +148,29 @@ enum OrderNotices {
         ]
     )
     .exempt(.recipient).urgent(for: urgency)
+    .adding(
+        variant: "interrupted",
+        [
+            .english: .linked(
+                "Your visit has ended: {service}",
+                "If you still need help, please ask again. A manager will check whether any work is to be billed."
+            ),
+            .german: .linked(
+                "Ihr Einsatz ist beendet: {service}",
+                "Falls Sie noch Hilfe brauchen, fragen Sie bitte erneut an. Die Einsatzleitung prüft, ob Arbeit "
+                    + "abzurechnen ist."
+            ),
+            .spanish: .linked(
+                "Su visita ha terminado: {service}",
+                "Si aún necesita ayuda, vuelva a solicitarla. Un responsable comprobará si hay trabajo que facturar."
+            ),
+            .french: .linked(
+                "Votre visite est terminée : {service}",
+                "Si vous avez encore besoin d'aide, refaites une demande. Un responsable vérifiera s'il y a un "
+                    + "travail à facturer."
+            ),
+        ]
+    )
 
     static let cash = Notice(
         221,

@@ -1,0 +1,49 @@
+internal import DomainAccounts
+package import DomainCore
+internal import KVStore
+
+/// Orders that end while Gala cannot know how long the work took, because a step was late or missing.
+///
+/// A closed or cancelled order can never be billed. Such an order therefore stays `unpaid` with a total of 0, until a
+/// manager states the minutes or waives it.
+extension Order {
+    /// Whether the order waits for a manager's statement. Nobody can pay it, and it is not a debt of its requester.
+    package var awaitsMinutes: Bool { endsOnlyByHand && status == .unpaid && closedAt == nil && bill.total == 0 }
+
+    fileprivate func hasOverdueStep(at now: Instant, hasTrustedSeller: Bool) -> Bool {
+        guard let startBy else { return false }
+        guard let startedAt else { return now >= startBy }
+        return startedAt >= startBy || doubtsArrival(hasTrustedSeller: hasTrustedSeller)
+    }
+}
+
+extension RecordView {
+    /// Returns whether an overdue step of an order may hide work whose price is higher than `gross`.
+    package func mayHideWork(_ order: Order, worthMoreThan gross: Int64, at now: Instant) async throws -> Bool {
+        // The first test avoids a read for orders whose steps all came in time.
+        guard order.hasOverdueStep(at: now, hasTrustedSeller: true) else { return false }
+        let isTrusted = try await hasTrustedSeller(order)
+        let maxMinutes = order.maxMinutes(at: now, hasTrustedSeller: isTrusted)
+        return order.hasOverdueStep(at: now, hasTrustedSeller: isTrusted)
+            && order.terms.prices.bill(minutes: maxMinutes).gross > gross
+    }
+}
+
+extension OrderEditor {
+    /// Ends an order without a bill if its start is overdue, and the time since the arrival is worth more than `gross`.
+    ///
+    /// - Returns: Whether the order has ended. The caller must then cancel its request.
+    mutating func interrupt(ifWorthMoreThan gross: Int64, by actor: UserID?) async throws -> Bool {
+        guard order.endsOnlyByHand, order.status == .arrived,
+            try await txn.mayHideWork(order, worthMoreThan: gross, at: now)
+        else { return false }
+        try await end(with: .interrupted, by: actor)
+        return true
+    }
+
+    /// Returns whether an order that has ended with nothing to pay must wait for a manager instead of closing.
+    func mustAwaitMinutes() async throws -> Bool {
+        guard order.awaitsMinutes, order.billing.correctedBy == nil, order.unansweredDoor == nil else { return false }
+        return try await txn.mayHideWork(order, worthMoreThan: order.bill.gross, at: now)
+    }
+}
