@@ -70,7 +70,7 @@ reference: python ## regenerate the pages in docs/reference
 	@WRITE_REFERENCE=1 $(MAKE) --no-print-directory check FILTER=APITests.ReferenceTests
 
 programs: packages ## build gala and galactl into .build/release
-	@[ -x .build/release/gala ] || echo "The first build is long: 13 to 22 minutes on two cores. Later ones compile only what changed."
+	@[ -x .build/release/gala ] || echo "The first build is long (see README.md). Later builds compile only what changed."
 	$(SWIFT_RELEASE) build --target Programs
 
 check: MORE_PACKAGES = $(TEST_PACKAGES)
