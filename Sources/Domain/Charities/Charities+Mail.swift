@@ -68,7 +68,7 @@ extension CharitiesCapability {
     }
 }
 
-/// Attaches receipts to the mails about gifts and tickets.
+/// Attaches receipts to the emails about gifts and tickets.
 extension CharitiesCapability: MailDecorator {
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
         if ["commitments-due", "commitments-reminder"].contains(mail.notice.name) {
@@ -111,7 +111,7 @@ extension CharitiesCapability: MailDecorator {
         )
         let label = mail.language.choose(en: "Reference:", de: "Verwendungszweck:", es: "Concepto:", fr: "Référence :")
         let lines = [heading, details] + (reference.map { ["\(label) \(DirectionalText.isolated($0))"] } ?? [])
-        // Directly below the link that pays, whichever decorator has run first.
+        // Put the bank details directly below the payment link, whichever decorator has run first.
         let link = content.paragraphs.first?.contains("\n" + mail.settings.siteURL) == true
         content.paragraphs.insert(lines.joined(separator: "\n"), at: link ? 1 : 0)
     }
@@ -127,11 +127,11 @@ extension CharitiesCapability: MailDecorator {
 }
 
 extension MailDocument {
-    /// The id is the donation's.
+    /// A donation's receipt. The document's id is the donation's id.
     package static let receipt = "receipt"
-    /// The id is the reservation's.
+    /// A receipt for tickets. The document's id is the reservation's id.
     package static let ticketReceipt = "ticket-receipt"
-    /// The id is the reservation's.
+    /// A sale's latest invoice. The document's id is the reservation's id.
     package static let ticketInvoice = "ticket-invoice"
     /// The id is the number of one of ``MailContext/invoices()``.
     package static let numberedInvoice = "numbered-invoice"

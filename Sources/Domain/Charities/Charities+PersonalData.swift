@@ -11,8 +11,8 @@ extension CharitiesCapability: PersonalDataProvider {
             ["organizationId": .init(choice.organization), "frequency": .text(choice.frequency.name)]
         },
         .delete(under: Table.organizerAlerts.rows(of:)),
-        // A personal organization has the id of its user, so these are its rows. Other organizations keep their log,
-        // which names people only by id.
+        // A personal organization has the id of its user, so these rows are its activity log. Other organizations keep
+        // their log, which names people only by id.
         .export("activity", under: Table.activity.rows(of:)) { (entry: ActivityEntry) in
             ["action": .text(entry.action.name), "at": .init(entry.at), "eventId": .init(entry.event)]
         },
@@ -22,7 +22,8 @@ extension CharitiesCapability: PersonalDataProvider {
         .concealed(statementNotifications),
     ]
 
-    /// A statement's total includes anonymous gifts.
+    /// Returns the ids of a user's notifications about statements. They are concealed because a statement's total
+    /// includes anonymous gifts.
     @Sendable private static func statementNotifications(
         _ user: UserID,
         _ snapshot: Snapshot

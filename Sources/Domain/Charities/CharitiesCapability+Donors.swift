@@ -24,7 +24,8 @@ extension CharitiesCapability: SaleObserver {
     ) async throws -> JobChanges {
         let updates = try await snapshot.registerUpdates(for: sales, at: group.database.level)
         var writers: [InvoiceWriter] = []
-        // An erasure removes the billing details, and leaves the invoice.
+        // An erasure removes the billing details but leaves the invoice, so a refunded sale may have an invoice without
+        // them.
         for sale in sales where sale.billing != nil || !sale.refunds.isEmpty {
             writers.append(try await InvoiceWriter(for: sale, snapshot))
         }

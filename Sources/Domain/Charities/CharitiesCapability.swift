@@ -7,8 +7,26 @@ package import DomainNotifications
 internal import DomainTickets
 internal import KVStore
 
-/// What an organization needs beside its events: a profile, a team, an activity log, news of its income, and yearly
-/// statements for its donors.
+/// What an organization needs beside its events: tax documents, accounting, a profile and a team.
+///
+/// Other capabilities take the money and keep the donor records. This capability documents and accounts for them:
+///
+/// - ``Receipts`` issues and corrects receipts, statements and invoices. Its overview explains the register.
+/// - ``YearlyStatements`` sends all donors their documents for a tax year.
+/// - ``Books`` has the accounts, deposits and closed months.
+/// - ``OfflinePayments`` corrects, bounces and refunds cheques, cash and bank transfers.
+/// - ``GiftAid`` keeps the declarations and claims of a UK charity.
+/// - ``OrganizationProfiles`` keeps the public profile, logo, ``StartPage`` and bank account.
+/// - ``Teams`` invites members and reads the activity log. ``OrganizerAlerts`` sets how often managers hear of income.
+/// - ``FirstRun`` makes a new site the site of one charity.
+///
+/// The content of an issued document, a closed month and the lines of a claim are never rewritten. A correction adds a
+/// replacement, a later booking or an adjustment. An organization keeps its documents and claims after a donor's
+/// erasure.
+///
+/// The other capabilities report their changes through the observer protocols that this enum conforms to. A change of
+/// an offline gift or sale is booked in its own transaction. Receipts, notifications and emails follow in jobs, so a
+/// donation does not wait for them. ``verificationRules()`` lists the checks of the stored data.
 package enum CharitiesCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let services = registry.services

@@ -3,7 +3,7 @@ internal import DomainCore
 package import DomainNotifications
 package import KVStore
 
-/// A logo that is replaced or removed is kept, because issued receipts and invoices refer to it.
+/// Keeps a logo after it is replaced or removed, because issued receipts and invoices refer to it.
 extension OrganizationLogo {
     private static let former = Table.extended(218)
 
@@ -20,7 +20,8 @@ extension OrganizationLogo {
         former.rows(ownedBy: version.organization).appending(version.number)
     }
 
-    /// Keeps the current logo under its version. It still counts against a quota, so that uploads stay bounded.
+    /// Keeps the current logo under its version. The kept logo still counts against a quota, so that uploads stay
+    /// bounded.
     static func retire(_ version: LogoVersion, by user: UserID, _ quotas: Quotas, in txn: Transaction) async throws {
         let current = key(version.organization)
         guard txn.level >= .letterheads, let logo = try await txn.record(Self.self, at: current)?.record else { return }

@@ -2,7 +2,8 @@ internal import DomainCore
 internal import DomainNotifications
 
 extension NoticeArgument {
-    /// Not shown. It lets the mail's content be found when the mail is sent.
+    /// An argument that is not shown. It identifies the organization, so that the email's content can be read when the
+    /// email is sent.
     init(organization id: OrganizationID) { self.init("organizationId", .text(id.description)) }
 }
 

@@ -16,7 +16,8 @@ package struct OrganizationProfiles: Sendable {
         package let texts: OrganizationTexts
     }
 
-    /// Older slugs are released, so that one organization cannot collect names.
+    /// The number of former slugs that stay reserved. Older slugs are released, so that one organization cannot collect
+    /// names.
     private static let formerSlugLimit = 5
 
     init(_ services: Services, quotas: Quotas) {
@@ -103,7 +104,8 @@ package struct OrganizationProfiles: Sendable {
         return Details(identity: OrganizationIdentity(id: id, name: name, profile: profile), texts: texts)
     }
 
-    /// Returns false if another organization has the slug.
+    /// Reserves a slug for the organization, and sets it in the profile. Returns false if another organization has the
+    /// slug.
     private func take(
         _ slug: String,
         for id: OrganizationID,
@@ -135,9 +137,9 @@ package struct OrganizationProfiles: Sendable {
         try await services.require(.owner, in: id, actor, services.database.snapshot())
     }
 
-    /// Returns a PNG file. It is public.
+    /// Returns the logo as a PNG file. Logos are public.
     ///
-    /// - Parameter version: Selects a former logo. An unknown one gives the current logo.
+    /// - Parameter version: The version of a former logo. An unknown version returns the current logo.
     /// - Throws: `not-found`.
     package func logo(of id: OrganizationID, version: UInt64? = nil) async throws -> [UInt8] {
         let snapshot = try await services.database.snapshot()
@@ -185,7 +187,8 @@ package struct OrganizationProfiles: Sendable {
         return try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record
     }
 
-    /// Saves or removes the account. All owners are notified of a new one, since it redirects the organization's money.
+    /// Saves or removes the bank account. All owners are notified of a new account, because it redirects the
+    /// organization's money.
     package func setBankAccount(_ account: String?, of id: OrganizationID, _ actor: Actor) async throws {
         var faults = ValidationErrorCollector()
         if let account { faults.check("/bankAccount", account, characters: 1...100) }

@@ -17,8 +17,8 @@ struct OrganizationSlug: Record {
 
     static func key(_ slug: String) -> DomainKey { DomainKey(.organizationSlugs, in: Bucket(of: slug)).appending(slug) }
 
-    /// Folds typed text into a slug: "St. Mary’s Café" becomes `st-marys-cafe`. It needs a letter, because a number
-    /// is an id.
+    /// Converts typed text into a slug: "St. Mary’s Café" becomes `st-marys-cafe`. A slug needs a letter, because a
+    /// number would be read as an id.
     static func text(_ typed: String) -> String? {
         let words = typed.searchable.filter { $0 != "'" }.split { !$0.isLetter && !$0.isNumber }
         let slug = words.joined(separator: "-")

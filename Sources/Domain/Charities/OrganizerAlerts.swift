@@ -14,12 +14,14 @@ package enum AlertFrequency: UInt64, Hashable, Sendable, CaseIterable {
     /// The name used in the API.
     package var name: String { "\(self)" }
 
-    /// An organization opts in by saving a profile, so that those of earlier releases get no mail they never asked for.
+    /// Returns the frequency for a manager who has chosen none. An organization opts in by saving a profile, so that
+    /// organizations from earlier releases get no email that they never asked for.
     static func standard(of organization: OrganizationID, _ view: some RecordView) async throws -> AlertFrequency {
         try await view.profile(of: organization) == nil ? .never : .often
     }
 }
 
+/// The frequency that one manager has chosen for one organization.
 struct AlertChoice: Record {
     let organization: OrganizationID
     let frequency: AlertFrequency

@@ -5,7 +5,8 @@ internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
-/// The news that the next notification of one frequency will report. While it has sums, its job is scheduled.
+/// The income that the next notification of one frequency will report. While `sums` is not empty, an
+/// ``OrganizerDigest`` job is scheduled.
 struct PendingDigest: Record {
     var sums: [OrganizerNews.Sum] = []
     var lastSent: Instant?
@@ -28,7 +29,7 @@ struct PendingDigest: Record {
     }
 }
 
-/// Notifies the managers who chose one frequency of all news since their last notification.
+/// Notifies the managers who chose one frequency of the gifts and ticket orders since their last notification.
 struct OrganizerDigest: Job {
     static let kind = JobKind(139, "organizer-digest")
     let organization: OrganizationID
@@ -39,9 +40,10 @@ struct OrganizerDigest: Job {
 
     private static let pause = Duration.seconds(15 * 60)
     private static let dailyHour = 7
-    /// The number of events that a notification lists. Its count covers all.
+    /// The most events that a notification lists. The notification's count covers all events.
     private static let listedEvents = 20
-    /// Bounds the record. It takes more events than this with income in one day to lose a line.
+    /// The most sums in a ``PendingDigest``, which bounds its size. A sum is lost only if more events than this have
+    /// income in one day.
     private static let sumLimit = 2_000
 
     init(_ organization: OrganizationID, _ frequency: AlertFrequency) {
@@ -59,7 +61,7 @@ struct OrganizerDigest: Job {
         writer.choice(2, frequency)
     }
 
-    /// Adds news to the pending digests.
+    /// Returns the handler that adds new income to the pending digests.
     static func collector() -> JobHandler {
         JobHandler.together(OrganizerNews.self) { jobs, group in
             { txn in
@@ -131,7 +133,8 @@ struct OrganizerDigest: Job {
         return zip(managers, chosen).filter { $1 == frequency }.map(\.0)
     }
 
-    /// Names no donor, because an erasure would not find the name in other users' inboxes.
+    /// Returns the notification's arguments. They name no donor, because an erasure would not find the name in other
+    /// users' inboxes.
     private static func facts(of sums: [OrganizerNews.Sum], _ txn: Transaction) async throws -> [NoticeArgument] {
         let count: UInt64 = sums.reduce(0) { $0 + $1.count }
         var facts = [NoticeArgument("count", .text(String(count)))]

@@ -29,7 +29,7 @@ extension Services {
         return held
     }
 
-    /// Requires the owner of an organization that is not a personal one, for a change that needs level 3.
+    /// Requires an owner of an organization that is not a personal one. Also requires feature level 3.
     func requireOwner(of organization: OrganizationID, _ actor: Actor, _ txn: Transaction) async throws {
         if organization == .personal(actor.user) { throw DomainError.notFound }
         try await require(.owner, in: organization, actor, txn)

@@ -9,10 +9,10 @@ package struct TeamInvitationID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// An offer to join an organization. It is deleted when it is accepted, withdrawn or expired.
+/// An offer to join an organization. It is deleted when it is accepted, is withdrawn or expires.
 ///
-/// Any account can accept it with the token, because people often sign up with another address than the one that their
-/// colleagues know.
+/// Any account can accept it with the token, because people often sign up with a different address from the one that
+/// their colleagues know.
 package struct TeamInvitation: Record, Hashable {
     package let id: TeamInvitationID
     package let organization: OrganizationID
@@ -20,7 +20,7 @@ package struct TeamInvitation: Record, Hashable {
     package let role: OrganizationRole
     package let inviter: UserID
     package let expiresAt: Instant
-    /// Whether the inviter acted as an admin. The invitation is valid while they still are one, or an owner.
+    /// Whether the inviter acted as an admin. If so, the invitation is valid while the inviter is an admin or an owner.
     let isByAdmin: Bool
     /// 16 random bytes.
     private let secret: [UInt8]
@@ -74,8 +74,8 @@ package struct TeamInvitation: Record, Hashable {
     /// `ORGANIZATION-INVITATION-SECRET`. The secret is hexadecimal, so that a link never ends in punctuation.
     package var token: String { "\(organization)-\(id)-" + (holderSuffix ?? Self.hexadecimal(secret)) }
 
-    /// Returns the invitation as a user may see it. Only the inviter gets the token that was mailed. Others get
-    /// `ORGANIZATION-INVITATION-DIGEST-USER`, which also ends with their own right to invite.
+    /// Returns the invitation as a user may see it. Only the inviter gets the token that was emailed. Any other user
+    /// gets `ORGANIZATION-INVITATION-DIGEST-USER`, which also stops working when that user loses the right to invite.
     func copy(for user: UserID, _ secrets: any SecretMaker) -> TeamInvitation {
         guard user != inviter else { return self }
         var copy = self
@@ -84,7 +84,7 @@ package struct TeamInvitation: Record, Hashable {
         return copy
     }
 
-    /// Returns the user for whom a token claims to be made.
+    /// Returns the user whose copy a token claims to be. It does not verify the token.
     func holder(ofToken token: String) -> UserID {
         token.split(separator: "-").dropFirst(3).first.flatMap { UserID(String($0)) } ?? inviter
     }
@@ -93,7 +93,7 @@ package struct TeamInvitation: Record, Hashable {
         bytes.map { String($0 / 16, radix: 16) + String($0 % 16, radix: 16) }.joined()
     }
 
-    /// The address of the page that accepts it. The token is in the query, because paths are logged.
+    /// The address of the page that accepts the invitation. The token is in the query, because paths are logged.
     package var path: String { "/invitation?code=\(token)" }
 
     func hasToken(_ text: String) -> Bool { token.utf8.equalsInConstantTime(text.utf8) }
@@ -116,7 +116,7 @@ package struct TeamInvitation: Record, Hashable {
 }
 
 extension Snapshot {
-    /// Returns whether an invitation's mail may still leave. An admin's role is checked only when the link is used,
+    /// Returns whether an invitation's email may still be sent. An admin's role is checked only when the link is used,
     /// because jobs do not know the operator accounts.
     func mayMail(_ invitation: TeamInvitation) async throws -> Bool {
         if try await isHidden(invitation.organization) { return false }
@@ -126,7 +126,7 @@ extension Snapshot {
     }
 }
 
-/// Mails an invitation, or deletes it when it expires.
+/// Emails an invitation, or deletes it when it expires.
 struct TeamInvitationJob: Job {
     static let kind = JobKind(138, "team-invitation")
     let organization: OrganizationID

@@ -19,7 +19,7 @@ package struct Teams: Sendable {
 
     package struct Member: Sendable {
         package let membership: Membership
-        /// Nil until the member has accepted: anybody can add a user id, and must not learn whose it is.
+        /// Nil until the member has accepted. Otherwise anyone could add a user id to a team to learn the user's name.
         package let name: String?
     }
 
@@ -42,7 +42,7 @@ package struct Teams: Sendable {
 
     // MARK: Invitations
 
-    /// Invites somebody by mail. It replaces an open invitation to the same address. Requires an owner.
+    /// Invites a person by email, and replaces any open invitation to the same address. Requires an owner.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-invitations`, or a store error.
     package func invite(
@@ -77,7 +77,8 @@ package struct Teams: Sendable {
         }
     }
 
-    /// Returns the open invitations, oldest first. Requires an owner, because they hold the caller's tokens.
+    /// Returns the open invitations, oldest first. Requires an owner, because each contains a token that works for the
+    /// caller.
     ///
     /// Show a token only in a `BulkRead`, which checks the caller's login.
     package func invitations(
@@ -163,7 +164,8 @@ package struct Teams: Sendable {
         return copy
     }
 
-    /// Returns whether a user could still make the invitation. A kept token must not restore a lost right.
+    /// Returns whether a user could still make the invitation. A user who has lost that right must not regain it with a
+    /// saved token.
     private func isAuthorized(
         _ user: UserID,
         _ invitation: TeamInvitation,

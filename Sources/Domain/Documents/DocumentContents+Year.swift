@@ -17,7 +17,7 @@ extension DocumentContents {
             public let shares: [Receipt.Share]
             /// The amount returned to the donor, including returns in progress.
             public let returned: Money
-            /// One for each of ``shares``.
+            /// One line for each of ``shares``.
             package let lines: [ReceiptLine]
         }
 

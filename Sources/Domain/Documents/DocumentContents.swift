@@ -10,6 +10,13 @@ package import KVStore
 
 /// Collects the content of printable receipts and tickets from the capabilities that own it.
 ///
+/// This module stores nothing, runs no job and draws no page. Each method reads records and returns plain values:
+///
+/// - ``Receipt`` is one donation, with the names at its settlement and its current refunds. It is not the numbered
+///   document of the same name that an organization's register stores (see ``Receipts``).
+/// - ``Year`` is one user's donations to all organizations in a calendar year.
+/// - ``Admission`` is one ticket with its code.
+///
 /// A user may print exactly the records that they may view.
 public struct DocumentContents: Sendable {
     let services: Services
@@ -49,9 +56,9 @@ public struct DocumentContents: Sendable {
         public let shares: [Share]
     }
 
-    /// Returns the content of a donation's receipt. Names are those at its settlement; refunds are current.
+    /// Returns the content of a donation's receipt, with the names at its settlement and its current refunds.
     ///
-    /// Once the donor is erased, the organizers of its events may read it too, unless it is anonymous.
+    /// Once the donor is erased, the organizers of the donation's events may read it too, unless it is anonymous.
     ///
     /// - Parameter isPrivileged: Whether the user may view any user's donations.
     /// - Throws: ``DomainError`` (`not-found`, also for another user's donation, or `not-paid` if the donation is
@@ -78,7 +85,8 @@ public struct DocumentContents: Sendable {
         )
     }
 
-    /// Returns the receipt of the donation that a transfer belongs to. Organizers know only transfers.
+    /// Returns the receipt of the donation that a transfer belongs to. Organizers know a donation only by its
+    /// transfer's id.
     package func receipt(ofTransfer id: TransferID, for user: UserID, isPrivileged: Bool) async throws -> Receipt {
         guard let transfer = try await services.database.snapshot().transfer(id)?.record, transfer.kind == .donation,
             !transfer.isAnonymous || transfer.payer == user

@@ -4,17 +4,17 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// An organization's closed months and the open days after them: which day a commit belongs to, and which names and
-/// codes apply to a day.
+/// An organization's closed months and the open days after them. The calendar decides the day on which a commit is
+/// booked, and which cause names and account codes apply to a day.
 struct BookCalendar: Sendable {
-    /// Oldest first. Those that precede the last one before `firstDay` may be missing.
+    /// The closings, oldest first. The list reaches back at least to the last closing before `firstDay`.
     var closed: [ClosedMonth]
     let zone: NamedTimeZone
     let codes: BookLabels
     let events: [Event]
     private(set) var causes = BookLabels()
 
-    /// - Parameter firstDay: The first day that the caller asks about; nil for all.
+    /// - Parameter firstDay: The first day that the caller needs, or nil for all days.
     init(of organization: OrganizationID, from firstDay: CalendarDate?, in snapshot: Snapshot) async throws {
         var (newestFirst, request) = ([ClosedMonth](), PageRequest(limit: firstDay == nil ? PageRequest.usualLimit : 2))
         while true {
@@ -35,7 +35,8 @@ struct BookCalendar: Sendable {
         for event in events { causes.texts[event.id.rawValue] = event.details.name }
     }
 
-    /// The two days differ after a month was closed early, or the time zone was changed.
+    /// Returns the day of a commit, and the day on which it is booked. They differ after a month was closed early, or
+    /// after the time zone was changed.
     func days(of commit: Timestamp) -> (date: CalendarDate, bookedOn: CalendarDate) {
         let index = closed.lastIndex { $0.cutoff < commit }.map { $0 + 1 } ?? 0
         let month = closed[index...].first
@@ -44,7 +45,8 @@ struct BookCalendar: Sendable {
         return (date, max(firstDay ?? date, min(date, month?.lastDay ?? date)))
     }
 
-    /// Returns the last timestamp up to `end` whose commits are booked on a day since 1970 or earlier, or else zero.
+    /// Returns the last timestamp up to `end` that is booked on or before `day`, or zero if there is none. `day` is
+    /// counted from 1970.
     func lastCommit(throughDay day: Int, upTo end: Timestamp) -> Timestamp {
         var (low, high) = (UInt64(0), end.rawValue + 1)
         while day >= 0, high - low > 1 {

@@ -2,9 +2,9 @@ package import DomainCore
 
 /// An account in an organization's own books. The raw values are persisted.
 package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
-    /// What the platform holds for the organization's events or, for the site's charity, what the gateway holds.
+    /// The money that the platform holds for the organization's events. For the site's charity, the gateway's balance.
     case online = 1
-    /// Cheques and cash that are in no deposit.
+    /// Cheques and cash that are not in a deposit.
     case undeposited = 2
     case bank = 3
     /// Offline gifts of another method, such as those on other platforms.
@@ -19,18 +19,19 @@ package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
     case giftAid = 11
     /// Gift Aid that is claimed and not yet paid.
     case receivable = 12
-    /// The other side of cheques and cash that became history after their month was closed, and of the gateway's
+    /// The counter-account for cheques and cash that became history after their month was closed, and for the gateway's
     /// balance before the first payment.
     case opening = 13
-    /// What the site's charity owes to associates, including their open payouts, less what they owe.
+    /// The amount that the site's charity owes to associates, including their open payouts, less the amount that they
+    /// owe.
     case helpers = 14
-    /// What other systems have taken on the gateway's account.
+    /// The payments that other systems have taken on the gateway's account.
     case otherIncome = 20
     /// Both sides of the gateway's currency conversions.
     case conversions = 21
-    /// The part of the gateway's balance that is no income, such as wallets, less its reserves.
+    /// The part of the gateway's balance that is not income, such as wallets, less the gateway's reserves.
     case unassigned = 22
-    /// The tax on orders. It is not carried, because Gala does not see it being paid.
+    /// The tax on orders. Its balance is not carried forward, because Gala does not see the tax being paid.
     case tax = 23
     /// The income from orders.
     case commission = 24
@@ -39,11 +40,13 @@ package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
 
     package var name: String { "\(self)" }
 
-    /// Whether its balance is carried from one period to the next. Gala sees only a part of the other assets.
+    /// Whether the account's balance is carried from one period to the next. The other assets are not carried, because
+    /// Gala sees only a part of their movements.
     package var isCarried: Bool { self == .online || self == .undeposited || self == .receivable || self == .helpers }
 }
 
-/// One movement of an organization's money. It names no person, so that no correction or erasure changes it.
+/// One movement of an organization's money between two accounts. A line names no person, so correcting or erasing a
+/// donor never changes it.
 package struct BookLine: Record, Hashable {
     /// The raw values are persisted.
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
@@ -73,7 +76,7 @@ package struct BookLine: Record, Hashable {
 
         package var name: String { "\(self)" }
 
-        /// The account on the other side of the asset.
+        /// The counter-account to the line's asset.
         package var account: BookAccount {
             switch self {
             case .gift: .gifts
@@ -98,11 +101,11 @@ package struct BookLine: Record, Hashable {
 
     package let kind: Kind
     package let asset: BookAccount
-    /// The change of the asset.
+    /// The amount by which the asset changes.
     package internal(set) var money: Money
-    /// The day on which it happened.
+    /// The day on which the money moved.
     package let date: CalendarDate
-    /// Later than `date` if that month was closed by then.
+    /// The day in the books. It is later than `date` if the month of `date` was already closed.
     package internal(set) var bookedOn: CalendarDate
     package internal(set) var event: EventID?
     /// The id of the gift, reservation, order, payout or deposit.
@@ -111,7 +114,8 @@ package struct BookLine: Record, Hashable {
     /// The number of a cheque or invoice, or the bank's reference.
     package internal(set) var reference: String?
     package internal(set) var gatewayID: String?
-    /// Whether it concerns tickets. Not stored: it follows from the ledger account or from the ``Booking``.
+    /// Whether the line concerns tickets. The flag is not stored, but follows from the ledger account or the
+    /// ``Booking``.
     package internal(set) var isSale = false
     package var unknownFields = UnknownFields()
 

@@ -3,7 +3,7 @@ internal import KVStore
 
 /// Reads a period's lines, oldest first, in bounded memory.
 ///
-/// Each batch takes the next lines of every account and of the offline gifts, and keeps the oldest of them.
+/// Each batch reads the next lines of every ledger account and of the offline lines, and keeps the oldest of them.
 package struct BookLineReader: Sendable {
     private let period: BookPeriod
     private let batchSize: Int
@@ -18,7 +18,7 @@ package struct BookLineReader: Sendable {
 
     package var hasMore: Bool { !isExhausted || !batch.isEmpty }
 
-    /// Returns up to 1,000 lines. After an error, it can be called again.
+    /// Returns up to 1,000 lines. The method can be called again after an error.
     package mutating func next() async throws -> [BookLine] {
         if batch.isEmpty, !isExhausted { try await readBatch() }
         let entries = batch.prefix(PageRequest.limits.upperBound)
@@ -49,7 +49,7 @@ package struct BookLineReader: Sendable {
                 }
             }
         }
-        // One more than is kept shows whether lines are left.
+        // Read one entry more than is kept, to learn whether any lines remain.
         try await period.visit(after: cursor, atLeast: batchSize + 1) { entry in
             kept.append(entry)
             if kept.count >= 2 * batchSize { compact() }

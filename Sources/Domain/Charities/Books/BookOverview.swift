@@ -2,7 +2,8 @@ internal import DomainCalendar
 package import DomainCore
 internal import KVStore
 
-/// This calendar year and the last by month, and what is still open in the books. It comes from their stored sums.
+/// The monthly income of this calendar year and the last, and the open items of the books. It is computed from stored
+/// sums.
 package struct BookOverview: Sendable {
     package struct Month: Sendable {
         package let firstDay: CalendarDate
@@ -11,7 +12,7 @@ package struct BookOverview: Sendable {
     }
 
     package let today: CalendarDate
-    /// From January of last year to the running month.
+    /// The months from January of last year to the current month.
     package let months: [Month]
     /// The first of ``months`` that is over, has lines, and is not closed.
     package let monthToClose: CalendarDate?

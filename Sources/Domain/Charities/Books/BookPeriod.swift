@@ -6,14 +6,14 @@ internal import DomainLedger
 package import DomainPayments
 package import KVStore
 
-/// A part of an organization's books, at one snapshot.
+/// A part of an organization's books, at one snapshot. It selects lines from three sources:
 ///
 ///     ledger entries of its events    by their commits, which never change
 ///     offline gifts                   by their dates, unless they have a ``Booking``
 ///     bookings                        by their booking days
 ///
-/// Its totals come from stored sums, and its lines are read from the start of the period, so neither costs more with
-/// the history before or after it.
+/// The totals come from stored sums, and the lines are read from the start of the period. The cost of either therefore
+/// does not grow with the history before or after the period.
 package struct BookPeriod: Sendable {
     enum Extent: Sendable {
         case days
@@ -32,14 +32,14 @@ package struct BookPeriod: Sendable {
     let snapshot: Snapshot
     let calendar: BookCalendar
     package let days: ClosedRange<CalendarDate>
-    /// The payout to the organization that ends the period, if it was selected by one.
+    /// The payout to the organization that ends the period, if the period was selected by a payout.
     package var payout: Payout?
-    /// The closing whose balances stand for all lines up to it.
+    /// The last closing before the period. Its balances replace all lines up to that closing.
     let base: ClosedMonth?
     let ledger: [LedgerHistory]
     /// The commits of the period's ledger entries.
     private let commits: (after: Timestamp, through: Timestamp)
-    /// Nil between two payouts.
+    /// The lines outside the ledger. Nil for the extent `commits`.
     private let offline: OfflineLines?
 
     init(
@@ -83,7 +83,7 @@ package struct BookPeriod: Sendable {
         line.event.flatMap { (calendar.closing(of: line.bookedOn)?.causes ?? calendar.causes).texts[$0.rawValue] }
     }
 
-    /// A closed period keeps the name that the cause had at its closing.
+    /// Returns a cause's name. A closed period keeps the name that the cause had at the closing.
     package func name(of cause: EventID) -> String? {
         calendar.closing(of: days.upperBound)?.causes.texts[cause.rawValue] ?? calendar.causes.texts[cause.rawValue]
     }
@@ -92,14 +92,15 @@ package struct BookPeriod: Sendable {
         try await snapshot.donorNames(of: lines.compactMap(\.subject), in: organization)
     }
 
-    /// Saves later readers work. No result depends on these writes, and after one failure the others would only delay.
+    /// Stores the new ledger segments, which saves later readers work. No result depends on these writes, so the method
+    /// stops at the first failure instead of delaying the caller further.
     func storeHistories(in database: Database) async {
         for history in ledger {
             guard (try? await history.store(in: database, timeout: .seconds(1))) != nil else { break }
         }
     }
 
-    /// Returns the totals of the lines between ``base`` and the period, and of the period's own.
+    /// Returns the totals of the lines between ``base`` and the period, and the totals of the period's own lines.
     func totals() async throws -> (earlier: BookTotals, own: BookTotals) {
         var (earlier, own) = (BookTotals(), BookTotals())
         let cutoff = base?.cutoff ?? .zero
@@ -133,14 +134,16 @@ package struct BookPeriod: Sendable {
         return all
     }
 
-    /// Returns the totals of all lines outside the ledger. After an early closing, some are booked in the next month.
+    /// Returns the totals of all lines outside the ledger. It includes the day after the period, on which lines are
+    /// booked after an early closing.
     func allOfflineTotals() async throws -> BookTotals {
         try await offline?.totals(of: 0..<days.upperBound.daysSince1970 + 2) ?? BookTotals()
     }
 
-    /// Visits entries after a position, in no particular order: at least those at the first `count` positions.
+    /// Visits the entries after a position, in no particular order. It visits at least those at the next `count`
+    /// positions.
     ///
-    /// - Parameter cursor: Empty for the beginning.
+    /// - Parameter cursor: The position to continue after, or an empty array for the beginning.
     func visit(after cursor: [UInt64], atLeast count: Int, _ body: (Entry) -> Void) async throws {
         let day = cursor.first.map { Int(clamping: $0) }
         var first = commits.after
@@ -182,7 +185,7 @@ package struct BookPeriod: Sendable {
 }
 
 extension Snapshot {
-    /// Returns the present names of the donors of those ids that are gifts and not anonymous.
+    /// Returns the current names of the donors, by gift id. Omits anonymous gifts, and ids that are not gifts.
     package func donorNames(of ids: [UInt64], in organization: OrganizationID) async throws -> [UInt64: String] {
         try await GiftReader(of: organization, in: self, details: .donor).gifts(withIDs: Set(ids).sorted())
             .reduce(into: [:]) { $0[$1.id] = $1.donor?.name }

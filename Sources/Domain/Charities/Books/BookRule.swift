@@ -10,7 +10,7 @@ struct BookRule: VerificationRule {
         switch item.table {
         case .bookings:
             let booking: Booking = try item.record()
-            // The rules for deposits and sales check their bookings.
+            // The cases for deposits and sales below check their own bookings.
             if booking.lines.first?.kind == .deposit || booking.lines.first?.isSale == true { return [] }
             // The movements of the gateway and of orders have no record in the organization's bucket.
             if booking.lines.first?.asset == .online || booking.lines.first?.asset == .helpers { return [] }
@@ -62,7 +62,7 @@ struct BookRule: VerificationRule {
         }
     }
 
-    /// - Parameter holds: Gets nil if the gift is deleted.
+    /// - Parameter holds: The condition on the gift. It receives nil if the gift is deleted.
     private func gift(
         _ id: OfflineGiftID,
         of organization: OrganizationID,
@@ -79,7 +79,8 @@ struct BookRule: VerificationRule {
     private static func sum(_ lines: [BookLine]) -> Int128 { lines.reduce(0) { $0 + Int128($1.money.amount) } }
 }
 
-/// Checks that the stored sums equal the bookings that are marked as summed, and that all are once the sums are in use.
+/// Checks that the stored sums equal the bookings that are marked as summed. Once the sums are in use, every booking
+/// must have that mark.
 struct BookingSumRule: VerificationRule {
     private let audit = DailySums.Audit(rule: "books", subject: "bookings")
 

@@ -6,13 +6,14 @@ package struct BookSummary: Sendable {
         package let account: BookAccount
         package let currency: Currency
         package let code: String?
-        /// Zero unless the account is carried.
+        /// The opening balance, which is zero unless the account is carried forward.
         package var opening: Int64 = 0
         package var debits: Int64 = 0
         package var credits: Int64 = 0
         /// The change by each kind of line.
         package var movements: [BookLine.Kind: Int64] = [:]
-        /// The part of ``movements`` that takes gifts, tickets or deposits back: bounces, and corrections of closed months.
+        /// The part of ``movements`` that reverses gifts, tickets or deposits: bounces, and corrections of closed
+        /// months.
         package var reversals: [BookLine.Kind: Int64] = [:]
         /// The change by each cause. The key is nil for lines without one, such as the gateway's account fees.
         package var byCause: [EventID?: Int64] = [:]
@@ -23,12 +24,12 @@ package struct BookSummary: Sendable {
     }
 
     package let period: BookPeriod
-    /// By currency, then account. Those without a balance or a line are omitted.
+    /// The accounts, sorted by currency and then by account. Accounts without a balance or a line are omitted.
     package private(set) var accounts: [Account] = []
-    /// The number of entries, which is at least that of the lines.
+    /// The number of entries. It is at least the number of lines, because several entries can form one line.
     package private(set) var entryCount = 0
     package private(set) var events: Set<EventID> = []
-    /// The sum of all magnitudes. While it fits into an Int64, no other sum overflows.
+    /// The sum of all absolute amounts. While it fits into an Int64, no other sum overflows.
     private var turnover: Int128 = 0
 
     /// - Throws: `balance-limit`, or a store error.

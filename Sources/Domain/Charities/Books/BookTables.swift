@@ -21,7 +21,7 @@ extension Table {
     static let ledgerSegments = Table.extended(178)
 }
 
-/// All keys are in their organization's bucket.
+/// The keys of the books. All of an organization's keys are in that organization's bucket.
 enum BookKeys {
     static func closedMonths(of id: OrganizationID) -> DomainKey { Table.closedMonths.rows(ownedBy: id) }
 

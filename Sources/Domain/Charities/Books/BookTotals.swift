@@ -1,6 +1,6 @@
 internal import DomainCore
 
-/// The number and the sum of some lines, for each way in which lines differ in a trial balance.
+/// The count and the sum of some lines, grouped by each property that a trial balance distinguishes.
 struct BookTotals: Record, Hashable {
     struct Key: Hashable, Sendable {
         let kind: BookLine.Kind
@@ -19,7 +19,7 @@ struct BookTotals: Record, Hashable {
             }
         }
 
-        /// The category in ``DailySums``, which is stored.
+        /// The key's category in ``DailySums``. The value is persisted.
         var category: UInt16 {
             UInt16((isTicketRefund ? 1 << 10 : 0) | kind.rawValue << 5 | asset.rawValue << 1 | (isNegative ? 1 : 0))
         }
@@ -27,11 +27,11 @@ struct BookTotals: Record, Hashable {
 
     struct Sum: Hashable, Sendable {
         var count: Int64 = 0
-        /// Only balances have a limit, so the sum of all that has come in may exceed 64 bits.
+        /// The sum in minor units. Only balances have a limit, so the sum of all income may exceed 64 bits.
         var amount: Int128 = 0
     }
 
-    /// Without empty sums.
+    /// The sums that are not empty.
     private(set) var sums: [Key: Sum] = [:]
     var unknownFields = UnknownFields()
 

@@ -2,17 +2,18 @@ internal import DomainCalendar
 internal import DomainCore
 internal import KVStore
 
-/// The lines of a deposit, an offline sale, a Gift Aid claim, a movement of the gateway's account or of an order, or an
-/// offline gift whose record no longer determines them.
+/// The stored lines of one subject outside the ledger: a deposit, an offline sale, a Gift Aid claim, a movement of the
+/// gateway's account or of an order, or an offline gift whose record no longer determines its lines.
 ///
-/// Most offline gifts have none: their one line is derived from the record. A gift gets one if it is refunded, bounces,
-/// or is entered, changed or removed after its month was closed. It then takes the record's place in the books.
+/// Most offline gifts have no booking, because their one line is derived from the gift's record. A gift gets a booking
+/// if it is refunded, bounces, or is entered, changed or removed after its month was closed. The books then read the
+/// booking instead of the record.
 struct Booking: Record, Hashable {
     let organization: OrganizationID
     let subject: UInt64
-    /// In the order of their booking days. Those of closed months keep their positions.
+    /// The lines in the order of their booking days. The lines of closed months keep their indexes.
     var lines: [BookLine]
-    /// Whether the stored sums include it. See ``OfflineLines``.
+    /// Whether the stored sums include this booking. See ``OfflineLines``.
     var isSummed = false
     /// See ``OfflineGift/historyBefore``.
     var historyBefore: CalendarDate?
@@ -43,7 +44,8 @@ struct Booking: Record, Hashable {
 
     func isHistory(_ line: BookLine) -> Bool { historyBefore.map { line.date < $0 } ?? false }
 
-    /// History is no income of an open month, and no loss either. It only leaves the balance that is carried forward.
+    /// Returns the line that offsets a line of a closed month. A line that has become history is not reversed, because
+    /// it is neither income nor a loss of an open month. It is only taken out of the balance that is carried forward.
     private func counterpart(ofClosed line: BookLine) -> BookLine? {
         guard isHistory(line) else { return line.reversed(on: line.date) }
         return line.asset.isCarried
@@ -66,7 +68,8 @@ struct Booking: Record, Hashable {
         writer.records(3, lines)
         writer.flag(4, isSummed ? true : nil)
         writer.text(5, historyBefore?.description)
-        // A sale that bounced on its own day has only its refunds left.
+        // Store the flag only if no line of the kind `tickets` implies it. A sale that bounced on the day of its
+        // payment has only its refunds left.
         writer.flag(6, !lines.isEmpty && lines.allSatisfy(\.isTicketRefund) ? true : nil)
     }
 }

@@ -5,18 +5,18 @@ internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
-/// Books everything outside the ledger in the transaction that changes it, so that no closed month changes.
+/// Books each change outside the ledger in the transaction that makes the change, so that a closed month never changes.
 final class Bookkeeper {
     private let organization: OrganizationID
     private let txn: Transaction
     let lastClosed: CalendarDate?
-    /// The change of the bookings' sums, which is written once for all of them.
+    /// The pending change to the stored sums, which is written once for all bookings.
     private var sums = DailySums()
 
     init(of organization: OrganizationID, in txn: Transaction) async throws {
         self.organization = organization
         self.txn = txn
-        // Read at every feature level, because a node learns of a new one late.
+        // Read the last closed day at every feature level, because a node learns of a new level late.
         lastClosed = try await txn.lastClosedDay(of: organization)
         if txn.level >= .closedMonths { try txn.add(1, to: BookKeys.revision(of: organization).bytes) }
     }
@@ -42,19 +42,19 @@ final class Bookkeeper {
         try await correct(deposit.id, to: deposit.bookLines)
     }
 
-    /// A sale always has a booking.
+    /// Books an offline sale. Unlike a gift, a sale always has a booking.
     func book(_ sale: OfflineSale, replacing old: OfflineSale?) async throws {
         let payment = try await updateDeposit(of: OfflineGiftID(sale.id.rawValue), from: old?.payment, to: sale.payment)
         try await book(sale.bookLines(of: payment), as: sale.id)
     }
 
-    /// Derives a gift's lines and its part of a deposit again.
+    /// Derives a gift's lines, and its item in a deposit, from the gift's record again.
     func rebook(_ gift: OfflineGift) async throws {
         try await book(gift, replacing: gift)
         try await writeSums()
     }
 
-    /// Replaces the lines of a subject that is no gift.
+    /// Replaces the lines of a subject that is not an offline gift.
     func book(_ lines: [BookLine], as id: some Identifier) async throws {
         try await correct(id, to: lines)
         try await writeSums()
@@ -67,16 +67,17 @@ final class Bookkeeper {
         let lines = gift.bookLines(of: try await updateDeposit(of: gift.id, from: old?.payment, to: payment))
         let derived = (old: old?.summedLines ?? [], new: new?.summedLines ?? [])
         let isClosed = lastClosed.map { min(gift.date, old?.date ?? gift.date) <= $0 } ?? false
-        // A gift whose refunds were taken back has a booking too, so only a new gift is known to have none.
+        // A plain gift in an open month needs no booking, unless it already has one. An existing gift may have one from
+        // refunds that were removed again, so only a new gift skips that read.
         let isPlain = lines == derived.new && !lines.contains { $0.kind == .refund }
         if !isClosed, isPlain, try await old == nil ? true : stored(gift.id) == nil { return }
         try await correct(gift.id, to: lines, derived: derived, historyBefore: gift.historyBefore)
     }
 
-    /// Makes the deposit of a payment, if it has one, follow the payment.
+    /// Updates the payment's deposit, if it has one, to agree with the payment.
     ///
-    /// - Returns: The payment to book. Below feature level 6, a deposit's total cannot change, so a removed payment
-    ///   leaves the bank today.
+    /// - Returns: The payment to book. Below feature level 6, a deposit's total cannot change, so a removed payment is
+    ///   booked as a bounce today.
     private func updateDeposit(
         of id: OfflineGiftID,
         from old: OfflinePayment?,

@@ -13,17 +13,20 @@ extension Books {
         )
     }
 
-    /// Closes the month of a day, and all earlier ones, for good. Idempotent.
+    /// Permanently closes the month that contains `day`, and all earlier months. Idempotent.
     ///
-    /// - Parameter isEarly: Whether it may be the running month.
+    /// - Parameter isEarly: Whether the current month may be closed.
     /// - Returns: The closing that covers the month.
     /// - Throws: `invalid`; `books-changed` if an offline gift or a deposit changed while the month was added up.
     package func close(monthOf day: CalendarDate, isEarly: Bool) async throws -> ClosedMonth {
         try await close(through: day.lastOfMonth, isEarly: isEarly, asOf: currentSnapshot(through: day))
     }
 
-    /// A month can have more lines than a transaction may read. No ledger entry can appear below the snapshot, and the
-    /// revision stands for all other lines.
+    /// Adds the month up at a snapshot, because it can have more lines than a transaction may read, and then stores the
+    /// closing.
+    ///
+    /// This is safe because no ledger entry can appear before the snapshot's timestamp, and because the transaction
+    /// checks the books' revision, which changes with every other line.
     func close(through lastDay: CalendarDate, isEarly: Bool, asOf snapshot: Snapshot) async throws -> ClosedMonth {
         let calendar = try await BookCalendar(of: organization, from: lastDay, in: snapshot)
         if let known = calendar.closing(of: lastDay) { return known }
@@ -34,7 +37,8 @@ extension Books {
         guard lastDay < today || isEarly else {
             throw DomainError.invalid("/early", "month-not-over", "must be chosen to close a month that is not over")
         }
-        // The backfill notes an order's parts at different times, so a closing could split it between two months.
+        // The backfill records an order's parts at different times, so a closing could split the order between two
+        // months.
         if try await snapshot.siteCharity() == organization, try await snapshot.state(of: .orderMovements) == .writeOnly
         {
             let detail = "Earlier orders are still being booked after an upgrade. Close the month later."

@@ -6,7 +6,7 @@ package import DomainTickets
 internal import KVStore
 
 extension Books {
-    /// Returns a page of the deposits, the last recorded first.
+    /// Returns a page of the deposits, the most recently recorded first.
     package func deposits(_ page: PageRequest) async throws -> Page<Deposit> {
         try await snapshot().records(Deposit.self, under: BookKeys.deposits(of: organization), page).map(\.record)
     }
@@ -22,7 +22,7 @@ extension Books {
         return try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: gifts.compactMap(\.self))
     }
 
-    /// Returns a page of the cheques and cash that are in no deposit, latest first.
+    /// Returns a page of the gifts by cheque or cash that are not in a deposit, latest first.
     package func undepositedGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
         try await undepositedGifts(page, examining: .max)
     }
@@ -48,13 +48,13 @@ extension Books {
         }
     }
 
-    /// Returns the cheques and cash for tickets that are in no deposit, latest first, with their payers' names.
+    /// Returns the cheques and cash for tickets that are not in a deposit, latest first, with their payers' names.
     package func undepositedSales(limit: Int) async throws -> [(sale: OfflineSale, name: String?)] {
         let snapshot = try await snapshot()
         return try await snapshot.named(UndepositedItems(of: organization, in: snapshot).sales(limit: limit))
     }
 
-    /// Returns the bounced cheques that are in no deposit, and that one of this day may have had.
+    /// Returns the bounced cheques that are not in a deposit, but could have been in a deposit made on `day`.
     package func bouncedCheques(
         inHandOn day: CalendarDate
     ) async throws -> (gifts: [ReceivedGift], sales: [(sale: OfflineSale, name: String?)]) {
@@ -73,7 +73,8 @@ extension Books {
         return try await snapshot.named(sales.map(\.record))
     }
 
-    /// A gift from shortly before the first day of the books enters them with its deposit.
+    /// Records a deposit. If it has a gift from shortly before the first day of the books, that gift enters the books
+    /// too.
     ///
     /// - Throws: `invalid`, `already-deposited` or `upgrade-not-finished`.
     package func record(
@@ -102,7 +103,8 @@ extension Books {
         return deposit
     }
 
-    /// Replaces a deposit's day, reference and gifts. A cheque that has bounced since can stay in it. Idempotent.
+    /// Replaces a deposit's day, reference and gifts. A cheque that has bounced since can stay in the deposit.
+    /// Idempotent.
     ///
     /// - Throws: `invalid`, `already-deposited`, `upgrade-not-finished`, or `illegal-transition` if it is cancelled.
     package func correct(_ id: DepositID, to draft: Deposit.Draft, offlineGifts: OfflineGifts) async throws -> Deposit {
@@ -120,7 +122,8 @@ extension Books {
             try await admit(gifts, on: draft.date, offlineGifts, in: txn)
             var deposit = old
             (deposit.date, deposit.reference) = (draft.date, draft.reference)
-            // An empty item is a removed payment, which returns to its deposit if it is restored.
+            // Keep the items with an amount of 0. Each is a removed payment, which returns to the deposit if it is
+            // restored.
             for item in old.items where item.amount > 0 && !draft.gifts.contains(item.gift) { deposit.remove(item) }
             for gift in gifts {
                 if old.holds(gift.id) { deposit.follow(gift.payment, of: gift.id) } else { deposit.add(gift) }

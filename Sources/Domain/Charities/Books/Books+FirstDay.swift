@@ -7,9 +7,10 @@ internal import KVStore
 extension Books {
     package func firstDay() async throws -> CalendarDate? { try await snapshot().firstDayOfBooks(of: organization) }
 
-    /// Makes older offline gifts history, apart from those in a deposit. Nil returns all of them to the books.
+    /// Sets the first day of the books. Older offline gifts become *history*, which the books omit, unless they are in
+    /// a deposit. Nil returns all gifts to the books.
     ///
-    /// The first gifts are rebooked before it returns, and a job rebooks the rest.
+    /// The method rebooks the first gifts before it returns, and a ``Rebooking`` job rebooks the rest.
     package func setFirstDay(_ day: CalendarDate?, offlineGifts: OfflineGifts) async throws {
         let job = Rebooking(organization: organization, subject: try await services.ids.mint(1)[0])
         _ = try await services.database.transact { txn in
@@ -28,7 +29,7 @@ extension Books {
     }
 }
 
-/// Applies the present first day to the gifts that were recorded before it was set. Any step can be repeated.
+/// Applies the books' first day to the gifts that were recorded before that day was set. Any step can be repeated.
 struct Rebooking: Job {
     static let kind = JobKind(148, "books-first-day")
     /// A gift costs about ten operations, and four more for each block of sums that it touches.

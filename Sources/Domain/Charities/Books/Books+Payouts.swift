@@ -6,14 +6,14 @@ internal import DomainLedger
 package import DomainPayments
 internal import KVStore
 
-/// What an organization may know of a payout of the gateway.
+/// The part of a gateway payout that one organization may see.
 package struct VisibleGatewayPayout: Sendable {
-    /// `amount = share.net - accountFees + unassigned + unexplained`
+    /// The figures of the whole payout: `amount = share.net - accountFees + unassigned + unexplained`.
     package struct Whole: Sendable {
         package let amount: Int64
         package let accountFees: Int64
         package let unassigned: Int64
-        /// A part of `unassigned`.
+        /// The part of `unassigned` that comes from orders.
         package let orders: Int64
         /// Zero unless the gateway's list does not add up to its payout.
         package let unexplained: Int64
@@ -26,7 +26,8 @@ package struct VisibleGatewayPayout: Sendable {
     package let isAutomatic: Bool
     package let isReturned: Bool
     package let share: GatewayPayoutShare
-    /// Nil if it would reveal another organization's income or, to one that is not approved, the platform's.
+    /// Nil if the whole payout would reveal another organization's income, or would reveal the platform's income to an
+    /// organization that is not approved.
     package private(set) var whole: Whole?
 
     init(_ found: Snapshot.SharedPayout, isApproved: Bool) {
@@ -77,7 +78,7 @@ extension Books {
 
     // MARK: From the platform to the organization
 
-    /// Returns a page of the payouts of all its events, newest first.
+    /// Returns a page of the payouts of all the organization's events, newest first.
     package func payouts(_ page: PageRequest) async throws -> Page<Payout> {
         let snapshot = try await snapshot()
         return try await snapshot.payouts(of: snapshot.eventIDs(of: organization), page)
@@ -125,7 +126,8 @@ extension Books {
         return found
     }
 
-    /// Nil unless the payout is a line of these books, as on the site of one charity.
+    /// Returns the day on which a gateway payout is booked. Nil unless the payout is a line of these books, as it is on
+    /// the site of one charity.
     private func bookingDay(of payout: GatewayPayout?, _ snapshot: Snapshot) async throws -> CalendarDate? {
         guard let id = payout?.transfers.first else { return nil }
         return try await snapshot.record(Booking.self, at: BookKeys.booking(id, of: organization))?.record.lines.first?
@@ -134,6 +136,6 @@ extension Books {
 }
 
 extension GatewayPayout {
-    /// The gateway's times are whole seconds.
+    /// The end of the second in which the payout was created. The gateway reports times in whole seconds.
     fileprivate var end: Timestamp { Timestamp(milliseconds: created.milliseconds + 1_000) }
 }

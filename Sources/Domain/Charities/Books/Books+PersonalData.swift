@@ -2,7 +2,7 @@ internal import DomainAccounts
 internal import DomainCore
 
 extension Books {
-    /// A personal organization has the id of its user, so these are its rows.
+    /// The personal data in the books of a user's personal organization, which has the same id as the user.
     static let personalData: [PersonalDataPart] = [
         .export("deposits", under: Table.deposits.rows(of:)) { (deposit: Deposit) in
             [
@@ -20,7 +20,7 @@ extension Books {
             for index in booking.lines.indices { booking.lines[index].reference = nil }
             if booking != stored.record { context.replace(stored, with: booking) }
         },
-        // First, because one counter refers to a closed month.
+        // Delete the counters first, because one of them refers to a closed month.
         .delete(under: Table.bookCounters.rows(of:)),
         .delete(under: Table.closedMonths.rows(of:)),
         .delete(under: Table.accountCodes.rows(of:)),

@@ -4,12 +4,35 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// One organization's books, as one of its managers or owners uses them. The admin role gives no access.
+/// One organization's double-entry books, for one of its managers or owners.
 ///
-/// Every method throws `not-found` or `forbidden` for anybody else.
+/// A ``BookLine`` moves money between two ``BookAccount``s. Most lines are not stored, but derived from the ledger's
+/// entries for online payments (``LedgerHistory``) or from the records of offline gifts (``OfflineLines``). A
+/// ``Booking`` stores the other lines, such as those of a refunded offline gift, an offline sale or a Gift Aid claim.
+///
+/// - A ``BookPeriod`` selects the lines of some days, or those before a payout. ``BookSummary`` is its trial balance.
+/// - A ``Deposit`` groups the cheques and cash that were paid in together, and moves them from `undeposited` to `bank`.
+///   A payment is in at most one deposit that is not cancelled.
+/// - A ``ClosedMonth``, or *closing*, fixes all days up to the end of a month. It cannot be undone.
+/// - Offline gifts before the books' *first day* are *history*. Donors' records show them, but the books do not.
+///
+/// The days of the books therefore fall into three parts:
+///
+///     history │ closed months │ open days
+///         first day     last closed day
+///
+/// The figures of a closed month never change. A late entry or a correction is booked on the first open day instead.
+///
+/// ``Bookkeeper`` writes a booking in the transaction that changes its gift, sale, deposit or claim. That transaction
+/// reads the last closed day and increments the books' revision. A closing changes that day and checks the revision, so
+/// one of two concurrent transactions always notices the other. Jobs write the bookings for ``LateCredit``s and for a
+/// new first day (``Rebooking``).
+///
+/// Every method throws `not-found` or `forbidden` for any other user. The admin role gives no access.
 package struct Books: Sendable {
     package enum Selection: Sendable {
-        /// A missing day is the first or last of the other's month; without either, of the running month.
+        /// A range of days. If one end is nil, it is the first or last day of the other end's month. If both are nil,
+        /// the range is the current month.
         case days(from: CalendarDate?, to: CalendarDate?)
         /// The movements that led up to a payout of the platform, or of the gateway.
         case payout(String)
@@ -59,7 +82,7 @@ package struct Books: Sendable {
             return try await period(endingWithPayout: id, calendar, snapshot)
         case .days(let from, let to):
             let now = snapshot.timestamp.instant
-            // In no time zone is it earlier than yesterday.
+            // The organization's time zone is not known yet, but today is not before UTC's yesterday in any zone.
             let earliest = from ?? (to ?? NamedTimeZone.utc.date(at: now).adding(days: -1)).start(of: .month)
             let calendar = try await BookCalendar(of: organization, from: earliest, in: snapshot)
             let first = from ?? (to ?? calendar.zone.date(at: now)).start(of: .month)
@@ -88,7 +111,7 @@ package struct Books: Sendable {
         return BookAccount.allCases.reduce(into: [:]) { $0[$1] = stored?.texts[$1.rawValue] }
     }
 
-    /// Replaces the codes of the open months.
+    /// Replaces the account codes. Closed months keep the codes that they were closed with.
     package func setCodes(_ codes: [BookAccount: String]) async throws {
         _ = try await services.database.transact { txn in
             try await authorizeChange(in: txn)

@@ -6,7 +6,8 @@ internal import DomainLedger
 package import DomainPayments
 package import KVStore
 
-/// The site's charity owns the gateway's account, so its account `online` follows the gateway's whole balance.
+/// The site's charity owns the gateway's account, so the account `online` in its books follows the gateway's whole
+/// balance.
 extension CharitiesCapability: AccountKeeper {
     private static let payoutsPerCommit = 25
 
@@ -20,7 +21,8 @@ extension CharitiesCapability: AccountKeeper {
             let kind: BookLine.Kind =
                 movement.account == .bank ? .payout : movement.account == .gatewayFees ? .fee : .adjustment
             let day = zone.date(at: movement.created)
-            // A payout that fails comes back after it was due. The payout itself is dated as by the bank.
+            // Date a payout on the day that it reaches the bank. The return of a failed payout is never dated before
+            // that day.
             let date = movement.arrival.map { movement.money.amount < 0 ? $0 : max($0, day) } ?? day
             var line = BookLine(kind, movement.money, in: .online, on: date)
             line.gatewayID = movement.gatewayID
@@ -29,7 +31,8 @@ extension CharitiesCapability: AccountKeeper {
         try await book(items, for: charity, in: txn)
     }
 
-    /// Takes the payouts that were recorded by hand out again: they stand for money that the gateway's payouts have moved.
+    /// Reverses the payouts that were recorded by hand, because the gateway's own payouts now account for the same
+    /// money.
     package static func accountReconciled(of charity: OrganizationID, _ services: Services) async throws {
         let snapshot = try await services.database.snapshot()
         let events = try await snapshot.eventIDs(of: charity)
@@ -85,7 +88,8 @@ extension CharitiesCapability: AccountKeeper {
         let now = snapshot.timestamp.instant
         let today = try await snapshot.bookZone(of: charity).date(at: now)
         let calendar = try await BookCalendar(of: charity, from: today, in: snapshot)
-        // Payouts are booked ahead, as is the rest of a month that was closed early.
+        // Read a year ahead, because payouts are booked on their future arrival, and the rest of a month that was
+        // closed early is booked in the next.
         let period = try await BookPeriod(of: charity, days: today...today.adding(days: 366), calendar, snapshot)
         await period.storeHistories(in: services.database)
         var rest = balance
@@ -96,7 +100,8 @@ extension CharitiesCapability: AccountKeeper {
         if lines.isEmpty { return }
         let revision = try await snapshot.count(at: BookKeys.revision(of: charity))
         _ = try await services.database.transact { txn in
-            // Another run may have booked the same amounts. If not, the next run does.
+            // If the books have changed, another run may have booked the same amounts. If it has not, the next run
+            // books them.
             guard try await txn.siteCharity() == charity,
                 try await txn.count(at: BookKeys.revision(of: charity)) == revision
             else { return }

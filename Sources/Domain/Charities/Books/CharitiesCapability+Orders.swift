@@ -24,7 +24,7 @@ extension CharitiesCapability {
                 line.reference = (line.reference.map { $0 + " of " } ?? "") + "seller \(seller)"
             }
             try await book.append([line], to: TransferID(movement.id))
-            // The books have this money already, so it only changes its account, and in the same month.
+            // The books already have this money as unassigned. Take it out of that account, in the same month.
             guard movement.wasUnassigned, line.asset == .online else { continue }
             let taken = Money(-line.money.amount, line.money.currency)
             book.addToDay(BookLine(.unassigned, taken, in: .online, on: line.date), madeAt: movement.madeAt)
@@ -34,9 +34,10 @@ extension CharitiesCapability {
 }
 
 extension Books {
-    /// Books the waiting orders first, so that the books do not depend on a reconciliation, which needs a gateway.
+    /// Books the waiting movements of orders, and then returns a snapshot. The books thus do not depend on a
+    /// reconciliation, which needs a gateway.
     ///
-    /// - Parameter lastDay: The last day that the caller reads, if known. A closed one needs no write.
+    /// - Parameter lastDay: The last day that the caller reads, if known. If that day is closed, nothing is booked.
     func currentSnapshot(through lastDay: CalendarDate?) async throws -> Snapshot {
         var snapshot = try await snapshot()
         while services.database.level >= .orderMovements, try await snapshot.siteCharity() == organization {

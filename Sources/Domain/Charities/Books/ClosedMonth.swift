@@ -6,13 +6,13 @@ extension FeatureLevel {
     static let detailedBooks: FeatureLevel = 7
 }
 
-/// Closes all days after the previous closing, up to the end of a month. It never changes.
+/// A *closing*, which closes all days after the previous closing up to the end of a month. The record never changes.
 ///
-/// It holds everything that those days' export depends on, apart from the lines.
+/// It holds everything that the export of those days depends on, apart from the lines.
 package struct ClosedMonth: Record, Hashable {
     package let lastDay: CalendarDate
     package let closedAt: Instant
-    /// The last commit whose ledger entries belong to it.
+    /// The last commit whose ledger entries belong to the closed days.
     let cutoff: Timestamp
     let zone: String
     let codes: BookLabels
@@ -20,9 +20,10 @@ package struct ClosedMonth: Record, Hashable {
     var causes = BookLabels()
     /// The closing balances of the carried accounts.
     package internal(set) var balances: [Balance] = []
-    /// Whether its exports tell refunds of tickets from those of gifts. False if closed below feature level 5.
+    /// Whether the exports distinguish refunds of tickets from refunds of gifts. False if closed below feature level 5.
     var separatesRefunds = false
-    /// Whether its page shows bounces apart from what they reverse. False if closed below feature level 7.
+    /// Whether the month's page shows bounces apart from the payments that they reverse. False if closed below feature
+    /// level 7.
     var separatesReversals = false
     package var unknownFields = UnknownFields()
 
@@ -103,7 +104,8 @@ struct BookLabels: Record, Hashable {
 }
 
 extension RecordView {
-    /// In a transaction, this conflicts with a closing.
+    /// Returns the last closed day, or nil if no month is closed. In a transaction, this read conflicts with a
+    /// concurrent closing.
     package func lastClosedDay(of organization: OrganizationID) async throws -> CalendarDate? {
         let days = try await count(at: BookKeys.closedDays(of: organization))
         return days == 0 ? nil : CalendarDate(daysSince1970: Int(days))

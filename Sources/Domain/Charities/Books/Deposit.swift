@@ -11,28 +11,28 @@ package struct DepositID: Identifier {
 /// Cheques and cash that were paid in together, and are one line of the bank statement.
 package struct Deposit: Record, Hashable {
     package static let giftCounts = 1...200
-    /// Each is rebooked in the deposit's commit.
+    /// The most gifts from before the first day of the books. Each of them is rebooked in the deposit's transaction.
     static let maxHistoryGifts = 40
     package static let referenceCharacters = 1...100
 
     package let id: DepositID
     package let organization: OrganizationID
     package internal(set) var date: CalendarDate
-    /// Such as the number of the paying-in slip.
+    /// A reference such as the number of the paying-in slip.
     package internal(set) var reference: String?
-    /// What was paid in, including items that were returned later.
+    /// The amount that was paid in, including items that bounced later.
     package private(set) var total: Money
     package internal(set) var items: [Item]
     package internal(set) var isCancelled = false
     package var unknownFields = UnknownFields()
 
     package struct Item: Record, Hashable {
-        /// For tickets, the id of their reservation.
+        /// The id of the offline gift or, for tickets, of the offline sale.
         package let gift: OfflineGiftID
         /// See ``OfflinePayment/inHand``.
         package fileprivate(set) var amount: Int64 = 0
         package let isSale: Bool
-        /// The day on which the bank took it back.
+        /// The day on which the bank took the money back.
         package internal(set) var returnedOn: CalendarDate?
         package var unknownFields = UnknownFields()
 
@@ -73,7 +73,8 @@ package struct Deposit: Record, Hashable {
         /// See ``OfflineGift/historyBefore``.
         var historyBefore: CalendarDate?
 
-        /// A deposit may be recorded late, after one of its cheques has bounced.
+        /// Returns whether the payment could be deposited on `day`. A cheque that bounced later qualifies, because a
+        /// deposit may be recorded late.
         func isInHand(on day: CalendarDate) -> Bool {
             if let historyBefore, day < historyBefore || !Deposit.mayHold(payment, olderThan: historyBefore) {
                 return false
@@ -88,7 +89,7 @@ package struct Deposit: Record, Hashable {
         payment.inHand > 0 && firstDay <= payment.date.adding(days: 366)
     }
 
-    /// - Parameter gifts: At least one, in one currency.
+    /// - Parameter gifts: At least one payment. All must have the same currency.
     init(_ id: DepositID, _ draft: Draft, of gifts: [Undeposited], for organization: OrganizationID) {
         self.id = id
         self.organization = organization
@@ -109,14 +110,14 @@ package struct Deposit: Record, Hashable {
         items.removeAll { $0 == item }
     }
 
-    /// Derives an item, and with it the total, from its payment.
+    /// Updates a payment's item, and the total, to agree with the payment.
     mutating func follow(_ payment: OfflinePayment, of id: OfflineGiftID) {
         guard let index = items.lastIndex(where: { $0.gift == id }) else { return }
         total = Money(total.amount + payment.inHand - items[index].amount, total.currency)
         items[index] = derived(items[index], from: payment)
     }
 
-    /// - Parameter payment: Nil if it is deleted.
+    /// - Parameter payment: Nil if the item's gift is deleted.
     func agrees(_ item: Item, with payment: OfflinePayment?) -> Bool {
         // Below feature level 6, a removed payment is booked as a bounce.
         guard let payment, payment.status != .removed else { return item.amount == 0 || item.returnedOn != nil }

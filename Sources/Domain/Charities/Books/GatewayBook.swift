@@ -4,11 +4,11 @@ internal import KVStore
 
 /// Writes the lines of the gateway's account and of orders in one transaction.
 ///
-/// A payout or an account fee has its own ``Booking``, and other amounts share that of their day. Lines that closed
-/// months lack are added up in one more, under the organization's id.
+/// A payout or an account fee has its own ``Booking``. Other amounts share one booking for each day. The lines that
+/// belong in a month that is already closed are added up in one *adjustment*, a booking under the organization's id.
 struct GatewayBook {
     private struct DayID: Identifier {
-        /// Far below all minted ids.
+        /// The id of the first day of 1970, which is far below all minted ids.
         static let first: UInt64 = 1 << 35
 
         let rawValue: UInt64
@@ -30,7 +30,8 @@ struct GatewayBook {
         }
     }
 
-    /// Skips a line that has a booking. That booking is empty if the adjustment holds the line.
+    /// Books a line unless `id` already has a booking. If the line goes into the adjustment, its own booking is stored
+    /// empty.
     mutating func addOnce(_ line: BookLine, as id: TransferID, madeAt: Instant) async throws {
         guard try await keeper.stored(id) == nil else { return }
         let adjustment = adjustment(for: line, madeAt: madeAt)
@@ -57,7 +58,8 @@ struct GatewayBook {
         try await keeper.book((keeper.stored(id)?.lines ?? []) + lines, as: id)
     }
 
-    /// What happens after a month was closed early is a late entry like any other.
+    /// Returns the adjustment for a line that a closed month lacks, or else nil. A movement that was made after an
+    /// early closing needs none, because it is booked like any other late entry.
     private func adjustment(for line: BookLine, madeAt: Instant) -> BookLine? {
         guard let closing, line.date <= closing.lastDay, madeAt <= closing.closedAt else { return nil }
         var sum = BookLine(line.kind, line.money, in: .online, on: closing.lastDay)

@@ -10,9 +10,9 @@ extension GiftAid {
     /// Records or corrects HMRC's payment of a claim. Idempotent.
     ///
     /// - Parameters:
-    ///   - day: Nil if the claim is not paid after all.
-    ///   - amount: In pence, and negative for a repayment to HMRC. Nil for what is due. A difference, such as interest,
-    ///     is booked as Gift Aid.
+    ///   - day: The day of the payment, or nil to mark the claim as unpaid again.
+    ///   - amount: The amount in pence, which is negative for a repayment to HMRC. Nil means the amount that is due.
+    ///     Any difference from that amount, such as interest, is booked as Gift Aid.
     /// - Throws: `invalid`, `claim-withdrawn` or `upgrade-not-finished`.
     package func setPaid(_ id: GiftAidClaimID, on day: CalendarDate?, amount: Int64?) async throws -> GiftAidClaim {
         try await services.database.transact { try await setPaid(id, on: day, amount: amount, in: $0) }.value
@@ -57,7 +57,7 @@ extension GiftAid {
 }
 
 extension GiftAidClaim {
-    /// What HMRC owes for it, in pence.
+    /// The amount that HMRC owes for the claim, in pence.
     package var due: Int64 { tax - overclaimedTax }
 
     func bookLines(in zone: NamedTimeZone) -> [BookLine] {
@@ -74,10 +74,10 @@ extension GiftAidClaim {
 }
 
 extension Transaction {
-    /// A claim from below feature level 5 enters the books with its payment.
+    /// Books a claim. A claim that was made below feature level 5 enters the books only when its payment is recorded.
     func book(_ schedule: GiftAidSchedule) async throws {
         let (claim, organization) = (schedule.claim, schedule.claim.organization)
-        // A node learns of a new level late, so another may have booked the claim.
+        // A node learns of a new feature level late, so another node may already have booked the claim.
         if level < .wholeBooks, try await get(BookKeys.booking(claim.id.rawValue, of: organization).bytes) == nil {
             return
         }

@@ -2,7 +2,8 @@ internal import DomainCalendar
 internal import DomainCore
 
 extension GiftAidSchedule {
-    /// Each cause costs two operations in the claim's commit. The smallest beyond these are booked without a cause.
+    /// The most causes in a claim's booking, because each costs two operations in the transaction. The smallest parts
+    /// beyond this limit are booked without a cause.
     private static let maxCauses = 100
 
     /// Returns the claim's lines, with its income divided among the causes of its gifts.
@@ -17,7 +18,8 @@ extension GiftAidSchedule {
         return parts + lines.dropFirst()
     }
 
-    /// Adds up to what is due. HMRC rounds the whole claim, so the largest part takes the odd pence.
+    /// The tax for each cause, which adds up to the amount that is due. HMRC rounds the claim as a whole, so the
+    /// largest part takes the rounding difference.
     private var taxByCause: [(event: EventID?, tax: Int64)] {
         var amounts: [EventID?: Int64] = [:]
         for line in gifts { amounts[line.event, default: 0] += line.amount }

@@ -12,8 +12,8 @@ extension FeatureLevel {
 
 /// A card payment that the ledger may have credited on a later day than the gateway charged it.
 ///
-/// Its receipt has the day of the charge. A posting cannot be backdated, so an accrual and its reversal move the income
-/// to that day in the books.
+/// The payment's receipt states the day of the charge. A ledger entry cannot be backdated, so the books move the income
+/// to that day with an accrual and its reversal.
 struct LateCredit {
     private let kind: BookLine.Kind
     private let transfer: TransferID
@@ -22,7 +22,8 @@ struct LateCredit {
     private let money: Money
     private let chargedAt: Instant
 
-    /// All time zones are offset by whole quarters of an hour, so most gifts are ruled out without a read.
+    /// Returns the gifts that were charged in another quarter of an hour than `now`. All time zones are offset by whole
+    /// quarters of an hour, so this rules out most gifts without a read.
     static func candidates(among changes: [DonationChange], at now: Instant) -> [Self] {
         let quarter: UInt64 = 15 * 60_000
         return changes.flatMap { change -> [Self] in
@@ -58,7 +59,7 @@ struct LateCredit {
         }
     }
 
-    /// Returns the writes for those that were credited on a later day. Idempotent.
+    /// Returns the writes that book the candidates which were in fact credited on a later day. Idempotent.
     static func book(_ candidates: [Self], _ group: JobGroup) async throws -> JobChanges {
         guard !candidates.isEmpty, group.database.level >= .lateCredits else { return { _ in } }
         let snapshot = group.snapshot.remembering()

@@ -3,7 +3,7 @@ internal import DomainLedger
 internal import KVStore
 
 extension LedgerHistory {
-    /// The stored segments hold exactly the entries that were committed up to `through`.
+    /// The end of an account's stored segments, which hold exactly the entries that were committed up to `through`.
     struct Checkpoint: Record {
         let through: Timestamp
         let totals: BookTotals
@@ -27,7 +27,8 @@ extension LedgerHistory {
         }
     }
 
-    /// All entries that were committed from `first` to `last`. Others may have ids within its range.
+    /// All entries that were committed from `first` to `last`. Entries of other segments may have ids within this
+    /// segment's range of ids.
     struct Segment: Record {
         private(set) var first: Timestamp
         private(set) var last: Timestamp
@@ -80,10 +81,11 @@ extension LedgerHistory {
 /// Checks that each checkpoint of a ``LedgerHistory`` has the totals of the entries up to it, and that its segments
 /// follow each other without a gap.
 ///
-/// A cause's entries are in several homes. Each lane looks up the checkpoint at the account's first entry in a bucket,
-/// and has it from the next page on.
+/// A cause's entries are spread over several homes. Each lane of the scan looks the checkpoint up when it meets the
+/// account's first entry in a bucket, and holds the entries back until the result arrives with the next page.
 struct LedgerHistoryRule: GlobalVerificationRule {
-    /// Of the accounts that have a checkpoint: the entries up to it, less its totals.
+    /// For each account that has a checkpoint, the totals of the entries up to the checkpoint, less the checkpoint's
+    /// totals.
     private final class Differences {
         var totals: [LedgerAccount: BookTotals] = [:]
 
@@ -121,7 +123,7 @@ struct LedgerHistoryRule: GlobalVerificationRule {
 
     private let differences = Differences()
     private var run: Run?
-    /// For each account, the number of entries that its segments have still to hold.
+    /// For each account, the number of entries in its checkpoint that the segments seen so far do not cover.
     private var uncovered: [LedgerAccount: Int64] = [:]
     private var covered: (account: LedgerAccount, entries: Int64)?
 

@@ -5,23 +5,24 @@ internal import DomainLedger
 internal import DomainPayments
 internal import KVStore
 
-/// The entries of an event's account in all its homes, cut into segments by the times of their commits.
+/// The ledger entries of an event's account in all its homes (shards), cut into segments by the times of their commits.
 ///
 ///     commits ──▶   │ segment │ segment │ segment │ segment │ ● ● ●
 ///                   └──────── stored ─────────────┘ checkpoint
 ///
-/// Each segment holds the totals of all earlier entries, and the range of its own ids. The totals at any timestamp are
-/// therefore one lookup and the entries of one segment away, whatever the time zone or the cutoff of a closing.
+/// Each segment holds the totals of all earlier entries, and the range of its own ids. The totals at any timestamp
+/// therefore cost one lookup and the entries of one segment, whatever the time zone or the cutoff of a closing.
 ///
-/// A donation writes nothing for this. A reader makes the segments after the checkpoint in memory, so its result is
-/// exact for its snapshot, and stores them if that saves later readers enough work.
+/// A donation writes nothing for this history. A reader builds the segments after the checkpoint in memory, so its
+/// result is exact for its snapshot. The reader stores the new segments if that saves later readers enough work.
 struct LedgerHistory: Sendable {
     /// A segment ends with the commit that brings it to this many entries.
     private static let segmentEntries: Int64 = 32
-    /// Beyond this, a first reader makes longer segments, which bounds its memory.
+    /// The most segments that a reader builds. Beyond this number it makes the segments longer, which bounds its
+    /// memory.
     private static let maxNewSegments = 20_000
     private static let segmentsPerCommit = 500
-    /// Far more than the usual time between minting an entry's id and committing it.
+    /// A margin that is far longer than the usual time between minting an entry's id and committing the entry.
     private static let skew = Duration.seconds(600)
 
     let account: LedgerAccount
@@ -75,7 +76,7 @@ struct LedgerHistory: Sendable {
         return sum
     }
 
-    /// Like ``totals(through:)`` for ascending timestamps. Those that share a segment share its reads.
+    /// Like ``totals(through:)``, for ascending timestamps. Timestamps in the same segment share its reads.
     func totals(throughEach ends: [Timestamp]) async throws -> [BookTotals] {
         var all: [BookTotals] = []
         while all.count < ends.count, let segment = try await segments(after: ends[all.count], limit: 1).first {
@@ -124,7 +125,7 @@ struct LedgerHistory: Sendable {
         return Array(recent.drop { $0.last <= start }.prefix(limit))
     }
 
-    /// - Parameter segments: Consecutive ones.
+    /// - Parameter segments: Consecutive segments.
     private func visit(
         _ segments: [Segment],
         after start: Timestamp,
@@ -148,8 +149,9 @@ struct LedgerHistory: Sendable {
 
     // MARK: After the checkpoint
 
-    /// Entries are in the order of their ids, so a late commit can lie behind older ones. The scan therefore goes on
-    /// until it is well before the checkpoint, and agrees with the account's counters.
+    /// Reads the entries after the checkpoint. Entries are sorted by id, so an entry that was committed late can be
+    /// stored among older ones. The scan therefore continues until it is well before the checkpoint and its totals
+    /// agree with the account's counters.
     private mutating func readRecent() async throws {
         var (slices, expected, isPast) = (TimeSlices(), Sums?.none, false)
         var request = PageRequest(limit: checkpoint.through == .zero ? PageRequest.limits.upperBound : 4)
@@ -172,7 +174,8 @@ struct LedgerHistory: Sendable {
         recent = slices.segments(after: checkpoint.totals)
     }
 
-    /// A late gift and a late refund of the same amount leave the balance unchanged, but not the income.
+    /// The two sums that the scan compares with the counters. The balance alone would miss a late gift and a late
+    /// refund of the same amount.
     private struct Sums: Equatable {
         let balance: Int64
         let income: Int64
@@ -186,7 +189,8 @@ struct LedgerHistory: Sendable {
         }
     }
 
-    /// A pending debit is deducted from the balance, and counted as spent, before it has an entry.
+    /// Returns the sums according to the account's counters. It adds pending debits back, because each is deducted from
+    /// the balance, and counted as spent, before it has an entry.
     private func countedSums() async throws -> Sums {
         let fund: Fund = account == .cause(event.id) ? .gifts : .sales
         let keys = homes.map { LedgerKeys.balance(of: account, event.currency, in: $0) }
@@ -225,7 +229,7 @@ struct LedgerHistory: Sendable {
         } while !rest.isEmpty
     }
 
-    /// Spares the first reader of a long history the scan.
+    /// A backfill that stores the segments, so that the first reader of a long history need not scan it.
     static let scan = BackfillScan(.offlineSums, over: Event.table) { rows, _, database in
         for row in rows {
             let event = try Stored<Event>(row.entry, at: row.key).record
@@ -235,7 +239,8 @@ struct LedgerHistory: Sendable {
         }
     }
 
-    /// Collects entries in any order. Its slices of time widen whenever there are too many.
+    /// Groups entries, which may arrive in any order, into slices of time. The slices are widened whenever there are
+    /// too many.
     private struct TimeSlices {
         private typealias Slice = (segment: Segment, totals: BookTotals)
 
@@ -280,7 +285,8 @@ struct LedgerHistory: Sendable {
 }
 
 extension BookLine {
-    /// Returns the line of a ledger entry. Its days depend on the ``BookCalendar``, and no total depends on them.
+    /// Makes the line of a ledger entry. The line's days depend on the ``BookCalendar``, so a caller that needs only
+    /// totals may omit `date`.
     init(_ entry: LedgerEntry, at account: LedgerAccount, on date: CalendarDate = CalendarDate(daysSince1970: 0)) {
         self.init(Kind(entry), entry.money, in: .online, on: date)
         event = account.event

@@ -13,7 +13,7 @@ struct OfflineLines: Sendable {
     private let organization: OrganizationID
     private let events: [EventID]
     private let snapshot: Snapshot
-    /// Nil until their backfill is complete. Until then, sums are added up from the lines.
+    /// The stored sums, or nil until their backfill is complete. Until then, totals are added up from the lines.
     private let sums: [DailySum]?
 
     init(of organization: OrganizationID, events: [EventID], in snapshot: Snapshot) async throws {
@@ -41,7 +41,7 @@ struct OfflineLines: Sendable {
         sums = all
     }
 
-    /// The balance of an asset in all currencies together, or nil while that would take a scan.
+    /// Returns the balance of an asset in all currencies together, or nil if the stored sums are not available yet.
     func balance(of asset: BookAccount) -> Int128? {
         sums?.reduce(0) { $0 + ($1.key.asset == asset ? $1.sum.amount : 0) }
     }
@@ -56,11 +56,11 @@ struct OfflineLines: Sendable {
         return totals
     }
 
-    /// Visits the lines of the first of some days, in no particular order, and stops after a whole day.
+    /// Visits the lines of the earliest days in a range, in no particular order. It stops only at the end of a day.
     ///
     /// - Parameters:
-    ///   - count: It visits at least this many, if the days have them.
-    ///   - skipped: A day whose lines do not count towards that.
+    ///   - count: The least number of lines to visit, if the range has that many.
+    ///   - skipped: A day whose lines do not count towards `count`.
     func visit(
         _ days: ClosedRange<Int>,
         atLeast count: Int,
@@ -79,7 +79,7 @@ struct OfflineLines: Sendable {
         try await scan(first...last, events.sorted(), body)
     }
 
-    /// Visits the lines of all bookings, and of the other gifts to some events.
+    /// Visits the lines of all bookings, and the lines of the gifts to `events` that have no booking.
     func scan(_ days: ClosedRange<Int>, _ events: [EventID], _ body: (BookPeriod.Entry) -> Void) async throws {
         func visit(_ lines: [BookLine], of subject: UInt64, on days: ClosedRange<Int>) {
             for (index, line) in lines.enumerated() where days.contains(line.bookedOn.daysSince1970) {

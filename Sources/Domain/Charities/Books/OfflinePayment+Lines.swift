@@ -14,7 +14,7 @@ extension BookAccount {
 }
 
 extension OfflinePayment {
-    /// Whether it waits for a deposit, unless it is in one.
+    /// Whether the payment can be deposited, provided that it is not in a deposit already.
     var isDepositable: Bool { !isVoid && inHand > 0 }
 
     fileprivate func line(_ movement: Movement, as income: BookLine.Kind, _ id: UInt64, _ event: EventID) -> BookLine {
@@ -29,8 +29,8 @@ extension OfflinePayment {
 extension OfflineGift {
     var bookLines: [BookLine] { bookLines(of: payment) }
 
-    /// The lines that ``OfflineSums`` counts for it: none if it is void, and no refund from hand. Its ``Booking``
-    /// adds the difference.
+    /// The lines that ``OfflineSums`` counts for the gift. A void gift has none, and a refund from hand counts like any
+    /// other refund. The gift's ``Booking`` adds the difference.
     var summedLines: [BookLine] {
         if isVoid { return [] }
         var plain = payment
@@ -42,7 +42,7 @@ extension OfflineGift {
         payment.movements.filter { isBooked(on: $0.date) }.compactMap { movement in
             let line = payment.line(movement, as: .gift, id.rawValue, event)
             guard isHistory, movement.account == .hand else { return line }
-            // The books never had this money in hand, so only the bank can lose it.
+            // The books never had this money in hand, so they record only a bounce, which takes it from the bank.
             return movement.kind == .bounced
                 ? line.deducting(-movement.amount, as: .gift, from: .bank, on: line.date) : nil
         }

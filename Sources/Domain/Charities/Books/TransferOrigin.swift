@@ -12,7 +12,7 @@ package struct TransferOrigin: Hashable, Sendable {
     let label: Transfer.Label?
     let reference: UInt64
     let payer: UserID?
-    /// The event's side or, without one, the credited account.
+    /// The event's account or, if neither side belongs to an event, the credited account.
     package let account: LedgerAccount
 
     package init(_ transfer: Transfer) {
@@ -32,7 +32,8 @@ package struct TransferOrigin: Hashable, Sendable {
     var fund: Fund { if case .eventSales = account { .sales } else { .gifts } }
 }
 
-/// The numbers by which a transfer is found elsewhere. None of them changes once it is posted.
+/// The ids and references by which a transfer is found in other records. None of them changes once the transfer is
+/// posted.
 package struct TransferReferences: Sendable {
     /// The id of the gift's transaction, the reservation or the payout.
     package var subject: UInt64?

@@ -3,10 +3,10 @@ internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
-/// Finds the cheques and cash that are in no deposit, among an organization's offline gifts and sales.
+/// Finds the cheques and cash that are not in a deposit, among an organization's offline gifts and sales.
 ///
-/// Both lists are read latest first. Together these items are the balance of ``BookAccount/undeposited``, so the search
-/// ends when it has found that much, and does not read the history that was deposited long ago.
+/// Both lists are read latest first. The items add up to the balance of ``BookAccount/undeposited``, so the search ends
+/// when it has found that amount, and does not read payments that were deposited long ago.
 struct UndepositedItems {
     private static let firstPage = PageRequest(limit: 50)
 
@@ -39,7 +39,8 @@ struct UndepositedItems {
         }.items
     }
 
-    /// Returns the cheques that have bounced since a day, among the last gifts up to it and the latest sales.
+    /// Returns the cheques that were in hand on `day` and have bounced since. It searches only the last gifts up to
+    /// that day, and the latest sales.
     func bounced(since day: CalendarDate) async throws -> (gifts: [OfflineGift], sales: [OfflineSale]) {
         func wasInHand(_ payment: OfflinePayment) -> Bool {
             payment.inHand > 0 && payment.date <= day && payment.bouncedOn.map { day <= $0 } == true

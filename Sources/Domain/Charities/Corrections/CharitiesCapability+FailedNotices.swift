@@ -3,18 +3,19 @@ package import DomainNotifications
 package import KVStore
 
 extension DocumentNumber {
-    /// Tracks the notice of its cancellation. A donor can get several at once, and a buyer has no donor record.
+    /// Returns the key that tracks the email about this document's cancellation. The key is the document's rather than
+    /// the donor's, because a donor can get several such emails at once, and a buyer has no donor record.
     func tracking(in organization: OrganizationID) -> MailTracking {
         switch self {
         case .receipt(let number): MailTracking(organization, part: number.parts.value)
-        // The complement keeps the two series apart.
+        // The bitwise complement keeps invoice numbers apart from receipt numbers.
         case .invoice(let number): MailTracking(organization, part: ~number)
         }
     }
 }
 
 extension CharitiesCapability {
-    /// Lists a cancelled document for the post if its notice has not arrived.
+    /// Lists a cancelled document for the post if the email about its cancellation has failed.
     package static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws {
         let (id, part) = (OrganizationID(status.tracking.owner), status.tracking.part)
         switch status.notice {

@@ -2,14 +2,14 @@ internal import DomainCore
 internal import DomainDonors
 internal import KVStore
 
-/// Replaces a donor's receipts that were issued in another's name while the two were merged, a page at a time.
+/// Replaces a donor's receipts that were issued in another donor's name while the two were merged, a page at a time.
 struct DonorSeparated: Job {
     static let kind = JobKind(149, "donor-separated")
     private static let pageSize = 40
 
     let organization: OrganizationID
     let donor: DonorID
-    /// Unique.
+    /// A newly minted id, which makes each job unique.
     let subject: UInt64
     var cursor: [UInt8]?
     var unknownFields = UnknownFields()

@@ -3,7 +3,7 @@ internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
-/// Lists the wrong documents that earlier releases have left. It cancels nothing, and mails nobody.
+/// A backfill that lists the wrong documents that earlier releases have left. It cancels nothing and sends no email.
 enum OutdatedDocuments {
     private static let backfill = Backfill("outdated-documents", since: .documentCorrections)
 
@@ -11,7 +11,7 @@ enum OutdatedDocuments {
         guard let start = try await snapshot.get(backfill.stateKey.bytes)?.version else { return }
         for row in rows {
             let stored = try Stored<SaleInvoice>(row.entry, at: row.key)
-            // Later cancellations have had their notice.
+            // The buyer has already been notified of any cancellation after the start of the backfill.
             guard stored.version < start,
                 try await wasCancelledSilently(stored.record, snapshot)
             else { continue }
@@ -45,7 +45,8 @@ enum OutdatedDocuments {
         return try await RegisterUpdate([target], of: document.organization, snapshot).unchanged == nil
     }
 
-    /// Earlier releases notified only by mail, and not about the statements of a year end.
+    /// Returns whether the holder was never notified of a cancellation. Earlier releases notified only by email, and
+    /// never about the statements of a year end.
     private static func wasCancelledSilently(_ document: Receipt, _ snapshot: Snapshot) async throws -> Bool {
         guard document.isDelivered, !document.isRecalled else { return false }
         let holder = try await snapshot.addressee(of: document)
@@ -54,7 +55,8 @@ enum OutdatedDocuments {
         return !replacement.isDelivered && !replacement.restates(document)
     }
 
-    /// Earlier releases mailed the replacement after new billing details or a final payment, and no cancelled copy.
+    /// Returns whether the buyer was never notified of a cancellation. Earlier releases emailed the replacement only
+    /// after new billing details or a final payment, and never sent a cancelled copy.
     private static func wasCancelledSilently(_ invoice: SaleInvoice, _ snapshot: Snapshot) async throws -> Bool {
         guard let number = invoice.replacedBy else { return invoice.cancelledAt != nil }
         guard
@@ -79,7 +81,7 @@ enum OutdatedDocuments {
 }
 
 extension Receipt {
-    /// Whether it is of a kind that earlier releases could leave valid although it was wrong.
+    /// Whether the document is of a kind that earlier releases could leave valid although it was wrong.
     var mayBeOutdated: Bool {
         kind == .offlineGift || kind == .tickets && (lines[0].isOffline || lines[0].returned > 0)
     }

@@ -36,16 +36,16 @@ package enum DocumentNumber: Hashable, Sendable, LosslessStringConvertible {
     }
 }
 
-/// A wrong document whose holder does not know yet, and which waits for staff.
+/// A task for staff: a document is wrong, and its holder has not been notified yet.
 ///
-///     a change ──────────────▶ cancelled ──▶ mailed
+///     a change ──────────────▶ cancelled ──▶ emailed
 ///     an upgrade ─▶ outdated ──────┘  └────▶ toPost ──▶ posted
 package struct PendingCorrection: Record, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
-        /// An earlier release has left it. Nothing is cancelled or mailed until staff ask for that.
+        /// An earlier release left the document wrong. Nothing is cancelled or emailed until staff ask for it.
         case outdated = 1
-        /// It is cancelled, and its holder cannot be mailed.
+        /// The document is cancelled, and its holder cannot be emailed.
         case toPost = 2
 
         package var name: String { self == .toPost ? "to-post" : "outdated" }
@@ -87,7 +87,8 @@ extension PendingCorrection {
 }
 
 extension Transaction {
-    /// Does nothing below feature level 6, whose backfill finds such documents.
+    /// Stores a ``PendingCorrection``. Does nothing below feature level 6, because that level's backfill finds such
+    /// documents.
     func list(_ number: DocumentNumber, of organization: OrganizationID, as status: PendingCorrection.Status) {
         guard level >= .documentCorrections else { return }
         put(PendingCorrection(number: number, status: status), at: PendingCorrection.key(number, of: organization))

@@ -8,19 +8,19 @@ internal import KVStore
 package struct ListedCorrection: Sendable {
     package let number: DocumentNumber
     package let status: PendingCorrection.Status
-    /// Whether the register still has it as valid.
+    /// Whether the document is still valid in the register.
     package let isValid: Bool
     /// The holder's present name and address, or else those on the document.
     package let recipient: ReceiptRecipient
     package let hasEmail: Bool
-    /// The valid document that the holder is to get.
+    /// The valid document that the holder should receive.
     package let replacement: DocumentNumber?
     fileprivate let holder: DonorID?
 }
 
-/// The pending corrections as an organization's managers use them.
+/// The operations of an organization's managers on pending corrections.
 extension Receipts {
-    /// Each takes several reads.
+    /// Pages are short because each correction takes several reads.
     private static let maxCorrectionsPerPage = 100
 
     package func corrections(
@@ -37,8 +37,8 @@ extension Receipts {
         return Page(items: items, places: page.places, next: page.next)
     }
 
-    /// Cancels or replaces a listed document if it is still valid, and notifies its holder. If they cannot be mailed, it
-    /// is listed again for the post. Does nothing for a document that is not listed.
+    /// Cancels or replaces a listed document if it is still valid, and notifies its holder. If the holder cannot be
+    /// emailed, the document is listed again for the post. Does nothing for a document that is not listed.
     ///
     /// - Throws: `not-found`, `forbidden`, `organization-hidden`.
     package func sendCorrection(_ number: DocumentNumber, of id: OrganizationID, by user: UserID) async throws {
@@ -60,10 +60,13 @@ extension Receipts {
         }
     }
 
-    /// Notes that staff have notified the holder of a listed document. Does nothing for one that is not listed.
+    /// Records that staff have notified the holder of a listed document. Does nothing for a document that is not
+    /// listed.
     ///
-    /// - Parameter lastPrinted: The replacement that they have enclosed, or else the document itself. Nil skips the check.
-    /// - Throws: `not-found`, `forbidden`, `correction-changed`, or `illegal-transition` if it is still valid.
+    /// - Parameter lastPrinted: The replacement that staff have enclosed, or else the document itself. It must still be
+    ///   the latest one. Nil skips this check.
+    /// - Throws: `not-found`, `forbidden`, `correction-changed`, or `illegal-transition` if the document is still
+    ///   valid.
     package func finishCorrection(
         _ number: DocumentNumber,
         lastPrinted: DocumentNumber?,

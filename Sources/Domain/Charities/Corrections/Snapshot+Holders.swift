@@ -5,14 +5,14 @@ internal import DomainDonors
 internal import DomainNotifications
 internal import KVStore
 
-/// A person who has a document, or is to get it.
+/// A person who holds a document, or should receive it. See ``Receipts`` for the roles around a document.
 ///
-/// Documents refer to donor records and store no e-mail address, so that an erasure leaves none behind.
+/// Documents refer to donor records and store no email address, so that an erasure leaves no address behind.
 struct DocumentHolder {
-    /// Nil for a buyer of tickets, and for a deleted donor.
+    /// Nil for a buyer of tickets, for a deleted donor, and for a person who must not get the donor's documents.
     var donor: Donor?
     var email: String?
-    /// The user who has that address, if they hold the document on the donor's behalf.
+    /// The user who has the address ``email``, if that user holds the document on the donor's behalf.
     var proxy: UserID?
 
     func isSame(as other: Self) -> Bool { (donor?.id, email, proxy) == (other.donor?.id, other.email, other.proxy) }
@@ -26,7 +26,8 @@ extension Snapshot {
         return try await donors(of: [gift], in: receipt.organization)[0]
     }
 
-    /// Returns the donor that a document was issued to, even if its gift has been moved or separated since.
+    /// Returns the donor that a document was issued to (its addressee), even if its gift has been moved or separated
+    /// since.
     func holder(of receipt: Receipt) async throws -> Donor? {
         var ids = [receipt.addressee, receipt.donor].compactMap(\.self)
         if ids.isEmpty, let gift = try await onlineGift(of: receipt),
@@ -46,7 +47,7 @@ extension Snapshot {
         return stored.record.legs.first { $0.transfer.rawValue == receipt.lines[0].gift }.map { .online(stored, $0) }
     }
 
-    /// Returns the person to whom a copy goes.
+    /// Returns the person to whom a copy goes. The result has no address if the document names the wrong donor.
     func addressee(of receipt: Receipt) async throws -> DocumentHolder {
         if receipt.kind == .tickets, let payer = receipt.payer {
             return DocumentHolder(email: try await disclose(.acting(payer)).email)
@@ -57,13 +58,14 @@ extension Snapshot {
         return DocumentHolder(donor: donor, email: donor.details.email)
     }
 
-    /// Returns the people to whom a document has gone: at least one.
+    /// Returns the people to whom a document was sent. If none is recorded, returns the addressee.
     func holders(of receipt: Receipt) async throws -> [DocumentHolder] {
         var seen: Set<DonorID> = []
         let found = try await donors(receipt.heldBy, of: receipt.organization).compactMap(\.self)
             .filter { $0.name != nil && seen.insert($0.id).inserted }
         var holders = found.map { DocumentHolder(donor: $0, email: $0.details.email) }
-        // The merge may be a mistake. They get no replacement, which could list the other person's gifts.
+        // A merged record that seems to be another person is notified separately, and gets no replacement. If the merge
+        // was a mistake, the replacement could show that person the other's gifts.
         holders += found.flatMap(\.recordsOfOtherPeople).filter { receipt.heldBy.contains($0.id) }
             .map { DocumentHolder(email: $0.details.email) }
         if let proxy = receipt.proxy, let email = try await disclose(.acting(proxy)).email,
@@ -74,14 +76,14 @@ extension Snapshot {
         return holders.isEmpty ? [try await addressee(of: receipt)] : holders
     }
 
-    /// Returns whether an offline gift's receipt names somebody from whom its donor has been separated.
+    /// Returns whether an offline gift's receipt names a person from whom the gift's donor has been separated.
     func isMisaddressed(_ receipt: Receipt, for donor: Donor) async throws -> Bool {
         guard receipt.kind == .offlineGift, donor.name != nil, let name = receipt.recipient.name else { return false }
         if let addressee = receipt.addressee {
             if donor.includes(addressee) { return false }
             return try await self.donor(addressee, of: receipt.organization)?.name != nil
         }
-        // Earlier releases stored no addressee, so only the name can show it.
+        // Earlier releases stored no addressee, so compare the printed name instead.
         let others = donor.records.flatMap(\.distinctFrom)
         if others.isEmpty || donor.records.contains(where: { $0.details.name == name }) { return false }
         return try await donors(others, of: receipt.organization).contains { $0?.name == name }
@@ -96,7 +98,7 @@ extension Snapshot {
         return latest
     }
 
-    /// Returns the valid document that has taken a cancelled one's place, unless it belongs to somebody else.
+    /// Returns the valid document that replaces a cancelled one, or nil if there is none or it is not for this holder.
     func replacement(of receipt: Receipt, for holder: DocumentHolder) async throws -> Receipt? {
         let latest = try await latestVersion(of: receipt)
         guard !receipt.isValid, latest.isValid, try await self.holder(of: latest)?.id == holder.donor?.id else {
@@ -110,7 +112,7 @@ extension Snapshot {
         return try await !isSuspended(organization)
     }
 
-    /// Returns the gifts that are on a valid receipt or statement which has been mailed or posted.
+    /// Returns the gifts that are on a valid receipt or statement that has been emailed or posted.
     func giftsOnDeliveredDocuments(among gifts: [OfflineGift], of id: OrganizationID) async throws -> Set<OfflineGiftID>
     {
         var keys = gifts.map { ReceiptKeys.latest(ofGift: $0.id.rawValue, of: id) }
@@ -134,10 +136,11 @@ extension Receipt {
 }
 
 extension Donor {
-    /// The record that provides the e-mail address.
+    /// The donor record that provides the email address.
     var mailRecord: DonorID? { records.first { $0.details.email != nil }?.id }
 
-    /// The merged records with another name and mailbox than the one that gets the donor's documents.
+    /// The merged records whose name and email address both differ from those of the record that gets the donor's
+    /// documents.
     fileprivate var recordsOfOtherPeople: [DonorRecord] {
         guard records.count > 1, let reached = records.first(where: { $0.id == mailRecord ?? id }) else { return [] }
         let name = PersonName(reached.details.name)

@@ -6,7 +6,8 @@ internal import DomainNotifications
 package import KVStore
 
 extension CharitiesCapability {
-    /// Returns the paragraph that confirms a declaration in the mail about its gift, unless it has been cancelled.
+    /// Returns the paragraph that confirms a declaration in the email about its gift, or nil if there is no active
+    /// declaration.
     static func giftAidNote(for mail: MailContext) async throws -> String? {
         guard let donation = try await mail.receiptedDonation(), let choice = donation.options.taxDetails?.giftAid,
             donation.legs.contains(where: { $0.event == choice.event })

@@ -4,11 +4,11 @@ package import DomainCore
 internal import KVStore
 
 extension GiftAid {
-    /// The gifts that a claim may add. It adjusts earlier claims regardless of this.
+    /// The gifts that a claim may add. A claim adjusts earlier claims regardless of the selection.
     package struct Selection: Sendable {
         let from: CalendarDate?
         let to: CalendarDate?
-        /// The platform that they come from may have claimed them.
+        /// Whether to include imported gifts, which their earlier platform may already have claimed.
         let includesImported: Bool
 
         package init(from: CalendarDate?, to: CalendarDate?, includesImported: Bool) {
@@ -17,7 +17,8 @@ extension GiftAid {
             self.includesImported = includesImported
         }
 
-        /// A gift of the fifth year may still be in time. That depends on the financial year, so it must be asked for.
+        /// Returns the selected days, by default the last four years. A gift of the fifth year may still be in time,
+        /// but that depends on the charity's financial year, so staff must ask for it with `from`.
         func days(today: CalendarDate) throws -> ClosedRange<CalendarDate> {
             let first = from ?? today.adding(-GiftAid.claimYears, .year)
             guard first > today.adding(-GiftAid.claimYears - 1, .year), first <= today else {
@@ -54,7 +55,7 @@ extension GiftAid {
         try await GiftAidPlanner(of: organization, in: snapshot()).schedule(for: selection)
     }
 
-    /// Stores the next claim. If a gift changes in the meantime, the claim after it has the difference.
+    /// Plans and stores the next claim. If a gift changes in the meantime, the following claim makes up the difference.
     ///
     /// - Throws: `nothing-to-claim`, also if there are only adjustments, which HMRC does not accept; `later-claim`.
     package func claim(
@@ -87,9 +88,10 @@ extension GiftAid {
         }
     }
 
-    /// Takes back a claim that HMRC has not accepted, so that the next one has its lines again. Idempotent.
+    /// Withdraws a claim that HMRC has not accepted, so that the next claim has its lines again. Idempotent.
     ///
-    /// - Throws: `later-claim`, because a claim builds on all earlier ones, or `illegal-transition` if it is paid.
+    /// - Throws: `later-claim` unless the claim is the latest, because each claim builds on all earlier ones;
+    ///   `illegal-transition` if the claim is paid.
     package func withdraw(_ id: GiftAidClaimID) async throws -> GiftAidClaim {
         try await services.database.transact { txn in
             try await authorizeChange(in: txn)

@@ -107,7 +107,7 @@ extension GiftAid {
         }
     }
 
-    /// Ends a declaration and all others of its donor. Idempotent.
+    /// Cancels a declaration and all other declarations of its donor. Idempotent.
     ///
     /// - Parameter day: The first day without Gift Aid; today if nil.
     package func cancel(_ id: GiftAidDeclarationID, from day: CalendarDate?) async throws -> GiftAidDeclaration {

@@ -3,11 +3,30 @@ package import DomainCore
 package import DomainDonors
 package import KVStore
 
-/// One charity's UK Gift Aid, as one of its managers or owners uses it. The admin role gives no access.
+/// UK Gift Aid for one charity, by which it reclaims from HMRC (the tax authority) the income tax on its donors' gifts.
 ///
-/// Every method throws `not-found` or `forbidden` for anybody else, and `not-found` for a personal organization.
+/// - A ``GiftAidDeclaration`` is a donor's permission to claim. It is active, cancelled from some day, or void. Its
+///   terms never change: each correction or cancellation adds a ``GiftAidAmendment``.
+/// - A ``GiftAidExclusion`` keeps one gift out of all claims.
+/// - A ``GiftAidClaim`` has the totals of one claim, and a ``GiftAidSchedule`` is that claim with its lines. A
+///   ``GiftAidLine`` claims an amount of one gift or, as an *adjustment*, repays an amount that was claimed before.
+///
+/// A claim has these states. Only the latest claim that is not withdrawn can be withdrawn:
+///
+///     preview ──▶ made ◀──▶ paid
+///                   └──▶ withdrawn
+///
+/// No gift is marked as claimed. ``GiftAidPlanner`` compares what qualifies now (``GiftAidCoverage``) with the lines of
+/// all earlier claims, so nothing is claimed or repaid twice. ``GiftAidRule`` verifies this.
+///
+/// A claim is planned at a snapshot. One transaction then checks that the earlier claims are unchanged, stores the
+/// claim and books it. Staff export the schedule and submit it to HMRC themselves. An online declaration is stored by
+/// the job that issues its gift's receipt.
+///
+/// The user must be a manager or an owner, and the admin role gives no access. Every method throws `not-found` or
+/// `forbidden` for any other user, and `not-found` for a personal organization.
 package struct GiftAid: Sendable {
-    /// HMRC accepts a claim for this long after the end of the gift's financial year.
+    /// HMRC accepts a claim for this many years after the end of the gift's financial year.
     static let claimYears = 4
 
     let services: Services
@@ -43,7 +62,7 @@ package struct GiftAid: Sendable {
 
     // MARK: Exclusions
 
-    /// A page may be short or empty and still have a next page.
+    /// Returns a page of the excluded gifts. A page may be short or empty and still have a next page.
     package func excludedGifts(_ request: PageRequest) async throws -> Page<ReceivedGift> {
         let snapshot = try await snapshot()
         let list = Table.giftAidExclusions.rows(ownedBy: organization)
@@ -62,7 +81,8 @@ package struct GiftAid: Sendable {
         try await GiftReader(of: organization, in: snapshot(), details: .donor).gift(id)
     }
 
-    /// Keeps a gift out of all claims, or admits it again. If it was claimed, the next claim repays it. Idempotent.
+    /// Keeps a gift out of all claims, or admits it again. The next claim repays an excluded gift that was claimed.
+    /// Idempotent.
     package func setExcluded(_ isExcluded: Bool, gift: UInt64) async throws {
         guard try await self.gift(gift) != nil else { throw DomainError.notFound }
         let key = GiftAidKeys.exclusion(gift, of: organization)
@@ -76,7 +96,8 @@ package struct GiftAid: Sendable {
 }
 
 extension Snapshot {
-    /// Whether the pages offer Gift Aid for an organization. Online declarations need the job of the donor records.
+    /// Returns whether the pages offer Gift Aid for an organization. They do so only once donor records are maintained,
+    /// because the job that writes those records also stores online declarations.
     package func offersGiftAid(_ organization: OrganizationID) async throws -> Bool {
         guard try await receiptSettings(of: organization)?.hasGiftAid == true else { return false }
         return try await state(of: .donorRecords) != .disabled

@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainDonations
 
-/// Counts an organization's claims from 1.
+/// The number of a claim within its organization, counted from 1.
 package struct GiftAidClaimID: Identifier {
     package let rawValue: UInt64
 
@@ -29,10 +29,10 @@ package struct GiftAidClaim: Hashable, Sendable {
     package internal(set) var paid: Int64?
     package var unknownFields = UnknownFields()
 
-    /// Rounded down.
+    /// The tax to reclaim, rounded down.
     package var tax: Int64 { amount / Self.giftPerTax }
 
-    /// Box 2 of HMRC's schedule. Rounded up.
+    /// The tax to repay, rounded up. It is box 2 of HMRC's schedule.
     package var overclaimedTax: Int64 { (adjusted + Self.giftPerTax - 1) / Self.giftPerTax }
 }
 
@@ -64,23 +64,25 @@ extension GiftAidClaim: Record {
     }
 }
 
-/// A claim with its lines, which never change. It is one record, because a row for each gift would not fit a commit.
+/// A claim with its lines, which never change. It is one record, because a row for each gift would not fit into one
+/// transaction.
 package struct GiftAidSchedule: Hashable, Sendable {
     package struct HeldGift: Hashable, Sendable {
         package let line: GiftAidLine
         package let doubt: TaxDetails.Doubt
     }
 
-    /// The rows of HMRC's spreadsheet. It also limits the adjustments.
+    /// The number of rows in HMRC's spreadsheet. It limits the gifts of a claim, and separately its adjustments.
     package static let maxLines = 1_000
 
     package internal(set) var claim: GiftAidClaim
-    /// Oldest first.
+    /// The lines that claim an amount, oldest first.
     package internal(set) var gifts: [GiftAidLine]
     package let adjustments: [GiftAidLine]
     /// In a preview, the gifts that wait for a correction of their declaration. They are not stored.
     package internal(set) var held: [HeldGift] = []
-    /// In a preview, by gift: the giver's name, if only a merge links it to the declaration's. They are not stored.
+    /// In a preview, the giver's name for each gift that only a merge of donors links to its declaration. The names are
+    /// not stored.
     package internal(set) var otherNames: [UInt64: String] = [:]
     /// In a preview, the number of gifts that are left out because they may have been claimed elsewhere. Not stored.
     package internal(set) var omittedImportedGifts = 0
@@ -104,7 +106,7 @@ extension GiftAidSchedule: Record {
     }
 }
 
-/// A change in what is claimed of one gift.
+/// A change in the amount that is claimed for one gift.
 package struct GiftAidLine: Record, Hashable {
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
         /// Refunded or charged back.
@@ -112,7 +114,7 @@ package struct GiftAidLine: Record, Hashable {
         /// Voided, or its import was undone.
         case voided = 2
         case excluded = 3
-        /// Its declaration no longer covers it.
+        /// The declaration no longer covers the gift.
         case undeclared = 4
 
         package var name: String { "\(self)" }
@@ -126,9 +128,9 @@ package struct GiftAidLine: Record, Hashable {
     package let lastName: String
     package let house: String
     package let postcode: String
-    /// In pence, and positive also for an adjustment.
+    /// The amount in pence. It is positive even for an adjustment.
     package private(set) var amount: Int64
-    /// What is claimed of the gift after this line.
+    /// The total that is claimed for the gift after this line.
     private(set) var balance: Int64
     /// Set for an adjustment.
     package private(set) var reason: Reason?

@@ -3,8 +3,8 @@ internal import DomainDonations
 internal import DomainDonors
 internal import KVStore
 
-/// Decides which declarations cover a gift, from its donor's present records. A merge and its undoing therefore
-/// rewrite nothing.
+/// Decides which declarations cover a gift. It uses the donor's current records, so neither a merge nor a separation of
+/// donors has to rewrite a declaration.
 struct GiftAidCoverage {
     private var byID: [GiftAidDeclarationID: GiftAidDeclaration] = [:]
     private var byRecord: [DonorID: [GiftAidDeclarationID]] = [:]
@@ -31,16 +31,17 @@ struct GiftAidCoverage {
 
     var isEmpty: Bool { byID.isEmpty }
 
-    /// Nil for a void one.
+    /// Returns a declaration, or nil if it is void.
     subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
 
     func covers(_ gift: ReceivedGift, from donor: Donor?) -> Bool {
         declarations(covering: gift, on: gift.date, from: donor).contains { $0.giver(of: gift, from: donor) != .other }
     }
 
-    /// Includes those of other people who were merged with the giver.
+    /// Returns the declarations that cover a gift, including those of other people who were merged with the giver.
     ///
-    /// Returns the best first: the gift's own, then those of its own record, and among equals the latest.
+    /// The best comes first: the declaration that was made with the gift, then those of the giver's own record, and
+    /// among equals the latest.
     func declarations(covering gift: ReceivedGift, on day: CalendarDate, from donor: Donor?) -> [GiftAidDeclaration] {
         if gift.isFromCompany(donor) || !gift.isOutrightGift { return [] }
         let all = candidates(for: gift, from: donor).compactMap { byID[$0] }.filter {
@@ -61,7 +62,8 @@ struct GiftAidCoverage {
     }
 
     private func candidates(for gift: ReceivedGift, from donor: Donor?) -> [GiftAidDeclarationID] {
-        // An erasure removes the names by which the guests of one mailbox differ.
+        // After an erasure, use only the gift's own declaration. The erasure removed the names that distinguish the
+        // guests of one mailbox.
         if donor?.name == nil, gift.payer?.isGuest == true { return [gift.declarationID].compactMap(\.self) }
         let records = donor?.records.map(\.id) ?? [gift.offline?.contact].compactMap(\.self)
         return records.flatMap { byRecord[$0] ?? [] }
@@ -69,7 +71,7 @@ struct GiftAidCoverage {
 }
 
 extension Snapshot {
-    /// Returns the ids of those of a donor's gifts that a declaration covers, and that staff have not excluded.
+    /// Returns the ids of a donor's gifts that a declaration covers and that staff have not excluded.
     func giftAided(among gifts: [ReceivedGift], from donor: Donor, to id: OrganizationID) async throws -> Set<UInt64> {
         let pounds = gifts.filter { $0.money.currency == GiftAidChoice.currency }
         if pounds.isEmpty { return [] }
@@ -81,19 +83,19 @@ extension Snapshot {
 }
 
 extension GiftAidDeclaration {
-    /// The giver's relation to the declarant. They can differ only if donors were merged.
+    /// The giver's relation to the person who made the declaration. The two can differ only if donors were merged.
     enum Giver: Equatable {
         case declarant
-        /// A record with another last name. Only staff know whether that is an earlier name or a partner's.
+        /// The giver's record has another last name. Only staff know whether it is an earlier name or a partner's.
         case named(String)
-        /// A couple or a relative.
+        /// The giver is a couple or a relative.
         case other
     }
 
     func giver(of gift: ReceivedGift, from merged: Donor?) -> Giver {
         guard let records = merged?.records, records.count > 1, id != gift.declarationID else { return .declarant }
         let givers = records.filter { $0.id == gift.offline?.contact || gift.payer != nil && $0.user == gift.payer }
-        // Staff have moved the gift here.
+        // No record of this donor made the gift, so staff have moved it here.
         if givers.isEmpty { return .declarant }
         let names =
             [PersonName(first: details.firstName, last: details.lastName)]
@@ -116,7 +118,7 @@ extension ReceivedGift {
         (recurringGift?.rawValue ?? donation?.rawValue).map { GiftAidDeclarationID($0) }
     }
 
-    /// A company's gift stays one when the company is merged into a person.
+    /// Returns whether a company gave the gift. That remains true after the company's record is merged into a person's.
     func isFromCompany(_ donor: Donor?) -> Bool {
         guard let donor else { return false }
         return donor.records.contains { record in

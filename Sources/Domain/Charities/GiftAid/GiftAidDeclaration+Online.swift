@@ -7,7 +7,7 @@ internal import DomainEvents
 internal import KVStore
 
 extension GiftAidDeclaration {
-    /// Returns the writes that store the declarations made with some gifts. It reads nothing if there is none.
+    /// Returns the writes that store the declarations made with some gifts. Reads nothing if no gift has a declaration.
     static func store(
         from changes: [ReceivedGiftChange],
         to organization: OrganizationID,
@@ -15,7 +15,7 @@ extension GiftAidDeclaration {
     ) async throws -> JobChanges {
         let declared = changes.filter { $0.isSettlement && $0.donation.record.options.taxDetails?.giftAid != nil }
         if declared.isEmpty { return { _ in } }
-        // The job's own snapshot is older than the donor records that it has stored.
+        // Take a new snapshot, because the job's own is older than the donor records that the job has stored.
         let snapshot = try await database.snapshot()
         guard let charity = try await snapshot.identity(of: organization) else { return { _ in } }
         var found: [Self] = []
@@ -25,7 +25,8 @@ extension GiftAidDeclaration {
         }
         let all = found
         return { txn in
-            // Each gift of a series repeats the choice, which must not undo a cancellation.
+            // Keep an existing declaration. Each payment of a recurring gift repeats the choice, which must not undo a
+            // cancellation.
             for new in all where try await txn.get(GiftAidKeys.declaration(new.id, of: organization).bytes) == nil {
                 try await txn.save(new, replacing: nil)
             }
@@ -45,7 +46,8 @@ extension GiftAidDeclaration {
         else { return nil }
         let account = try await snapshot.account(donation.donor)
         let isVerified = donation.guest?.isConfirmed ?? account?.isEmailConfirmed ?? false
-        // Anybody can type a guest's name and mail address, and must not declare for that guest's other gifts.
+        // Limit an unverified guest's declaration to this gift. Anyone can type a guest's name and email address, and
+        // must not be able to declare for that guest's other gifts.
         let scope = donation.donor.isGuest && !isVerified ? .gift : choice.scope
         let time = stored.paidAt
         let day = charity.day(at: time)

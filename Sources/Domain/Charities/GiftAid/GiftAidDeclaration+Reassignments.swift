@@ -2,14 +2,16 @@ internal import DomainCore
 internal import DomainDonors
 internal import KVStore
 
-/// An erasure leaves a claim valid, but reassigning the gift to another donor invalidates it. If both happen between
-/// two claims, the erasure deletes the evidence of the reassignment, so the declarations keep a copy.
+/// Records on a declaration which gifts and donor records staff have taken from its donor.
 ///
-/// An entry counts only after an erasure, and is never removed. If staff reverse a reassignment and the giver is then
-/// erased, a claim is repaid that could have stayed.
+/// Erasing a donor leaves a claim valid, but reassigning the gift to another donor invalidates it. If both happen
+/// between two claims, the erasure deletes the evidence of the reassignment, so the declarations keep a copy.
+///
+/// An entry counts only after an erasure, and reversing the reassignment does not remove it. If staff reverse a
+/// reassignment and the giver is then erased, the charity repays a claim that it could have kept.
 extension GiftAidDeclaration {
     private static let maxReassigned = 200
-    /// Fits a commit.
+    /// The most declarations that one transaction updates.
     private static let maxUpdatedTogether = 200
 
     static func recordReassignments(of change: DonorBookChange, in txn: Transaction) async throws {

@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainDonations
 package import DomainDonors
 
-/// For an online declaration, the id of its recurring gift or else its donation.
+/// The id of a declaration. An online declaration has the id of its recurring gift or, without one, of its donation.
 package struct GiftAidDeclarationID: Identifier {
     package let rawValue: UInt64
 
@@ -24,16 +24,17 @@ package struct GiftAidDeclaration: Hashable, Sendable {
         case active, cancelled, void
     }
 
-    /// The days after its confirmation in which cancelling an oral declaration undoes it from the start.
+    /// The number of days after an oral declaration's written confirmation in which a cancellation undoes it from the
+    /// start.
     private static let coolingOffDays = 30
 
     package let id: GiftAidDeclarationID
     package let organization: OrganizationID
-    /// The record that it was made for. A merge does not change it.
+    /// The donor record that the declaration was made for. A merge does not change it.
     package let donor: DonorID
-    /// That record's user, who can read and cancel it.
+    /// The user of that donor record, who can read and cancel the declaration.
     let user: UserID?
-    /// False if an online donor had not confirmed their mail address, by which records are merged.
+    /// False if an online donor had not confirmed their email address, by which donor records are merged.
     package let isVerified: Bool
     package let method: Method
     package let charity: String
@@ -41,17 +42,17 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     package let declaredDetails: TaxDetails
     package let madeOn: CalendarDate
     package let recordedAt: Instant
-    /// The first day of the gifts that it covers. Nil if it covers only the gift that it was made with.
+    /// The first day whose gifts the declaration covers. Nil if it covers only the gift that it was made with.
     package let from: CalendarDate?
-    /// The last such day, if it has one.
+    /// The last day whose gifts the declaration covers, or nil if it has no end.
     package let to: CalendarDate?
     /// When the written confirmation of an oral declaration was sent.
     package internal(set) var confirmedOn: CalendarDate?
-    /// Where the original is kept.
+    /// A note of where the original declaration is kept.
     package internal(set) var reference: String?
-    /// Oldest first.
+    /// The amendments, oldest first.
     package internal(set) var history: [GiftAidAmendment] = []
-    /// The ids of the donor records and gifts that staff have taken from its donor, oldest first.
+    /// The ids of the donor records and gifts that staff have taken from the declaration's donor, oldest first.
     var reassigned: [UInt64] = []
     package var unknownFields = UnknownFields()
 
@@ -64,7 +65,7 @@ package struct GiftAidDeclaration: Hashable, Sendable {
         history.contains { $0.kind == .voided } ? .void : cancelledFrom == nil ? .active : .cancelled
     }
 
-    /// Whether it can cover a gift of this day or a later one.
+    /// Returns whether the declaration can cover a gift of this day or a later one.
     package func isOpen(on day: CalendarDate) -> Bool { !isRevoked(on: day) && day <= to ?? day }
 
     func isRevoked(on day: CalendarDate) -> Bool {
@@ -130,9 +131,9 @@ package struct GiftAidAmendment: Hashable, Sendable {
     package let kind: Kind
     package let at: Instant
     package internal(set) var isByDonor = false
-    /// Of a cancellation: the first day without Gift Aid.
+    /// For a cancellation, the first day without Gift Aid.
     package internal(set) var from: CalendarDate?
-    /// Of a correction.
+    /// For a correction, the new name and home address.
     package internal(set) var details: TaxDetails?
     package var unknownFields = UnknownFields()
 }

@@ -4,10 +4,11 @@ internal import DomainDonations
 internal import DomainDonors
 internal import KVStore
 
-/// Computes the next claim from one snapshot: for each gift, what qualifies now less what has been claimed.
+/// Computes the next claim from one snapshot. For each gift, it takes the amount that qualifies now, less the amount
+/// that has been claimed.
 ///
-/// A positive difference is a row of the schedule, and a negative one an adjustment. Refunds, disputes, merges and
-/// cancellations need no observer, so none can be missed or counted twice.
+/// A positive difference is a row of the schedule, and a negative one is an adjustment. Refunds, disputes, merges and
+/// cancellations therefore need no observer, and none of them can be missed or counted twice.
 struct GiftAidPlanner {
     /// The earlier claims, newest first. The result holds only while these are unchanged.
     let claims: [GiftAidClaim]
@@ -90,7 +91,7 @@ struct GiftAidPlanner {
         if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
     }
 
-    /// Adjusts a gift if too much of it is claimed, and returns a line if more can be.
+    /// Adds an adjustment if too much is claimed for a gift, and returns a line if more can be claimed.
     private mutating func review(_ gift: ReceivedGift, from donor: Donor?) async throws -> GiftAidLine? {
         let last = claimed.removeValue(forKey: gift.id)
         // Staff can correct the day of an offline gift. That of an online gift changes only with the time zone.
@@ -114,7 +115,8 @@ struct GiftAidPlanner {
         return GiftAidLine(gift.id, on: day, under: source, from: 0, to: amount)
     }
 
-    /// Returns a line's declaration if only an erasure has parted it from the gift, which makes no claim wrong.
+    /// Returns a line's declaration if only an erasure has separated it from the gift. An erasure does not make a claim
+    /// wrong.
     private func declarationCutOff(
         from gift: ReceivedGift,
         by donor: Donor?,
@@ -123,7 +125,7 @@ struct GiftAidPlanner {
         guard let source = coverage[line.declaration], !source.isRevoked(on: line.date) else { return nil }
         if gift.isFromCompany(donor) || source.wasReassigned(gift) { return nil }
         guard let donor, donor.name != nil else { return source }
-        // Otherwise the gift has been moved to somebody else.
+        // If no record of the donor has the declarant's name, the gift has been moved to another person.
         let declarant = PersonName(first: source.details.firstName, last: source.details.lastName)
         guard donor.records.contains(where: { declarant.mayBe(PersonName($0.details.name)) }) else { return nil }
         return try await snapshot.donor(source.donor, of: organization)?.name == nil ? source : nil
@@ -136,7 +138,7 @@ struct GiftAidPlanner {
         return fits
     }
 
-    /// Their deadline is the nearest.
+    /// Cuts the claim to the size of a schedule. The oldest gifts are kept, because their deadline is the nearest.
     private mutating func keepOldestGifts() {
         hasMore = hasMore || gifts.count > GiftAidSchedule.maxLines
         gifts = Array(gifts.sorted(by: Self.isOlder).prefix(GiftAidSchedule.maxLines))

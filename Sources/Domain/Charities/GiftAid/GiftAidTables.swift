@@ -127,7 +127,7 @@ extension GiftAidSchedule: TableRecord {
     )
 }
 
-/// Marks a gift that does not qualify, whatever its donor has declared.
+/// Marks a gift that does not qualify for Gift Aid, whatever its donor has declared.
 struct GiftAidExclusion: Record {
     static let table = TableDeclaration(
         .giftAidExclusions,
@@ -152,7 +152,7 @@ struct GiftAidExclusion: Record {
 }
 
 extension RecordView {
-    /// Newest first.
+    /// Returns all claims of an organization, newest first.
     func giftAidClaims(of organization: OrganizationID) async throws -> [GiftAidClaim] {
         try await all(GiftAidClaim.self, under: Table.giftAidClaims.rows(ownedBy: organization)).collect().map(\.record)
     }
@@ -171,7 +171,7 @@ extension RecordView {
 }
 
 extension Snapshot {
-    /// Includes those of merged records.
+    /// Returns a page of a donor's declarations, including those of merged records.
     func declarations(
         ofDonor id: DonorID,
         of organization: OrganizationID,

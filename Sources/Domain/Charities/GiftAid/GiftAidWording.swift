@@ -1,7 +1,8 @@
 internal import DomainCore
 package import DomainDonations
 
-/// The sentences of a declaration, after HMRC's model. They are not translated, so that the stored text is the shown one.
+/// The sentences of a declaration, which follow HMRC's model. They are not translated, so that the stored text is the
+/// text that the donor saw.
 package enum GiftAidWording {
     package static let liability = """
         I am a UK taxpayer and understand that if I pay less Income Tax and/or Capital Gains Tax than the amount of \

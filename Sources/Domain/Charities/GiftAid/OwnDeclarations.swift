@@ -3,7 +3,8 @@ package import DomainCore
 internal import DomainDonations
 internal import KVStore
 
-/// The Gift Aid declarations of a user and their guest users. A merge of donors adds none.
+/// Lets a user read and cancel their own Gift Aid declarations, including those made as a guest. A merge of donors
+/// gives access to no further declaration.
 package struct OwnDeclarations: Sendable {
     private let database: Database
     private let user: UserID
@@ -13,7 +14,7 @@ package struct OwnDeclarations: Sendable {
         self.user = user
     }
 
-    /// Newest first.
+    /// Returns a page of the declarations, newest first.
     package func page(_ request: PageRequest) async throws -> Page<GiftAidDeclaration> {
         let snapshot = try await database.snapshot()
         let lists = try await ([user] + snapshot.guestUsers(of: user)).map(Table.userDeclarations.rows(of:))
@@ -35,7 +36,7 @@ package struct OwnDeclarations: Sendable {
 }
 
 extension PersonalDataPart {
-    /// The charity keeps them after an erasure.
+    /// The charity keeps its declarations after an erasure.
     static let giftAidDeclarations = export("giftAidDeclarations") { context in
         let list = Table.userDeclarations.rows(of: context.user)
         let page = try await context.snapshot.page(GiftAidDeclaration.byUser, under: list, context.page)

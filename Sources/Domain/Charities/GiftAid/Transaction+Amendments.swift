@@ -7,7 +7,8 @@ extension GiftAidAmendment {
     }
 
     fileprivate static let maxCorrections = 50
-    /// Fits a commit. ``GiftAidCoverage`` applies a cancellation to further declarations without an entry of theirs.
+    /// The most declarations that one transaction cancels. ``GiftAidCoverage`` applies the cancellation to any further
+    /// declarations, although they have no amendment.
     fileprivate static let maxCancelledTogether = 200
 }
 
@@ -23,7 +24,8 @@ extension Transaction {
         return new
     }
 
-    /// Cancels a declaration and its donor's others. Each gets an entry, because an erasure may separate them later.
+    /// Cancels a declaration and the other declarations of its donor. Each gets its own amendment, because an erasure
+    /// may separate them later.
     func cancel(
         _ old: GiftAidDeclaration,
         from first: CalendarDate?,
@@ -35,7 +37,8 @@ extension Transaction {
         let day = first ?? today
         if old.isRevoked(on: day) { return old }
         let entry = GiftAidAmendment(kind: .cancelled, at: try await now(), isByDonor: author == .donor, from: day)
-        // A guest gets here only by a link from their mailbox.
+        // A guest counts as verified here, because a guest can cancel only through a link that was sent to their
+        // mailbox.
         let speaksForDonor = author == .staff || old.isVerified || old.user?.isGuest == true
         let others = try await ListCursor { try await snapshot.declarations(ofDonor: old.donor, of: organization, $0) }
             .collect(limit: GiftAidAmendment.maxCancelledTogether) {

@@ -5,7 +5,7 @@ package import DomainNotifications
 internal import DomainTickets
 internal import KVStore
 
-/// Mails a cancelled invoice and its replacement to the buyer, or lists it for the post.
+/// Emails a cancelled invoice and its replacement to the buyer, or lists the invoice for the post.
 struct InvoiceMail: Job {
     static let kind = JobKind(146, "invoice-mail")
 
@@ -81,7 +81,7 @@ extension Snapshot {
 }
 
 extension MailContext {
-    /// Returns the invoices that an `invoice-cancelled` mail carries.
+    /// Returns the invoices that an `invoice-cancelled` email carries.
     package func invoices() async throws -> [SaleInvoice] {
         guard let organization,
             let found = try await snapshot.record(SaleInvoice.self, at: SaleInvoice.key(subject.id, of: organization))

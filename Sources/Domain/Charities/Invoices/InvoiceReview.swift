@@ -6,14 +6,14 @@ package import KVStore
 /// Replaces the invoices whose event has moved to another day, or which lack a required note, a page at a time.
 struct InvoiceReview: Job {
     static let kind = JobKind(161, "invoice-review")
-    /// A typing mistake that is corrected within this time reaches no buyer.
+    /// The wait before the job runs. A typing mistake that staff correct within this time reaches no buyer.
     private static let delay = Duration.seconds(600)
     private static let pageSize = 25
 
     let organization: OrganizationID
     /// Nil for all events.
     let event: EventID?
-    /// Unique.
+    /// A timestamp or a newly minted id, which makes each job unique.
     let revision: UInt64
     let cursor: [UInt8]?
     var subject: UInt64 { organization.rawValue }
@@ -64,7 +64,8 @@ extension InvoiceReview {
 }
 
 extension CharitiesCapability: EventObserver {
-    /// An invoice keeps the event's name, and follows a cancellation through its sale.
+    /// Does nothing. An invoice keeps the event's name as it was issued, and a cancelled event affects it only through
+    /// its sale.
     package static func eventChanged(_ event: Event, previousStatus: Event.Status, at now: Instant, in txn: Transaction)
     {}
 

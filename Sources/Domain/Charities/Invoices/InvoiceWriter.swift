@@ -6,9 +6,10 @@ internal import DomainNotifications
 package import DomainTickets
 package import KVStore
 
-/// Brings a sale's invoice in line with the sale. It reads both in the transaction, so it may run any number of times.
+/// Issues, replaces or cancels a sale's invoice so that it agrees with the sale. The writer reads both in the
+/// transaction, so it may run any number of times.
 struct InvoiceWriter: Sendable {
-    /// The differences that replace an invoice. Other billing details always do.
+    /// The differences for which an invoice is replaced. A change of the billing details always replaces it.
     enum Comparison {
         case amounts
         /// Also a wrong date of supply, or the lack of a required note that the organization has entered since.
@@ -27,7 +28,7 @@ struct InvoiceWriter: Sendable {
         issuer = try await snapshot.letterhead(of: snapshot.identity(of: event.organizationID))
     }
 
-    /// Returns the latest invoice, or nil if the sale has none.
+    /// Updates the sale's invoice and returns the latest one, or nil if the sale has none.
     func update(_ comparison: Comparison, in txn: Transaction) async throws -> SaleInvoice? {
         let organization = event.organizationID
         let last = try await txn.latestInvoice(of: id, from: organization)
@@ -42,7 +43,7 @@ struct InvoiceWriter: Sendable {
         let settings = try await txn.receiptSettings(of: organization)
         let (bankDetails, hasDetails) = (settings?.values[.bankDetails], txn.level >= .invoiceDetails)
         let note = hasDetails ? settings?.invoiceNote(for: billing) : nil
-        // An event without a date is supplied with its tickets.
+        // For an event without a date, the date of supply is the day of the first invoice.
         let suppliedOn =
             hasDetails ? event.details.starts.map(day) ?? last?.suppliedOn ?? day(last?.issuedAt ?? now) : nil
         // After a bounced cheque, more may be due than the invoice says.
@@ -52,7 +53,8 @@ struct InvoiceWriter: Sendable {
             let isCurrent =
                 switch comparison {
                 case .amounts: true
-                // An invoice from below feature level 6 has neither detail, and stays as it was issued.
+                // An invoice from below feature level 6 has neither a date of supply nor a note, and stays as it was
+                // issued.
                 case .amountsAndRequiredDetails:
                     !hasDetails || last.suppliedOn == nil
                         || last.suppliedOn == suppliedOn && settings?.completes(last) != true
@@ -90,7 +92,7 @@ struct InvoiceWriter: Sendable {
             suppliedOn: suppliedOn,
             note: note
         )
-        // New billing details have a mail of their own.
+        // A change of the billing details has an email of its own, so notify the buyer only of other changes.
         if last?.billing.agrees(with: billing) == true { try await notifyBuyer(of: last, in: txn) }
         _ = try await cancel(last, for: invoice.number, at: now, in: txn)
         try await txn.insert(invoice)
@@ -118,7 +120,8 @@ struct InvoiceWriter: Sendable {
         return invoice
     }
 
-    /// Two commits that read the same number insert the same key, so one of them runs again.
+    /// Returns the last number of the series. Two transactions that read the same number insert the same key, so one of
+    /// them is retried.
     private func lastNumber(_ txn: Transaction) async throws -> UInt64 {
         let id = event.organizationID
         let last = try await txn.newestInvoice(of: id)
@@ -130,7 +133,7 @@ struct InvoiceWriter: Sendable {
 }
 
 extension ReceiptSettings {
-    /// Returns whether they have a required note that an invoice lacks.
+    /// Returns whether these settings have a required note that the invoice lacks.
     fileprivate func completes(_ invoice: SaleInvoice) -> Bool {
         guard let country, country.needsInvoiceNote, values[.invoiceNote] != nil else { return false }
         return invoice.note == nil || invoice.note == country.businessTerms
@@ -155,7 +158,8 @@ extension RecordView {
 }
 
 extension Receipts {
-    /// Returns the latest invoice of a sale, and corrects it first if its job has not run yet. It checks no permission.
+    /// Returns the latest invoice of a sale, and corrects it first if its job has not run yet. The caller must check
+    /// permission.
     package func invoice(of sale: Reservation) async throws -> SaleInvoice? {
         guard sale.isPricedSale else { return nil }
         let writer = try await InvoiceWriter(for: sale, database.snapshot())

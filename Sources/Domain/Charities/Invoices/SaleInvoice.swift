@@ -34,11 +34,11 @@ package struct SaleInvoice: Record, Hashable {
     package let lines: [Line]
     /// The price after discounts and refunds.
     package let total: Money
-    /// What was still to pay when it was issued, in minor units.
+    /// The amount that was still to pay when the invoice was issued, in minor units.
     package let due: Int64
     package let payBy: Instant?
     package let replaces: UInt64?
-    /// The day of the event. This and the note are nil below feature level 6.
+    /// The date of supply, which is the day of the event. It and ``note`` are nil below feature level 6.
     package let suppliedOn: CalendarDate?
     package let note: String?
     package internal(set) var cancelledAt: Instant?
@@ -135,7 +135,8 @@ extension SaleInvoice: TableRecord {
         key: { key($0.number, of: $0.organization) }
     )
 
-    /// The invoices that have no replacement. A sale has one key here, so it has at most one valid invoice.
+    /// The index of the invoices that have no replacement. A sale has one key here, so it has at most one valid
+    /// invoice.
     static let latest = TableIndex<SaleInvoice>(
         .latestSaleInvoices,
         "latest-ticket-invoices",

@@ -3,8 +3,8 @@ internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
-/// A payment's id is tied to its gift or its order. One that was recorded for the wrong order, or as the wrong kind of
-/// income, is therefore removed, and a new one takes its place in the same deposit.
+/// Moves a payment between orders, or between an order and a gift. A payment's id is tied to its gift or order, so the
+/// old payment is removed and a new one replaces it in the same deposit.
 extension OfflinePayments {
     func replace(
         _ old: RecordedPayment,

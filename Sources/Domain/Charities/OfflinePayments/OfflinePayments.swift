@@ -6,7 +6,22 @@ internal import DomainEvents
 package import DomainTickets
 internal import KVStore
 
-/// Corrects, bounces and refunds the offline payments of gifts, orders and promises. For managers and owners.
+/// Corrects, bounces and refunds the payments that staff have recorded by hand. Requires a manager or an owner.
+///
+/// An ``OfflinePayment`` is a cheque, cash, a bank transfer or other money that did not pass the gateway. It is stored
+/// in an ``OfflineGift``, which may pay a promise, or in an ``OfflineSale``, which pays an order of tickets.
+/// ``RecordedPayment`` presents either one with its ``Deposit``. A ``PaymentChange`` is what staff ask for.
+///
+///     bounced ◀──▶ received ◀──▶ removed
+///
+/// A payment *bounces* when the bank takes the money back, and is *removed* when it should never have been recorded.
+/// Both make it *void*, and a correction can set any status. Refunds are a list on the payment, and not a status.
+///
+/// ``PaymentCheck`` refuses a history that cannot have happened, such as refunds that exceed the amount, or a bounce
+/// before the deposit.
+///
+/// One transaction changes the payment, its gift or order, its deposit, the books (``Bookkeeper``) and the activity
+/// log. Jobs then correct the receipts and invoices. A preview runs the same transaction and rolls it back.
 package struct OfflinePayments: Sendable {
     package static let maxRefunds = 20
 
@@ -14,7 +29,7 @@ package struct OfflinePayments: Sendable {
     package struct Target: Sendable {
         package enum Scope: Sendable {
             case all
-            /// Only gifts are found, and void ones cannot be changed.
+            /// Only gifts are found, and a void gift cannot be changed.
             case gifts
             case sales(of: EventID)
         }
@@ -22,7 +37,7 @@ package struct OfflinePayments: Sendable {
         let id: UInt64
         let organization: OrganizationID
         let scope: Scope
-        /// If set, the change is refused unless this is still its ``RecordedPayment/version``.
+        /// If set, the change is refused unless the payment still has this ``RecordedPayment/version``.
         package var version: UInt64?
 
         package init(_ id: some Identifier, of organization: OrganizationID, among scope: Scope = .all) {
@@ -43,9 +58,11 @@ package struct OfflinePayments: Sendable {
         try await find(target, for: user, in: services.database.snapshot())
     }
 
-    /// - Parameter answer: Gets the changed payment, or its replacement.
-    /// - Throws: ``DomainError`` `not-found`, `invalid`, `illegal-transition`, `balance-limit`,
-    ///   `payment-in-progress` or `upgrade-not-finished`.
+    /// Applies a change in one transaction.
+    ///
+    /// - Parameter answer: Makes the response from the changed payment, or from its replacement.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `illegal-transition`, `balance-limit`, `payment-in-progress`
+    ///   or `upgrade-not-finished`.
     @discardableResult
     package func apply(
         _ change: PaymentChange,
@@ -151,7 +168,8 @@ package struct OfflinePayments: Sendable {
         case .gift(let gift):
             let (event, donor, isDeposited) = (correction.event, correction.donor, old.deposit != nil)
             try await gifts.update(gift, to: payment, event: event, donor: donor, isDeposited: isDeposited, in: txn)
-            // A bounce that only the deposit knows of ends without a change of the gift.
+            // If only the deposit recorded the bounce, a removal leaves the gift's record unchanged. Rebook the gift
+            // explicitly.
             if payment.status == .removed, gift.payment != old.payment {
                 try await Bookkeeper(of: old.organization, in: txn).rebook(gift)
             }

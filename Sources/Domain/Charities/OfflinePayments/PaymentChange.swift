@@ -6,20 +6,20 @@ internal import KVStore
 
 /// A change that staff make to an offline payment.
 package enum PaymentChange: Sendable {
-    /// The record was wrong. No money has moved.
+    /// Corrects a record that was wrong. No money has moved.
     case correct(Correction)
     case bounce(on: CalendarDate)
     case refund(Refund)
 
     // The routes of gifts and of sales have these shorthands.
 
-    /// A bounce today if it is deposited, and otherwise a removal.
+    /// Records a bounce today if the payment is deposited, and otherwise removes the payment.
     case void
-    /// A refund of all that is left, from the bank.
+    /// Refunds the whole remainder from the bank account.
     case refundRest(on: CalendarDate)
     case removeLastRefund
 
-    /// A nil property stays as it is.
+    /// The new values of a payment. A nil property leaves its value unchanged.
     package struct Correction: Sendable {
         package var amount: Int64?
         package var date: CalendarDate?
@@ -30,9 +30,9 @@ package enum PaymentChange: Sendable {
         /// Replaces all refunds.
         package var refunds: [Refund]?
         package var donor: DonorID?
-        /// The cause to which it is a gift.
+        /// The cause that the payment is a gift to.
         package var event: EventID?
-        /// The order that it pays.
+        /// The order that the payment is for.
         package var order: ReservationID?
         /// See ``OfflineSale/Entry/isFinal``.
         package var isFinal: Bool?
@@ -44,7 +44,8 @@ package enum PaymentChange: Sendable {
         let amount: Int64
         let date: CalendarDate
         let isFromHand: Bool
-        /// By default, a corrected refund stays as it was, and a new one is due again if the order is unpaid.
+        /// Whether the buyer owes the refunded amount again. If it is nil, a corrected refund keeps its value, and a
+        /// new refund is due again if the order is unpaid.
         fileprivate(set) var isDueAgain: Bool?
 
         package init(_ amount: Int64, on date: CalendarDate, isFromHand: Bool = false, isDueAgain: Bool? = nil) {
@@ -140,7 +141,7 @@ extension PaymentChange.Refund {
         (refund.isByHand, refund.isFromHand) = (true, isFromHand)
         guard let order = old.order else { return refund }
         if level < .paymentMovements, !isFromHand, isDueAgain != true { return .unclassified(amount, on: date) }
-        // Returning an excess never lowers the price.
+        // Returning an overpayment never lowers the order's price.
         refund.isDueAgain = amount <= order.overpaid || isDueAgain ?? order.isUnpaid
         return refund
     }

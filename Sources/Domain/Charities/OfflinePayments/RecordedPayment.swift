@@ -7,7 +7,7 @@ internal import KVStore
 /// An offline payment with its purpose and its deposit.
 package struct RecordedPayment: Sendable {
     package enum Purpose: Hashable, Sendable {
-        /// It may pay a promise.
+        /// A gift, which may pay a promise.
         case gift(OfflineGift)
         case sale(OfflineSale)
     }
@@ -18,7 +18,7 @@ package struct RecordedPayment: Sendable {
 
         package let kind: Kind
         package let date: CalendarDate
-        /// Positive.
+        /// The amount, which is always positive.
         package let money: Money
         package let debit: BookAccount
         package let credit: BookAccount
@@ -30,18 +30,18 @@ package struct RecordedPayment: Sendable {
     package let purpose: Purpose
     package let payment: OfflinePayment
     package let order: Reservation?
-    /// Whether it has set its order's price.
+    /// Whether this payment has set its order's price.
     package let isFinal: Bool
-    /// It stays in its deposit while it is removed, with an amount of 0.
+    /// The payment's deposit. A removed payment stays in its deposit, with an amount of 0.
     package let deposit: Deposit?
-    /// Changes with every write of its record.
+    /// A number that changes with every write of the payment's record.
     package let version: UInt64
 
     package var gift: OfflineGift? { if case .gift(let gift) = purpose { gift } else { nil } }
 
     package var isDeposited: Bool { deposit != nil && payment.inHand > 0 }
 
-    /// Oldest first.
+    /// The movements of the money, oldest first.
     package var movements: [Movement] {
         let (income, currency): (BookAccount, Currency) = (gift == nil ? .tickets : .gifts, payment.money.currency)
         var all = payment.movements.map { movement -> Movement in
@@ -62,7 +62,8 @@ package struct RecordedPayment: Sendable {
         return all.sorted { $0.date < $1.date }
     }
 
-    /// A void below feature level 6 took a gift's refunds out of the books. Any correction books them again.
+    /// Whether the books lack the payment's refunds. Voiding a gift below feature level 6 took its refunds out of the
+    /// books, and any correction books them again.
     var lacksRefundsInBooks: Bool {
         gift?.payment.status == .removed && payment.bouncedOn != nil && payment.refunded > 0
     }
@@ -74,7 +75,7 @@ package struct RecordedPayment: Sendable {
         return movements.filter { gift.isBooked(on: $0.date) && $0.credit != .undeposited }
     }
 
-    /// - Parameter id: That of an offline gift or an offline sale.
+    /// - Parameter id: The id of an offline gift or an offline sale.
     /// - Throws: ``DomainError`` `not-found`.
     init(_ id: UInt64, of organization: OrganizationID, in view: some RecordView) async throws {
         (self.id, self.organization) = (id, organization)
@@ -100,7 +101,7 @@ package struct RecordedPayment: Sendable {
     }
 }
 
-/// The result of a change that has not been saved.
+/// A payment before and after a change. A preview shows it without saving the change.
 package struct PaymentEffect: Sendable {
     /// The change of one account on one day of the books.
     package struct Difference: Sendable {
@@ -112,11 +113,11 @@ package struct PaymentEffect: Sendable {
 
     package let before: RecordedPayment
     package let after: RecordedPayment
-    /// The payment that takes its place, if it was for another order or for no order.
+    /// The new payment, if the change moves the money to or from an order.
     package let replacement: RecordedPayment?
     package let lastClosed: CalendarDate?
 
-    /// By day and account.
+    /// The changes to the books, sorted by day and account.
     package var differences: [Difference] {
         let firstOpen = lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0)
         var sums: [CalendarDate: [BookAccount: Int64]] = [:]

@@ -31,7 +31,7 @@ extension CharitiesCapability: ReceivedGiftObserver {
         let targets = try await drafts.map { RegisterTarget($0) } + snapshot.wrongStatements(of: refunded, organization)
         let update = try await RegisterUpdate(targets, of: organization, snapshot)
 
-        // The gift's own mail goes to the address that staff have found to be wrong.
+        // The gift's own email goes to an address that staff have corrected since, so send a copy to the new address.
         let settled = notifier.settings.hasMail ? gifts(settled: true) : []
         let donors = try await snapshot.donors(of: settled, in: organization)
         let redirected = Set(zip(settled, donors).filter { $1?.isEmailCorrected == true }.map(\.0.id))

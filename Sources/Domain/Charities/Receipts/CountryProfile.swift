@@ -7,39 +7,41 @@ package struct CountryProfile: Sendable, CaseIterable {
     /// The ISO 3166 code.
     package let name: String
     package let title: String
-    /// Every profile also needs the organization's address and registration number.
+    /// The settings that the country requires. Every profile also needs the organization's address and registration
+    /// number.
     package var requiredFields: [ReceiptSettings.Field] = []
     package var needsDonorAddress = true
     package var coversCompanies = true
     package var needsSignature = false
-    /// Whether a gift by post counts from the day on which it was mailed.
+    /// Whether a gift by post counts from the day on which it was posted.
     package var countsPostmark = false
     /// Whether an invoice without VAT must give the reason.
     package var needsInvoiceNote = false
-    /// What an invoice to a company must state.
+    /// The terms that an invoice to a company must state.
     var businessTerms: String?
-    /// How much of a gift its donor may receive in return. The rest is certified. Nil for no limit.
+    /// The share of a gift that its donor may receive in return, or nil for no limit. A receipt certifies the
+    /// remainder.
     package var maxBenefitPercent: Int64? = 0
     /// Nil if the country prescribes a form of its own, or has no tax receipts.
     package var form: Form?
-    /// The wording for gifts up to a limit in minor units. See ``Receipt/smallGiftForm``.
+    /// The wording for gifts up to `limit`, which is in minor units. See ``Receipt/smallGiftForm``.
     package var smallGifts: (limit: Int64, currency: String, form: Form)?
 
     /// The wording of a tax receipt.
     package struct Form: Sendable {
-        /// The first is for readers of all other languages.
+        /// The languages of the form. The first one also serves readers of any other language.
         package let languages: [Language]
         package let title: String
         package var labels: [(field: ReceiptSettings.Field, text: String)] = []
         /// Labels and values that are the same for all gifts for which the donor received nothing.
         package var constants: [(label: String, value: String)] = []
         package let eligibleLabel: String
-        /// Printed before and after the eligible amount.
+        /// The text that is printed before and after the eligible amount.
         package var amountGuard = ""
         package var note: String?
-        /// The note for tickets and other benefits. Without one, tickets get no tax receipt.
+        /// The note for tickets and other benefits. If it is nil, tickets get no tax receipt.
         package var benefitNote: String?
-        /// Set if several receipts may be printed as the rows of one letter, which then has this note.
+        /// The note on a letter that prints several receipts as its rows, or nil if the country allows no such letter.
         package var letterNote: String?
     }
 
@@ -126,7 +128,8 @@ package struct CountryProfile: Sendable, CaseIterable {
         )
     )
 
-    /// Returns the names of the settings that are incomplete. `country` stands for the organization's profile.
+    /// Returns the names of the missing settings. The name `country` means that the organization's profile lacks its
+    /// address or registration number.
     func missingFields(of issuer: Letterhead, _ settings: ReceiptSettings?) -> [String] {
         (issuer.address == nil || issuer.registrationNumber == nil ? ["country"] : [])
             + requiredFields.filter { settings?.values[$0] == nil }.map(\.name)

@@ -6,7 +6,7 @@ internal import KVStore
 /// Updates the register after offline gifts were recorded, changed or removed, or gifts moved to another donor.
 struct DonorBookChanged: Job {
     static let kind = JobKind(145, "receipts-update")
-    /// A gift costs at most five writes, and each statement of its donor two.
+    /// The number of gifts in one job. A gift costs at most five writes, and each statement of its donor costs two.
     private static let batchSize = 40
 
     let organization: OrganizationID
@@ -18,7 +18,7 @@ struct DonorBookChanged: Job {
 
     static func schedule(_ change: DonorBookChange, _ services: Services, in txn: Transaction) async throws {
         guard txn.level >= .receiptRegister else { return }
-        // A gift that may be certified elsewhere gets a receipt only on request.
+        // A gift that another platform may have certified gets a receipt only on request.
         var items: [(gift: OfflineGiftID?, donor: DonorID?)] = change.offlineGifts.compactMap { old, new in
             guard old?.differsForDonor(from: new) ?? (new?.mayBeCertifiedElsewhere == false && new?.contact != nil)
             else { return nil }
@@ -31,7 +31,8 @@ struct DonorBookChanged: Job {
             }
         }
         items += change.regroupedDonors.map { (nil, $0) }
-        // Undoing an import may delete a merged contact, and with it the way to the donor who has the statement.
+        // Undoing an import may delete a merged contact, whose id then no longer leads to the donor who has the
+        // statement. Look that donor up now.
         let contacts = Set(change.offlineGifts.compactMap { $0.new == nil ? $0.old?.contact : nil }).sorted()
         if !contacts.isEmpty {
             let roots = try await change.snapshot.donors(contacts, of: change.organization).map { $0?.id }

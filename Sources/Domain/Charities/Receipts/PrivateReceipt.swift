@@ -2,7 +2,7 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// The latest receipt of an anonymous donation. It is stored with its donor, and leaves no trace in any register.
+/// The latest receipt of an anonymous donation. It is stored under the user who gave, and appears in no register.
 struct PrivateReceipt: Record {
     static let table = TableDeclaration(
         .privateReceipts,

@@ -2,22 +2,23 @@ package import DomainCore
 internal import DomainDonors
 package import DomainNotifications
 
-/// A receipt or a yearly statement, with everything that it prints. One without ``issuedAt`` is a draft.
+/// A receipt or a yearly statement, with everything that it prints. Comments call either one a *document*.
 ///
-/// Once issued, only its status changes: whether it is valid, and who holds it.
+/// A document without ``issuedAt`` is a draft. Once it is issued, its printed content never changes: only whether it is
+/// valid, and who holds it. See ``Receipts`` for its states, and for its donor, addressee, holders and proxy.
 package struct Receipt: Record, Hashable {
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         /// One organization's part of a donation.
         case donation = 1
         case offlineGift = 2
-        /// A sale that is paid.
+        /// A sale of tickets that is paid in full.
         case tickets = 3
         case statement = 4
 
         package var name: String { self == .offlineGift ? "offline-gift" : "\(self)" }
     }
 
-    /// The raw values are persisted.
+    /// How a document was sent to its donor. The raw values are persisted.
     package enum Delivery: UInt64, Hashable, Sendable, CaseIterable {
         case mail = 1
         case post = 2
@@ -29,14 +30,15 @@ package struct Receipt: Record, Hashable {
     package let kind: Kind
     /// The id of the donation, the offline gift, the reservation or, for a statement, the donor.
     package let subject: UInt64
-    /// A draft has one only if it stays outside the series.
+    /// A draft has a number only if it stays outside the organization's series. See ``ReceiptNumber``.
     package internal(set) var number: ReceiptNumber?
     package internal(set) var issuedAt: Instant?
     package internal(set) var issuer: Letterhead
-    /// Nil on statements, and on receipts that are older than the register.
+    /// The settings that the document was issued under. Nil on statements, and on receipts that are older than the
+    /// register.
     package internal(set) var settings: ReceiptSettings?
     package internal(set) var recipient: ReceiptRecipient
-    /// Oldest first.
+    /// The gifts or tickets, oldest first.
     package internal(set) var lines: [ReceiptLine]
     /// The time of an online payment.
     package internal(set) var paidAt: Instant?
@@ -44,45 +46,47 @@ package struct Receipt: Record, Hashable {
     package internal(set) var charge: Int64?
     /// The person that the gift honours.
     package internal(set) var dedication: String?
-    /// Set for a statement.
+    /// The tax year of a statement. Nil on a receipt.
     package internal(set) var period: StatementPeriod?
-    /// Whether it has all that the issuer's country profile requires to certify the gift.
+    /// Whether the document has everything that the issuer's country profile requires to certify the gift.
     package internal(set) var isCertifiable = false
-    /// More than one after a merge of donors.
+    /// The documents that this one replaces. After a merge of donors there can be several.
     package internal(set) var replaces: [ReceiptNumber] = []
     /// The donor record of an offline gift or a statement.
     var donor: DonorID?
     /// The user who paid online.
     var payer: UserID?
-    /// The donor that it names, if that is not its payer or ``donor``: staff have moved an online gift and corrected
-    /// its receipt, or an offline gift's record was merged into this one.
+    /// The donor that the document names, if that is not its ``payer`` or ``donor``. It is set when staff have moved an
+    /// online gift and corrected its receipt, or when an offline gift's donor record was merged into another donor.
     var addressee: DonorID?
     /// True for an imported gift, until staff state that its earlier platform has not certified it.
     package internal(set) var mayBeCertifiedElsewhere = false
-    /// The timestamp at which its gifts were last read. A draft from an earlier snapshot cannot replace it.
+    /// The timestamp at which the document's gifts were last read. A draft from an earlier snapshot cannot replace the
+    /// document.
     var readAt: UInt64 = 0
 
     package internal(set) var cancelledAt: Instant?
     package internal(set) var replacedBy: ReceiptNumber?
-    /// Whether the organization has mailed it, so that the donor must hear of a cancellation.
+    /// Whether the organization has emailed the document. If so, the donor must be notified of its cancellation.
     var isMailed = false
-    /// How it went out with a yearly statement, or as one.
+    /// How the document was delivered by a year end, with the yearly statements, or as a correction by post.
     var delivery: Delivery?
-    /// The donor's language, in which a statement is printed. Without one, a document follows its reader.
+    /// The donor's language, in which a statement is printed. If it is nil, the reader's language is used.
     package internal(set) var language: Language?
     /// Whether staff have typed a statement's recipient, which then no longer follows the donor's record.
     var isCorrected = false
-    /// The donor records to whose addresses it went. Empty if it was delivered below feature level 6.
+    /// The donor records to whose addresses the document was sent. Empty if it was delivered below feature level 6.
     var heldBy: [DonorID] = []
-    /// The user who got it on the donor's behalf, because the gift has paid their promise.
+    /// The user who received the document on the donor's behalf, because the gift paid that user's promise.
     var proxy: UserID?
-    /// The earlier documents that its donor still holds in its place, until it is delivered.
+    /// The earlier documents that the donor still holds, until this one is delivered.
     var heldPredecessors: [ReceiptNumber] = []
-    /// Whether its holders have been notified of its cancellation.
+    /// Whether the document's holders have been notified of its cancellation.
     var isRecalled = false
-    /// The other documents in the mail about its cancellation, which share that mail's fate.
+    /// The other documents that the email about this cancellation covers. If that email fails, all of them are listed
+    /// for the post.
     var recalledWith: [ReceiptNumber] = []
-    /// Whether a bank has taken money back. Only a draft has it: it is not stored.
+    /// Whether a bank has taken money back. The flag is not stored, so only a draft has it.
     var isChargedBack = false
     /// Whether a statement is printed with a greeting, and can carry tax receipts as its rows.
     package internal(set) var isLetter = false
@@ -106,12 +110,13 @@ package struct Receipt: Record, Hashable {
 
     package var isValid: Bool { cancelledAt == nil }
 
-    /// Whether the organization has mailed or posted it. Online payers also get a receipt without that.
+    /// Whether the organization has emailed or posted the document. An online payer also gets a receipt while this is
+    /// false.
     package var isDelivered: Bool { isMailed || delivery != nil }
 
     package var status: String { isValid ? "valid" : replacedBy == nil ? "cancelled" : "replaced" }
 
-    /// The profile under which this document itself is a tax receipt.
+    /// The wording under which this document is itself a tax receipt, or nil if it is not one.
     package var taxForm: CountryProfile.Form? {
         isCertifiable && lines.contains { $0.net > 0 } ? settings?.country?.form : nil
     }
@@ -195,24 +200,28 @@ extension Receipt {
         return number
     }
 
-    /// Whether a draft states the same gifts and amounts. Names do not count: only staff correct those.
+    /// Returns whether a draft states the same gifts and amounts. Names are not compared, because only staff correct
+    /// them.
     func agrees(with draft: Receipt) -> Bool {
         guard donor == draft.donor, lines.elementsEqual(draft.lines, by: { $0.agrees(with: $1) }) else { return false }
-        // A ticket type may be renamed, but what a donor received changes only by a correction.
+        // Compare the benefit's description only for an offline gift, where it changes only by a correction. A ticket
+        // type may be renamed.
         if kind == .offlineGift, !lines[0].hasSameTerms(as: draft.lines[0]) { return false }
         if kind != .statement, lines[0].isOffline, lines[0].method != draft.lines[0].method { return false }
         return period?.first == draft.period?.first && period?.isOver == draft.period?.isOver
     }
 
-    /// Whether it has every line of an earlier document unchanged, so that nothing on that one was wrong.
+    /// Returns whether this document has every line of `earlier` unchanged, which means that `earlier` stated nothing
+    /// wrong.
     func restates(_ earlier: Receipt) -> Bool {
         let own = Dictionary(lines.map { ($0.gift, $0) }) { first, _ in first }
         return earlier.lines.allSatisfy { line in own[line.gift].map(line.agrees(with:)) == true }
     }
 
-    /// Returns the draft of a replacement. A receipt that stays with its donor takes only the new amounts.
+    /// Returns the draft of a replacement. A receipt that stays with its donor takes the new amounts from `draft`, and
+    /// keeps its issuer, recipient and settings.
     func corrected(by draft: Receipt) -> Receipt {
-        // An order whose cheque has bounced is paid again on another day.
+        // An order whose cheque has bounced is paid again on another day, so nothing of the cancelled receipt is kept.
         if kind == .tickets, !isValid { return draft }
         guard kind != .statement, donor == draft.donor, lines.map(\.gift) == draft.lines.map(\.gift) else {
             return draft
@@ -227,7 +236,7 @@ extension Receipt {
         }
         if kind == .offlineGift, !lines[0].hasSameTerms(as: next.lines[0]) { next.applyProfile() }
         if isCertifiable, settings?.country?.needsSignature == true {
-            // It is a new document, so the present signatory signs it.
+            // The replacement is a new document, so the current signatory signs it.
             next.settings?.signature = draft.settings?.signature
             next.settings?.values[.signatory] = draft.settings?.values[.signatory]
             next.applyProfile()

@@ -55,7 +55,8 @@ struct ReceiptDrafter {
         return issuer + donations.flatMap { [IssuedReceipt.key(of: $0)] + $0.legs.map { EventKeys.event($0.event) } }
     }
 
-    /// The payer can fetch these, so they show only what the payer has typed, and nothing from the donor record.
+    /// Returns the drafts for online donations. The payer can fetch these receipts, so they show only what the payer
+    /// has typed, and nothing from the donor record.
     func drafts(of stored: [Stored<Donation>]) async throws -> [Receipt] {
         let donations = stored.map(\.record)
         let found = try await reader(of: donations.flatMap { $0.legs.map(\.event) }).gifts(of: stored)
@@ -82,7 +83,8 @@ struct ReceiptDrafter {
         }
     }
 
-    /// Each gift of a series repeats the first one's declaration, even after the donor has cancelled it.
+    /// Returns the ids of the gifts whose Gift Aid declaration is revoked. Each payment of a recurring gift repeats the
+    /// declaration of the first payment, even after the donor has cancelled it.
     private func withRevokedDeclaration(among gifts: [ReceivedGift]) async throws -> Set<UInt64> {
         var revoked: Set<UInt64> = []
         for gift in gifts where gift.declaration != nil {
@@ -98,7 +100,8 @@ struct ReceiptDrafter {
         let received = try await reader(of: gifts.map(\.event)).gifts(of: gifts)
         let donors = try await snapshot.donors(of: gifts.map { .offline($0) }, in: organization)
         var declared: Set<UInt64> = []
-        // An import would read the declarations of each of its donors, for receipts that are seldom opened.
+        // Skip imported gifts. An import would read the declarations of each of its donors, for receipts that are
+        // seldom opened.
         for case let (gift, donor?) in zip(received, donors)
         where settings?.country?.hasGiftAid == true && gift.offline?.importID == nil {
             declared.formUnion(try await snapshot.giftAided(among: [gift], from: donor, to: organization))
@@ -180,7 +183,7 @@ struct ReceiptDrafter {
 }
 
 extension ReceiptLine {
-    /// A void gift keeps its amount, because its receipt is cancelled as a whole.
+    /// Makes the line of a gift. A void gift keeps its amount, because its receipt is cancelled as a whole.
     init(_ gift: ReceivedGift, cause: String? = nil, date: CalendarDate? = nil) {
         self.init(
             gift: gift.id,
@@ -219,9 +222,10 @@ extension ReceiptLine {
     }
 }
 
-/// The time from which gifts get serial numbers. The receipt of an earlier gift may have been printed with its id.
+/// The time from which gifts get serial numbers. The receipt of an earlier gift may have been printed with the gift's
+/// id.
 ///
-/// It is the commit that completed the donor records, on which all nodes agree.
+/// The time is that of the commit that completed the backfill of donor records, so all nodes agree on it.
 struct SeriesStart {
     private let time: Instant?
 

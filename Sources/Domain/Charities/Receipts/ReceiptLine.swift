@@ -27,19 +27,19 @@ package struct ReceiptLine: Record, Hashable {
     /// The tickets or goods that the payer received, and their value in minor units.
     package internal(set) var benefit: String?
     package internal(set) var valueReceived: Int64 = 0
-    /// Whether no part is deductible: staff have said so of a gift, or no ticket type states a value.
+    /// Whether no part is deductible: staff have marked the gift so, or none of the ticket types states a value.
     package internal(set) var isPlainSale = false
-    /// Whether a Gift Aid declaration covered it.
+    /// Whether a Gift Aid declaration covered the gift.
     package internal(set) var isGiftAided = false
-    /// On a statement, the company for which its donor has paid this gift.
+    /// On a statement, the company on whose behalf the donor paid this gift.
     package internal(set) var company: String?
-    /// Oldest first. Empty for a single payment, and below feature level 6.
+    /// The payments, oldest first. Empty for a single payment, and below feature level 6.
     package internal(set) var installments: [Installment] = []
     package var unknownFields = UnknownFields()
 
     package var net: Int64 { max(0, money.amount - returned) }
 
-    /// The part that is a gift.
+    /// The part of the payment that counts as a gift, in minor units.
     package var eligible: Int64 { isPlainSale ? 0 : max(0, net - valueReceived) }
 
     func hasSameTerms(as other: ReceiptLine) -> Bool {
@@ -48,14 +48,16 @@ package struct ReceiptLine: Record, Hashable {
 
     var isOffline: Bool { OfflineGift.Method.allCases.contains { $0.name == method } }
 
-    /// The day of an online payment does not count, because it changes with the organization's time zone.
+    /// Returns whether a draft's line states the same gift and amounts. The day of an online payment is not compared,
+    /// because it changes with the organization's time zone.
     func agrees(with draft: ReceiptLine) -> Bool {
         if isOffline, date != draft.date || !hasInstallments(of: draft) { return false }
         return (gift, event, money, returned) == (draft.gift, draft.event, draft.money, draft.returned)
             && (valueReceived, isPlainSale) == (draft.valueReceived, draft.isPlainSale)
     }
 
-    /// A receipt from below feature level 6 has only the last day, which is wrong if a payment was in another year.
+    /// Returns whether the installments agree. A receipt from below feature level 6 states only the day of the last
+    /// payment, which is wrong only if an earlier payment was in another year.
     private func hasInstallments(of draft: ReceiptLine) -> Bool {
         if installments.isEmpty { return draft.installments.allSatisfy { $0.date.year == date.year } }
         return installments == draft.installments
@@ -119,7 +121,7 @@ extension [ReceiptLine] {
     }
 }
 
-/// A tax year, up to today if it is still running.
+/// The days of a tax year. A year that is still running ends today.
 package struct StatementPeriod: Record, Hashable {
     package let year: Int
     /// `2026` or `2026/27`.
@@ -139,8 +141,8 @@ package struct StatementPeriod: Record, Hashable {
         isOver = today > days.upperBound
     }
 
-    /// The earliest time at which a gift of the year can be listed. Two days cover every zone, and the skew between
-    /// the order of ids and of times.
+    /// The earliest time at which a gift of the year can be listed. The margin of two days covers every time zone, and
+    /// the skew between the order of ids and the order of times.
     var earliest: Instant { Instant(milliseconds: UInt64(max(0, first.daysSince1970 - 2)) * 86_400_000) }
 
     /// Selects the gifts that may belong to the year in some time zone, or by their postmark.

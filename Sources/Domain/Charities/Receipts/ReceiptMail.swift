@@ -3,9 +3,9 @@ internal import DomainDonors
 package import DomainNotifications
 internal import KVStore
 
-/// Mails a document of the register, or the notice of its cancellation.
+/// Emails a document of the register, or the notification of its cancellation.
 ///
-/// Staff may have typed the address, so the mail goes to no account and carries no link.
+/// Staff may have typed the address, so the email is tied to no account and carries no link.
 struct ReceiptMail: Job {
     static let kind = JobKind(143, "receipt-mail")
 
@@ -18,7 +18,7 @@ struct ReceiptMail: Job {
     let organization: OrganizationID
     let number: ReceiptNumber
     let author: UserID?
-    /// Documents that the same change has cancelled, and that may have the same holder.
+    /// The other documents that the same change has cancelled, and that may have the same holder.
     var companions: [ReceiptNumber] = []
     var subject: UInt64 { number.parts.value }
     var revision: UInt64 { organization.rawValue << 1 | reason.rawValue & 1 }
@@ -47,7 +47,7 @@ struct ReceiptMail: Job {
         writer.texts(5, companions.map(\.description))
     }
 
-    /// Without an author, the organization has a quota of its own.
+    /// The quota that pays for the email. If the job has no author, the organization's own quota pays.
     private var cause: MailCause {
         reason == .copy && author != nil
             ? .reserved : .account(author ?? UserID(organization.rawValue), for: organization)
@@ -75,7 +75,8 @@ struct ReceiptMail: Job {
         return found.map(\.record).filter { !$0.isRecalled }
     }
 
-    /// Returns the companions that can share the mail, because one and the same person has them all.
+    /// Returns the companions that can share this email, because they and the job's document have the same single
+    /// holder.
     private func companions(heldBy holders: [DocumentHolder], _ snapshot: Snapshot) async throws -> [Receipt] {
         var found: [Receipt] = []
         for other in try await waitingCompanions(snapshot) where holders.count == 1 {
@@ -91,9 +92,10 @@ struct ReceiptMail: Job {
         return try await mail(receipt, with: [], to: holder, at: address, notifier, run.snapshot, run.group)
     }
 
-    /// Mails each holder what has become of their document, and lists it for the post if one cannot be reached.
+    /// Emails each holder that the document is cancelled or replaced. If a holder cannot be emailed, lists the document
+    /// for the post.
     private func recall(_ notifier: Notifier, _ directory: DonorDirectory, _ run: JobRun) async throws -> JobChanges {
-        // A statement's replacement is newer than the run's snapshot.
+        // Take a new snapshot, because a statement's replacement was issued after the run's snapshot.
         let snapshot = try await run.group.database.snapshot().remembering()
         guard let receipt = try await snapshot.receipt(number, of: organization) else { return { _ in } }
         let holders = try await snapshot.holders(of: receipt)
@@ -114,7 +116,7 @@ struct ReceiptMail: Job {
             guard let stored = try await txn.receipt(number, of: organization), !stored.isRecalled else { return }
             for send in mails { try await send(txn) }
             if mails.count < holders.count { return txn.list(.receipt(number), of: organization, as: .toPost) }
-            // Otherwise the holders have yet to get the replacement.
+            // If the document was replaced meanwhile, it is not recalled yet: its holders still need the replacement.
             guard stored.replacedBy == receipt.replacedBy else { return }
             var writer = try await RegisterWriter(of: organization, in: txn)
             try await writer.markRecalled(stored, with: others.map(\.issuedNumber))
@@ -195,7 +197,7 @@ struct ReceiptMail: Job {
 }
 
 extension Receipts {
-    /// Replaces a cancelled statement if its donor has gifts left in that year. It commits on its own. Idempotent.
+    /// Replaces a cancelled statement if its donor has gifts left in that year. Runs its own transaction. Idempotent.
     fileprivate func reissueStatement(after cancelled: Receipt, _ snapshot: Snapshot) async throws {
         guard let year = cancelled.period?.year, try await !snapshot.latestVersion(of: cancelled).isValid,
             let donor = try await snapshot.holder(of: cancelled), donor.name != nil
@@ -203,7 +205,7 @@ extension Receipts {
         do {
             _ = try await statement(ofDonor: donor.id, from: cancelled.organization, year: year)
         } catch let error as DomainError where error.code == DomainError.tooManyStatementLines.code {
-            // The cancellation goes out alone, and the year end lists the donor.
+            // The cancellation is sent without a replacement, and the year end lists the donor for staff.
         }
     }
 }
@@ -218,7 +220,7 @@ extension Transaction {
 }
 
 extension MailContext {
-    /// Returns the documents of the register that the mail carries.
+    /// Returns the documents of the register that the email carries.
     package func registeredDocuments() async throws -> [Receipt] {
         var found = try await documentAndReplacement()
         for name in text("attached")?.split(separator: ", ") ?? [] {
@@ -240,7 +242,7 @@ extension MailContext {
             guard let next = ReceiptNumber(named) else { return [first] }
             replacement = try await snapshot.receipt(next, of: organization)
         } else {
-            // Statements, and mails that an earlier release has queued, do not name it.
+            // Emails about statements, and emails that an earlier release has queued, do not name the replacement.
             if first.isValid { return [first] }
             replacement = try await snapshot.replacement(of: first, for: snapshot.addressee(of: first))
         }

@@ -27,7 +27,7 @@ package enum ReceiptNumber: Hashable, Sendable, LosslessStringConvertible {
         }
     }
 
-    /// The revision is 0 for the series.
+    /// The number as two integers. A serial number has revision 0.
     var parts: (revision: UInt64, value: UInt64) {
         switch self {
         case .serial(let number): (0, number)

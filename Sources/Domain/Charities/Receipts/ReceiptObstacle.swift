@@ -2,12 +2,12 @@ internal import DomainCore
 
 /// Why a receipt does not certify its gift.
 package enum ReceiptObstacle: Hashable, Sendable, CaseIterable {
-    /// The organization has chosen no country. Statements have none either.
+    /// The organization has chosen no country profile. A statement never has one.
     case noProfile
     /// The payment is a sale, staff have ruled a tax receipt out, or the payer received too much in return.
     case notDeductible
     case certifiedElsewhere
-    /// The profile is for private persons.
+    /// The recipient is a company, and the country's tax receipts are only for private persons.
     case company
     /// The organization's profile or receipt settings are incomplete, or its exemption notice is too old.
     case issuerDetails
@@ -17,7 +17,8 @@ package enum ReceiptObstacle: Hashable, Sendable, CaseIterable {
 }
 
 extension Receipt {
-    /// The first of the cases that applies to what the document states. Those that staff can remove come last.
+    /// The first obstacle that applies to the document as it is stated. The obstacles that staff can remove are checked
+    /// last.
     package var obstacle: ReceiptObstacle? {
         guard kind != .statement, let settings, let profile = settings.country else { return .noProfile }
         let isGift = kind == .tickets ? profile.form?.benefitNote != nil : lines.allSatisfy(profile.acceptsBenefit)
@@ -33,10 +34,10 @@ extension Receipt {
     /// Sets ``isCertifiable`` on a draft.
     mutating func applyProfile() { isCertifiable = obstacle == nil }
 
-    /// The wording under which a small gift needs no tax receipt, because this document and a bank statement suffice.
+    /// The wording for a small gift that needs no tax receipt, because this document and a bank statement suffice.
     ///
-    /// It is derived whenever the document is printed, so the rule must stay as it is for stored receipts. Those that
-    /// are older than the rule have no date of an exemption notice.
+    /// The form is derived whenever the document is printed, so the rule must not change for stored receipts. Receipts
+    /// that are older than the rule never match it, because they lack the date of an exemption notice.
     package var smallGiftForm: CountryProfile.Form? {
         guard let small = settings?.country?.smallGifts, settings?.exemptionDate != nil,
             obstacle == nil || obstacle == .address || obstacle == .name,

@@ -14,16 +14,16 @@ package struct ReceiptSettings: Record, Hashable {
         case taxOffice = 6
         case exemptionNotice = 7
         case legalText = 8
-        /// For invoices and requests to pay. Belongs to feature level 5.
+        /// Shown on invoices and in requests to pay. Requires feature level 5.
         case bankDetails = 9
-        /// In the form `2024-05-03`. Belongs to feature level 5.
+        /// A date such as `2024-05-03`. Requires feature level 5.
         case exemptionDate = 10
-        /// Printed on invoices. Belongs to feature level 6.
+        /// Printed on invoices. Requires feature level 6.
         case invoiceNote = 12
 
         package var name: String { "\(self)" }
 
-        /// Receipts neither store nor print these.
+        /// Whether the field is only for invoices. Receipts neither store nor print such a field.
         package var isForInvoices: Bool { self == .bankDetails || self == .invoiceNote }
 
         package var isLong: Bool { self == .legalText || isForInvoices }
@@ -79,12 +79,13 @@ package struct ReceiptSettings: Record, Hashable {
 
     package var exemptionDate: CalendarDate? { values[.exemptionDate].flatMap { CalendarDate($0) } }
 
-    /// Returns whether the notice is more than five years old. Nothing may be certified under it then (§ 63 (5) AO).
+    /// Returns whether the exemption notice is more than five years old. German law (§ 63 (5) AO) then allows no gift
+    /// to be certified under it.
     func isExemptionExpired(on day: CalendarDate) -> Bool {
         country?.requiredFields.contains(.exemptionNotice) == true && day > exemptionDate?.adding(5, .year) ?? day
     }
 
-    /// Tells staff why donors get no tax receipts although a country is chosen.
+    /// Returns a warning for staff if donors get no tax receipts although a country is chosen.
     package func warning(for organization: OrganizationIdentity, at now: Instant) -> String? {
         if lacksSignature {
             return "Donors get an acknowledgement and no tax receipt until an owner uploads a signature."

@@ -34,7 +34,7 @@ struct ReceiptSignature: Record {
 }
 
 extension RecordView {
-    /// Returns a PNG file. It checks no permission, and a signature is not public.
+    /// Returns a signature as a PNG file. The caller must check permission, because a signature is not public.
     package func signature(_ version: UInt64?, of organization: OrganizationID) async throws -> [UInt8]? {
         guard let version else { return nil }
         return try await record(ReceiptSignature.self, at: ReceiptSignature.key(version, of: organization))?.record.png

@@ -25,7 +25,7 @@ enum ReceiptKeys {
         Table.latestReceipts.rows(ownedBy: organization).appending(byte: 0).appending(gift)
     }
 
-    /// The year follows.
+    /// The prefix of a donor's keys in ``Receipt/latest``. Append a year to get the key of one statement.
     static func statements(ofDonor donor: UInt64, of organization: OrganizationID) -> DomainKey {
         Table.latestReceipts.rows(ownedBy: organization).appending(byte: 1).appending(donor)
     }
@@ -50,7 +50,8 @@ extension Receipt: TableRecord {
         key: { ReceiptKeys.receipt($0.issuedNumber, of: $0.organization) }
     )
 
-    /// The documents that have no replacement. A gift has one key here, so it is on at most one valid receipt.
+    /// The index of the documents that have no replacement. A gift has one key here, so it is on at most one valid
+    /// receipt.
     static let latest = TableIndex<Receipt>(
         .latestReceipts,
         "latest-receipts",
@@ -71,6 +72,7 @@ extension Receipt: TableRecord {
     }
 }
 
+/// The value of an index entry that points to a document of the register.
 struct ReceiptReference: Record {
     let number: ReceiptNumber
     var unknownFields = UnknownFields()
@@ -85,7 +87,8 @@ struct ReceiptReference: Record {
     func write(to writer: inout RecordWriter) { writer.text(1, number.description) }
 }
 
-/// Every change of an organization's register reads and rewrites this record, which serializes them.
+/// An organization's last serial number. Every change of the register reads and rewrites this record, which serializes
+/// the changes.
 struct ReceiptSeries: Record, Hashable {
     static let table = TableDeclaration(
         .receiptSeries,

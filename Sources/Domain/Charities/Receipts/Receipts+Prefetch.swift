@@ -8,7 +8,7 @@ internal import DomainPayments
 internal import DomainTickets
 package import KVStore
 
-/// Reads the receipts of a batch of mails in four round trips: payments, causes, organizations, documents.
+/// Prefetches the receipts for a batch of emails in four round trips: payments, causes, organizations and documents.
 extension CharitiesCapability: MailPrefetcher {
     package static func prefetch(for mails: [PendingMail], _ snapshot: Snapshot) async throws {
         let keys = mails.filter { $0.notice.name == "donation-receipt" }.map {
@@ -17,7 +17,8 @@ extension CharitiesCapability: MailPrefetcher {
         snapshot.expect(keys)
         let sales = try await TicketMail.purchases(in: mails, snapshot).filter(\.isPricedSale)
         let found: [Donation?] = try await snapshot.optionalRecords(at: keys)
-        // Each share of a gift and each sale has a line on a receipt. An anonymous gift's is not in the register.
+        // Each share of a gift and each sale has a line on a receipt. An anonymous gift's receipt is not in the
+        // register.
         var lines: [(event: EventID, registered: UInt64?)] = sales.map { ($0.event, $0.receiptID) }
         for sale in sales {
             if let transfer = sale.sale { snapshot.expect([LedgerKeys.transfer(transfer)]) }

@@ -7,10 +7,10 @@ package import DomainTickets
 package import KVStore
 
 extension Receipts {
-    /// Returns the receipt of a sale, or nil unless it is paid in full. While its money is due back, returns the
-    /// cancelled copy, which has no number if none was issued.
+    /// Returns the receipt of a sale, or nil unless the sale is paid in full. While its money is due back to the buyer,
+    /// returns the cancelled copy, which has no number if no receipt was issued.
     ///
-    /// - Parameter snapshot: The one that the reservation was read from, or a later one.
+    /// - Parameter snapshot: The snapshot that the reservation was read from, or a later one.
     package func receipt(of reservation: Reservation, in snapshot: Snapshot) async throws -> Receipt? {
         guard reservation.hasRegisterEntry(at: database.level) else { return nil }
         let snapshot = snapshot.remembering()
@@ -24,10 +24,11 @@ extension Receipts {
 }
 
 extension Reservation {
-    /// The ``ReceiptLine/gift`` of its receipt.
+    /// The ``ReceiptLine/gift`` of the reservation's receipt.
     var receiptID: UInt64 { sale?.rawValue ?? id.rawValue }
 
-    /// Earlier releases would print an offline payment as one by card.
+    /// Returns whether the sale belongs in the register. A sale that was paid offline needs ``FeatureLevel/invoices``,
+    /// because earlier releases would print it as a card payment.
     fileprivate func hasRegisterEntry(at level: FeatureLevel) -> Bool {
         isPricedSale && (sale != nil || level >= .invoices)
     }
@@ -62,7 +63,8 @@ extension Snapshot {
             let drafter = try await ReceiptDrafter(of: id, self)
             for sale in try await self.sales(own, of: event) {
                 var target = try await drafter.target(of: sale, event)
-                // A node learns of a new level late, and must not replace what another has issued with installments.
+                // A node learns of a new feature level late. It must not replace a receipt that another node has issued
+                // with installments.
                 if sale.installments.count > 1,
                     try await level >= .documentCorrections ? true : hasInstallments(at: target.keys[0], of: id)
                 {

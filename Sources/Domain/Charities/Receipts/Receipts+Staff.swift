@@ -7,17 +7,18 @@ internal import DomainNotifications
 internal import DomainTickets
 internal import KVStore
 
-/// The register as an organization's managers use it. As with its donors, the admin role gives no access.
+/// The operations of an organization's managers on the register. The admin role gives no access, as with donor records.
 extension Receipts {
     private static let maxSearchScans = 20
 
-    /// Returns a page of the register: the series, highest number first, and then the old numbers.
+    /// Returns a page of the register: first the serial numbers, highest first, and then the documents numbered by a
+    /// gift's id.
     package func list(of id: OrganizationID, _ page: PageRequest, for user: UserID) async throws -> Page<Receipt> {
         try await snapshot(of: id, for: user).records(under: ReceiptKeys.register(of: id), page).map(\.record)
     }
 
-    /// Returns the documents whose recipient's name matches. No index has these names, so a page examines a part of
-    /// the register, and may be short or empty and still have a next page.
+    /// Returns the documents whose recipient's name matches. The names are not indexed, so each call scans a part of
+    /// the register. A page may be short or empty and still have a next page.
     package func list(
         of id: OrganizationID,
         issuedTo name: TextSearch,
@@ -81,16 +82,16 @@ extension Receipts {
         return own
     }
 
-    /// Returns the present record of a document's donor.
+    /// Returns the donor that a document's gift belongs to now.
     package func donor(of receipt: Receipt) async throws -> Donor? { try await database.snapshot().donor(of: receipt) }
 
     package func deliveryAddress(of receipt: Receipt) async throws -> String? {
         try await database.snapshot().addressee(of: receipt).email
     }
 
-    /// Returns a reader of the receipts in one snapshot, without statements.
+    /// Returns a function that pages through the receipts in one snapshot. It omits statements.
     ///
-    /// - Parameter last: Selects the serial numbers above it.
+    /// - Parameter last: If set, only the serial numbers above it are returned.
     package func export(
         of id: OrganizationID,
         after last: UInt64?,
@@ -123,8 +124,8 @@ extension Receipts {
         }
     }
 
-    /// Replaces a document by one with the given donor, and the present details of the organization and its causes. If
-    /// nothing differs, the document stays.
+    /// Replaces a document by one with the corrected recipient, and with the current details of the organization and
+    /// its causes. If nothing differs, the document is kept.
     ///
     /// - Throws: `not-found`, `forbidden`, `receipt-cancelled`.
     package func replace(
@@ -160,7 +161,7 @@ extension Receipts {
         }
     }
 
-    /// Mails a document to its donor's delivery address.
+    /// Emails a document to the address of its addressee.
     ///
     /// - Throws: `not-found`, `forbidden`, `receipt-cancelled`, `no-delivery-address`, `no-mail-server`,
     ///   `organization-hidden`, `daily-limit-reached`.
@@ -194,8 +195,8 @@ extension Receipts {
         try await snapshot(of: id, for: user).receiptSettings(of: id) ?? ReceiptSettings()
     }
 
-    /// Requires an owner. The settings apply to receipts that are issued from now on.
-    /// A new signatory removes the signature, which is their predecessor's.
+    /// Saves the settings for the receipts that are issued from now on. Requires an owner. A change of signatory
+    /// removes the signature, because it belongs to the previous signatory.
     ///
     /// - Throws: `invalid` if something that the country profile requires is missing.
     @discardableResult

@@ -6,7 +6,32 @@ internal import DomainEvents
 internal import DomainNotifications
 package import KVStore
 
-/// Issues receipts and statements.
+/// Issues an organization's receipts and yearly statements, and corrects them when their gifts change.
+///
+/// Each document is a ``Receipt``. An organization's *register* keeps all of its issued documents, and numbers them in
+/// a series without gaps. Only an anonymous gift's receipt is kept elsewhere, as a ``PrivateReceipt``.
+///
+/// Four roles surround a document. One person usually has the first three, until staff merge, separate or move gifts:
+///
+/// - The *donor* is the ``Donor`` that the gift belongs to now: `Snapshot.donor(of:)`.
+/// - The *addressee* is the donor that the document was issued to: `Snapshot.holder(of:)`. Copies go there:
+///   `Snapshot.addressee(of:)`. ``Receipt/addressee`` is set only where the gift's own record or payer is not that
+///   donor.
+/// - A *holder* is anyone to whom the document was sent, and who must learn of its cancellation:
+///   `Snapshot.holders(of:)`.
+/// - A *proxy* is a user who holds the receipt on the donor's behalf, because the gift paid that user's promise.
+///
+/// An issued document's content never changes. A correction cancels it, and issues a replacement under a new number:
+///
+///     draft ──▶ valid ──▶ cancelled ──▶ replaced
+///                 └────────────────────────▲
+///
+/// A gift is on at most one valid receipt, and a replacement and its predecessors cite each other (``RegisterRule``).
+///
+/// ``ReceiptDrafter`` or ``StatementBuilder`` drafts a document from a snapshot. ``RegisterUpdate`` compares the draft
+/// with the register, and ``RegisterWriter`` writes any difference in one transaction. Jobs do this after a gift or a
+/// sale changes. If a delivered document is wrong, that transaction also schedules a ``ReceiptMail``, which *recalls*
+/// the document: the job emails the holders, or leaves a ``PendingCorrection`` so that staff send a letter.
 ///
 /// The methods in this file check no permission. They return the latest document, and issue or replace it first if its
 /// job has not run yet. Below feature level 4, and for a gift without a donor's name, they return a draft.
@@ -23,7 +48,7 @@ package struct Receipts: Sendable {
         try await receipts(ofDonation: id, by: donor, in: database.snapshot().remembering())
     }
 
-    /// - Parameter snapshot: A recent one, which may have cached the donation and its causes.
+    /// - Parameter snapshot: A recent snapshot, which may have cached the donation and its causes.
     package func receipts(ofDonation id: DonationID, by donor: UserID, in snapshot: Snapshot) async throws -> [Receipt]
     {
         guard let stored = try await snapshot.donation(id, of: donor), stored.record.status == .succeeded else {
@@ -45,7 +70,7 @@ package struct Receipts: Sendable {
         return receipts
     }
 
-    /// Returns the cancelled copy for a void gift.
+    /// Returns the receipt of an offline gift. For a void gift, returns the cancelled copy.
     ///
     /// - Throws: `not-found`; `not-paid` for a void gift that has no receipt in the register.
     package func receipt(ofOfflineGift id: OfflineGiftID, of organization: OrganizationID) async throws -> Receipt {
@@ -85,9 +110,9 @@ package struct Receipts: Sendable {
         return try await database.snapshot().receiptSettings(of: id)?.lacksInvoiceNote == true
     }
 
-    /// Notes that a receipt is attached to a mail.
+    /// Records that a receipt is attached to an email.
     ///
-    /// - Parameter proxy: The user who gets it on the donor's behalf.
+    /// - Parameter proxy: The user who receives the receipt on the donor's behalf.
     package func markMailed(_ receipt: Receipt, to proxy: UserID?) async throws {
         guard receipt.issuedAt != nil, receipt.isValid, !receipt.isMailed || proxy != nil else { return }
         let holder = try await database.snapshot().holder(of: receipt)?.mailRecord
@@ -106,7 +131,7 @@ package struct Receipts: Sendable {
 }
 
 extension Snapshot {
-    /// Reads in one round trip. The causes of a person have neither.
+    /// Reads an organization's identity and country profile in one round trip. A personal organization has neither.
     package func identityAndCountry(
         of organization: OrganizationID?
     ) async throws -> (identity: OrganizationIdentity?, country: CountryProfile?) {

@@ -4,17 +4,18 @@ internal import KVStore
 
 /// What the register should say about one payment, or about one donor's year.
 struct RegisterTarget: Sendable {
-    /// The keys in ``Receipt/latest`` of the documents that it supersedes.
+    /// The keys in ``Receipt/latest`` of the documents that the draft supersedes.
     var keys: [DomainKey]
     /// Nil if there is nothing to issue.
     var draft: Receipt?
-    /// Whether no document may stay valid.
+    /// Whether all documents at ``keys`` must be cancelled.
     var isWithdrawn = false
     /// Whether the draft is issued even if it has no predecessor.
     var issuesFirst = false
     /// The present donor of an offline gift.
     var donor: Donor?
-    /// Returns a better version of a document that agrees with its gifts. For a receipt, it counts only if it certifies.
+    /// Returns an improved draft for a document whose amounts are right, such as one with an address that was missing.
+    /// The draft of a receipt is used only if it then serves for tax purposes.
     var renewal: (@Sendable (Receipt) -> Receipt?)?
 
     init(_ draft: Receipt) {
@@ -27,10 +28,10 @@ struct RegisterTarget: Sendable {
     init(withdrawing key: DomainKey) { (keys, isWithdrawn) = ([key], true) }
 }
 
-/// Brings a register in line with the gifts of one snapshot.
+/// Makes an organization's register agree with the gifts in one snapshot.
 ///
-/// Jobs and downloads both do this, in any order and any number of times. Whichever comes first issues the document,
-/// and the others find that it agrees with their draft.
+/// Both jobs and downloads run updates, in any order and any number of times. The first update issues the document, and
+/// the others find that it agrees with their draft.
 struct RegisterUpdate: Sendable {
     private let organization: OrganizationID
     private let targets: [RegisterTarget]
@@ -38,18 +39,19 @@ struct RegisterUpdate: Sendable {
     private let series: ReceiptSeries
     /// For each target, the documents at its keys in the snapshot.
     private let latest: [[Receipt]]
-    /// Those of them that name a donor from whom their gift has been separated.
+    /// The numbers of those documents in `latest` that name a donor from whom their gift has been separated.
     private var misaddressed: Set<ReceiptNumber> = []
 
     private enum Action {
         case keep
         case cancel
         case issue(Receipt)
-        /// Like `issue`, and the donor gets no notice of the cancellation, because nothing on it was wrong.
+        /// Like `issue`, but the donor is not notified of the cancellation, because the old document stated nothing
+        /// wrong.
         case renew(Receipt)
     }
 
-    /// What ``apply(in:)`` would leave for a target.
+    /// The result that ``apply(in:)`` would have for one target.
     struct Plan {
         let document: Receipt?
         let isNew: Bool
@@ -58,7 +60,8 @@ struct RegisterUpdate: Sendable {
         let obstacle: ReceiptObstacle?
     }
 
-    /// Reads the register in two round trips. Of targets with the same keys, only the first counts.
+    /// Reads the register in two round trips. If several targets have the same first key, only the first target is
+    /// used.
     init(_ all: [RegisterTarget], of organization: OrganizationID, _ snapshot: Snapshot) async throws {
         var seen: Set<DomainKey> = []
         let targets = all.filter { seen.insert($0.keys[0]).inserted }
@@ -81,7 +84,8 @@ struct RegisterUpdate: Sendable {
             guard let donor = target.donor, let last = documents.first, last.donor == target.draft?.donor else {
                 continue
             }
-            // A separation skips a cancelled receipt, and the other donor may have been deleted since.
+            // The job that follows a separation skips cancelled receipts, and the other donor may have been deleted
+            // since.
             let wasSkipped = !last.isValid && donor.name != nil && last.addressee.map(donor.includes) == false
             if try await snapshot.isMisaddressed(last, for: donor) || wasSkipped {
                 misaddressed.insert(last.issuedNumber)
@@ -113,10 +117,11 @@ struct RegisterUpdate: Sendable {
         }
     }
 
-    /// Returns each target's document.
+    /// Issues and cancels documents as needed, and returns each target's document.
     @discardableResult func apply(in txn: Transaction) async throws -> [Receipt?] {
         if let unchanged { return unchanged }
-        // If the series has changed, these are read again, and each further round trip invites another conflict.
+        // Prefetch the keys. They are read again if the series has changed, and each further round trip makes another
+        // conflict more likely.
         txn.expect(targets.flatMap(\.keys))
         var writer = try await RegisterWriter(of: organization, in: txn)
         let isCurrent = writer.series == series
@@ -168,7 +173,8 @@ struct RegisterUpdate: Sendable {
             return .issue(next)
         }
         if found.count == 1, last.isValid, last.agrees(with: draft) { return renewed(last).map(Action.renew) ?? .keep }
-        // A deleted contact's receipt is corrected while it certifies money, but never revived.
+        // The receipt of a deleted contact is corrected while it still certifies money. Once it is cancelled, it is
+        // never issued again.
         let hasLostDonor = draft.kind == .offlineGift && draft.donor == last.donor && draft.recipient.name == nil
         if hasLostDonor, !last.isValid || last.lines.allSatisfy({ $0.net == 0 }) {
             return last.isValid ? .cancel : .keep

@@ -5,11 +5,11 @@ internal import DomainPayments
 internal import KVStore
 
 extension FeatureLevel {
-    /// One mail for the documents that one change has cancelled.
+    /// One email for all documents of a holder that one change has cancelled.
     fileprivate static let jointCorrections: FeatureLevel = 7
 }
 
-/// The only writer of an organization's register, for one transaction.
+/// Issues and cancels documents within one transaction. All writes to an organization's register go through this type.
 struct RegisterWriter {
     /// Bounds the lists of a document's holders and of the predecessors that they hold.
     private static let maxHoldings = 50
@@ -19,9 +19,9 @@ struct RegisterWriter {
     private let organization: OrganizationID
     private let txn: Transaction
     private let now: Instant
-    /// The member of staff who makes the changes, whose quota pays for the notices.
+    /// The member of staff who makes the changes, and whose quota pays for the emails.
     private let author: UserID?
-    /// The documents that it has recalled, by their holder.
+    /// The documents that this writer has recalled, by their holder.
     private var recalled: [DonorID: [ReceiptNumber]] = [:]
 
     init(of organization: OrganizationID, by author: UserID? = nil, in txn: Transaction) async throws {
@@ -32,9 +32,9 @@ struct RegisterWriter {
         self.author = author
     }
 
-    /// Numbers a draft, and cancels its predecessors.
+    /// Gives a draft its number, stores it, and cancels its predecessors.
     ///
-    /// - Parameter notifies: False if nothing on the predecessors was wrong.
+    /// - Parameter notifies: False if the predecessors stated nothing wrong, so that their holders need no email.
     mutating func issue(
         _ draft: Receipt,
         replacing predecessors: [Receipt],
@@ -44,7 +44,7 @@ struct RegisterWriter {
         (receipt.delivery, receipt.heldBy, receipt.proxy, receipt.heldPredecessors) = (nil, [], nil, [])
         receipt.isLetter = draft.kind == .statement && tracksHolders
         receipt.issuer = draft.issuer.storable(at: txn.level)
-        // An older node would print the same document without it.
+        // Omit the Gift Aid mark, because a node of an older release would print the same document without it.
         for index in receipt.lines.indices where txn.level < .taxFacts { receipt.lines[index].isGiftAided = false }
         if draft.number == nil || !predecessors.isEmpty {
             series.lastNumber += 1
@@ -52,7 +52,8 @@ struct RegisterWriter {
         }
         (receipt.issuedAt, receipt.replaces, receipt.isMailed) = (now, predecessors.map(\.issuedNumber), false)
         for old in predecessors {
-            // A statement that has only gained gifts waits for the next year end.
+            // If a statement has only gained gifts, its holder is not notified now. The next year end delivers the new
+            // one.
             let isExtended = old.kind == .statement && author == nil && receipt.restates(old)
             let cancelled =
                 try await cancel(old, readAt: draft.readAt, for: receipt, notifies: notifies && !isExtended)
@@ -76,8 +77,9 @@ struct RegisterWriter {
         (receipt.cancelledAt, receipt.replacedBy, receipt.readAt) = (
             old.cancelledAt ?? now, replacement?.number, readAt
         )
-        // A void gift can count again, and so does the rest of a sale once its refund is paid. A sale that is paid
-        // again has a mail of its own.
+        // A cancelled receipt can be replaced later: a void gift may be restored, and the remainder of a sale counts
+        // again once its refund is paid. The holder is notified then, except for a sale that is paid again, which has
+        // an email of its own.
         let isRestored = replacement?.lines.first.map {
             old.kind == .offlineGift || old.kind == .tickets && $0.returned > 0 && $0.net > 0
         }
@@ -86,7 +88,7 @@ struct RegisterWriter {
         try await save(receipt, replacing: old)
         if old.isValid, old.mayBeOutdated { unlist(old.issuedNumber) }
         guard isNews, notifies else { return receipt }
-        // Unlike a refund, a chargeback has no mail of its own.
+        // Unlike a refund, a chargeback has no email of its own, so the cancellation must be sent.
         let isHeld = needsNotice(old) || replacement?.isChargedBack == true
         for number in old.heldPredecessors + (isHeld ? [old.issuedNumber] : []) {
             try await recall(number, from: old.heldBy.last ?? old.payer.map { DonorID($0.rawValue) })
@@ -96,20 +98,22 @@ struct RegisterWriter {
 
     private func needsNotice(_ document: Receipt) -> Bool {
         if document.isDelivered { return true }
-        // Staff hand over the receipt of a buyer without an address, which leaves no record.
+        // If a buyer has no email address, staff hand the receipt over. That leaves no record, so assume that the buyer
+        // has any tax receipt.
         guard document.payer != nil else { return document.kind == .tickets && document.printedForm != nil }
-        // Payers get every receipt. The mail about an online refund suffices unless they may have claimed the gift.
+        // A payer gets every receipt. The email about an online refund is enough, unless the payer may have claimed tax
+        // relief for the gift.
         return author != nil || document.printedForm != nil || document.lines[0].isOffline
     }
 
     // MARK: Holders
 
-    /// Notes that a document is on its way. If it was cancelled meanwhile, its new holder is notified.
+    /// Records that a document has been sent. If the document was cancelled meanwhile, its new holder is notified.
     ///
     /// - Parameters:
-    ///   - delivery: Nil for a mail of its own, outside a year end.
-    ///   - holder: The record whose address it goes to. Nil for tickets.
-    ///   - proxy: The user who gets it on the donor's behalf.
+    ///   - delivery: Nil if the document has an email of its own, outside a year end.
+    ///   - holder: The donor record whose address the document goes to. Nil for tickets.
+    ///   - proxy: The user who receives the document on the donor's behalf.
     mutating func markDelivered(
         _ number: ReceiptNumber,
         by delivery: Receipt.Delivery?,
@@ -124,8 +128,8 @@ struct RegisterWriter {
         } else if tracksHolders, let holder, !old.heldBy.contains(holder) {
             receipt.heldBy = old.heldBy.suffix(Self.maxHoldings - 1) + [holder]
         }
-        // A predecessor needs no letter of its own if this document cites it, and reaches all of its holders.
-        // Any other is recalled when this one is cancelled.
+        // A predecessor needs no letter of its own if this document cites it and reaches all of its holders. Any other
+        // predecessor stays in the list, and is recalled when this document is cancelled.
         receipt.heldPredecessors = []
         for earlier in old.heldPredecessors {
             guard let predecessor = try await txn.receipt(earlier, of: organization) else { continue }
@@ -139,7 +143,9 @@ struct RegisterWriter {
         if !old.isValid, !old.isDelivered { try await recall(number, from: nil) }
     }
 
-    /// - Parameter old: As this transaction has read it.
+    /// Records that a cancelled document's holders have been notified, and removes its pending correction.
+    ///
+    /// - Parameter old: The document as this transaction has read it.
     mutating func markRecalled(_ old: Receipt, with others: [ReceiptNumber] = []) async throws {
         guard tracksHolders else { return }
         var receipt = old
@@ -148,7 +154,7 @@ struct RegisterWriter {
         unlist(old.issuedNumber)
     }
 
-    /// Takes back ``markRecalled(_:)``, and lists the document for the post.
+    /// Undoes `markRecalled` after an email has failed, and lists the document for the post.
     mutating func markUnreached(_ old: Receipt) async throws {
         var receipt = old
         receipt.isRecalled = false
@@ -158,7 +164,8 @@ struct RegisterWriter {
 
     private var tracksHolders: Bool { txn.level >= .documentCorrections }
 
-    /// Each document gets a job, and the first of one holder's jobs mails them all.
+    /// Schedules the email about a cancellation. Each document gets a job, and the first of a holder's jobs to run
+    /// covers that holder's other documents too.
     private mutating func recall(_ number: ReceiptNumber, from holder: DonorID?) async throws {
         var group = [number]
         if let holder, txn.level >= .jointCorrections {

@@ -4,12 +4,13 @@ package import DomainCore
 package import DomainEvents
 internal import KVStore
 
-/// Turns a new site into the site of one charity, for the user who has an admin's link.
+/// Turns a new site into the site of one charity. Any user who has the set-up link from an admin can do this.
 ///
-/// One commit uses up the link and creates the organization, its profile, the setting and the first cause.
+/// One transaction uses up the link, creates the organization with its profile and first cause, and sets
+/// `site.organization`.
 package struct FirstRun: Sendable {
     package struct Link: Sendable {
-        /// The token is in the query, because paths are logged.
+        /// The link's path and query. The token is in the query, because paths are logged.
         package let path: String
         package let expiresAt: Instant
     }
@@ -89,7 +90,8 @@ package struct FirstRun: Sendable {
 
     // MARK: Claiming the site
 
-    /// Makes the caller the owner of a new charity, and the site that charity's. Repeating it changes nothing.
+    /// Creates a charity with the caller as its owner, and makes it the site's charity. Repeating the call changes
+    /// nothing.
     ///
     /// - Returns: The first cause, which is listed.
     /// - Throws: ``DomainError`` (`setup-link-invalid`, `invalid`, `other-organizers`), or ``TransactionError``.
@@ -101,7 +103,8 @@ package struct FirstRun: Sendable {
         var profile = try draft.details.validated()
         profile.currency = draft.currency
 
-        // One snapshot for both checks, so that a double click does not find its own cause in the way.
+        // Use one snapshot for both checks. Otherwise the second request of a double click could be refused because of
+        // the cause that the first has created.
         let snapshot = try await services.database.snapshot()
         let known = try await link(token, at: snapshot.timestamp.instant, in: snapshot)
         let (charity, id): (OrganizationID, EventID) = (try await services.ids.mint(), try await services.ids.mint())

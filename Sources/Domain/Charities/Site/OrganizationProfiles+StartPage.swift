@@ -3,8 +3,8 @@ package import DomainCore
 package import DomainEvents
 internal import KVStore
 
-/// Each change does nothing if it is repeated. Pictures must be ones that the platform has encoded itself, because they
-/// are served as they are.
+/// Changes to an organization's ``StartPage``. Each change is idempotent. Pictures must have been encoded by the
+/// platform itself, because they are served as they are.
 extension OrganizationProfiles {
     /// - Throws: `invalid`, `not-found`, `forbidden`, `upgrade-not-finished`, or a store error.
     package func setStartPage(

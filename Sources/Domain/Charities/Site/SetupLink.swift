@@ -5,13 +5,13 @@ extension Table {
     static let setupLinks = Table.extended(207)
 }
 
-/// The permission to claim a site that has no owner. There is at most one.
+/// The permission to claim a site that has no owner. A site has at most one such link.
 struct SetupLink: Record, Hashable {
     /// The token's digest, so that a backup does not reveal the token.
     let digest: [UInt8]
     let author: UserID
     let expiresAt: Instant
-    /// The first cause, once the link is used. A repeated request is answered with it.
+    /// The first cause, once the link is used. A repeated request returns this cause.
     var cause: EventID?
     var unknownFields = UnknownFields()
 

@@ -29,7 +29,7 @@ struct SiteRule: GlobalVerificationRule {
         }
     }
 
-    /// Each of the two rows is seen by one instance only.
+    /// Combines the results of two parts of the scan. Each of the two rows is seen by only one instance of the rule.
     mutating func merge(_ later: SiteRule, _ report: inout VerificationReport) {
         if later.stored.current != nil { stored = later.stored }
         if later.configured.current != nil { configured = later.configured }

@@ -63,7 +63,7 @@ private struct SiteOperatorHook: SettingHook {
 }
 
 private struct SiteCharityHook: SettingHook {
-    /// How many events are checked again in the commit, for those created during the preparation.
+    /// The number of newest events that the transaction checks again, to catch those created during `prepare`.
     private static let recheckedEvents = 20
 
     func prepare(for value: SettingValue?, _ services: Services) async throws {
@@ -96,7 +96,8 @@ private struct SiteCharityHook: SettingHook {
 }
 
 extension Transaction {
-    /// A link must not come back to life if the site loses its owner again.
+    /// Stores the site's owners, and deletes the set-up link if the site has an owner. The link must not become usable
+    /// again if the site loses that owner.
     fileprivate func save(_ owners: SiteOwners) {
         put(owners, at: SiteOwners.key)
         if owners.current != nil { delete(SetupLink.key) }
@@ -104,7 +105,8 @@ extension Transaction {
 }
 
 extension Services {
-    /// Organizations are never deleted, so this need not be part of the commit.
+    /// Checks that the organization exists. Organizations are never deleted, so the check need not be part of the
+    /// transaction.
     fileprivate func requireSiteOwner(_ id: OrganizationID?) async throws {
         guard database.level >= .sites else { throw DomainError.upgradeNotFinished }
         guard let id, try await database.snapshot().organization(id) == nil else { return }

@@ -9,7 +9,8 @@ extension Snapshot {
         ListCursor { page throws(TransactionError) in try await allEvents(page) }
     }
 
-    /// Throws `other-organizers` if anybody else has an open event, or money that would end up in the charity's bank.
+    /// Throws `other-organizers` if another organizer has an open event, or money that would end up in the charity's
+    /// bank account.
     func requireNoOrganizer(besides charity: OrganizationID) async throws {
         for try await stored in everyEvent where stored.record.organizationID != charity {
             try stored.record.requireEnded()
@@ -30,9 +31,10 @@ extension Snapshot {
         return false
     }
 
-    /// Returns whether the site holds money for anybody but its owner or, without one, for several organizers.
+    /// Returns whether the site holds money for any organizer but its owner. For a site without an owner, returns
+    /// whether it holds money for several organizers.
     ///
-    /// - Parameter limit: How many of the newest events to look at.
+    /// - Parameter limit: The number of newest events to check.
     package func poolsMoney(owner: OrganizationID?, limit: Int) async throws -> Bool {
         var first = owner
         for event in try await everyEvent.collect(limit: limit).items.map(\.record) where event.organizationID != first
@@ -46,7 +48,7 @@ extension Snapshot {
 }
 
 extension Event {
-    /// A draft counts as open, because its organizer can publish it.
+    /// Throws `other-organizers` if the event is open. A draft counts as open, because its organizer can publish it.
     func requireEnded() throws(DomainError) {
         if status == .open, !isHiddenByAdmin { throw obstacle("is open. Close, hide or move it first.") }
     }

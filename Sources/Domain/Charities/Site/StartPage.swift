@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainEvents
 package import KVStore
 
-/// The picture, words and sponsors on an organization's public page, and on the start page of the site that it owns.
+/// The picture, text and sponsors on an organization's public page, and on the home page of the site that it owns.
 package struct StartPage: Record, Hashable {
     package struct Sponsor: Record, Hashable {
         package let name: String
@@ -24,13 +24,13 @@ package struct StartPage: Record, Hashable {
     }
 
     package static let headlineLimit = 80
-    /// Leaves space for the Give button on a phone's first screen.
+    /// The limit leaves space for the Give button on a phone's first screen.
     package static let textLimit = 200
     package static let sponsorLimit = 12
 
     package internal(set) var headline: String?
     package internal(set) var text: String?
-    /// The cause that the Give button leads to while it is open and public.
+    /// The cause that the Give button leads to, as long as the cause is open and public.
     package internal(set) var cause: EventID?
     package internal(set) var picture: EventPicture?
     package internal(set) var sponsors: [Sponsor] = []
@@ -54,7 +54,7 @@ package struct StartPage: Record, Hashable {
         writer.records(5, sponsors)
     }
 
-    /// A file's name derives from its content, so its URL can be cached.
+    /// Returns the name of the picture's file. The name derives from the content, so the file's URL can be cached.
     package func pictureFile(_ size: EventPicture.Size) -> String? {
         picture.map { "\(String($0.digest, radix: 16))-\(size.rawValue).jpg" }
     }

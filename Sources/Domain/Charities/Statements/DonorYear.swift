@@ -6,14 +6,14 @@ internal import DomainNotifications
 internal import KVStore
 
 /// The documents that one donor should hold for a tax year: a statement, and a tax receipt for each gift that can have
-/// one. Each gift keeps its own receipt, so the register's one key for a gift prevents a second certification.
+/// one. Each gift keeps its own receipt, and the register has one key for each gift, so no gift is certified twice.
 struct DonorYear {
     let donor: Donor
     private let builder: StatementBuilder
     private let statement: RegisterTarget
     private let receipts: [RegisterTarget]
 
-    /// A replacement costs five writes.
+    /// The number of documents in one transaction. A replacement costs five writes.
     private static let receiptsPerCommit = 40
 
     /// Returns nil for a donor without a name, or with nothing left of the year's gifts.
@@ -23,7 +23,8 @@ struct DonorYear {
         let (draft, gifts) = try await builder.draft(for: donor, year: year, at: .yearEnd)
         guard donor.name != nil, draft.lines.contains(where: { $0.net > 0 }) else { return nil }
         var statement = RegisterTarget(draft, of: donor, year: year)
-        // What has gone out stays valid when the donor moves house. What has not yet must reach them.
+        // A delivered statement stays valid when the donor's details change. An undelivered one is renewed, so that it
+        // reaches the donor.
         statement.renewal = { issued in
             let isStale =
                 issued.recipient != draft.recipient || issued.language != draft.language
@@ -48,7 +49,7 @@ struct DonorYear {
         guard drafter.settings?.country?.certifiesGifts == true else { return [] }
         var targets = try await drafter.targets(of: gifts.compactMap(\.offline)).map { ($0, true) }
 
-        // The receipt of a gift that staff have moved to this donor stays its payer's until they correct it.
+        // If staff have moved an online gift to this donor, its receipt stays the payer's until staff correct it.
         let payers = Set(donor.records.compactMap(\.user))
         var seen: Set<DonationID> = []
         let paid = gifts.compactMap { gift -> (id: DonationID, donor: UserID)? in
@@ -59,7 +60,8 @@ struct DonorYear {
         let readers = try await payersWhoMaySeeTheAddress(of: donor, snapshot)
         for draft in try await drafter.drafts(of: donations) where draft.lines.allSatisfy({ own.contains($0.gift) }) {
             guard let payer = draft.payer, let paidAt = draft.paidAt else { continue }
-            // Until a guest's pass has expired, whoever typed the mail address can fetch the receipt.
+            // Until a guest's pass has expired, the person who typed the email address can fetch the receipt. Do not
+            // add the postal address before then.
             let hasPass = payer.isGuest && snapshot.timestamp.instant < paidAt.advanced(by: GuestPass.lifetime)
             targets.append((RegisterTarget(draft), readers.contains(payer) && !hasPass))
         }
@@ -85,8 +87,11 @@ struct DonorYear {
         }
     }
 
-    /// A payer can fetch their receipt. Anybody can give under a known donor's name and mail address, so it shows the
-    /// recorded address only to a payer who is the whole donor, or who reads the mailbox that it is sent to.
+    /// Returns the payers whose receipts may show the donor's recorded postal address.
+    ///
+    /// A payer can fetch their receipt, and anyone can give under a known donor's name and email address. A payer
+    /// therefore qualifies only if all of the donor's records are theirs, or if they read the mailbox that gets the
+    /// donor's documents.
     private static func payersWhoMaySeeTheAddress(of donor: Donor, _ snapshot: Snapshot) async throws -> Set<UserID> {
         var payers: Set<UserID> = []
         for record in donor.records {
@@ -110,9 +115,9 @@ struct DonorYear {
         return (plans[0], Array(plans.dropFirst()))
     }
 
-    /// Issues what is missing or outdated, in commits of its own. Idempotent.
+    /// Issues the missing and outdated documents, in transactions of its own. Idempotent.
     ///
-    /// - Returns: The statement, and the tax receipts that the donor is to get, oldest first.
+    /// - Returns: The statement, and the tax receipts that the donor should receive, oldest first.
     func issue(in database: Database) async throws -> (statement: Receipt?, receipts: [Receipt]) {
         let targets = receipts + [statement]
         var documents: [Receipt?] = []
@@ -133,7 +138,7 @@ struct DonorYear {
 }
 
 extension Receipts {
-    /// Returns a donor's statement and their tax receipts of the year, and first issues those that have become possible.
+    /// Returns a donor's statement and tax receipts for a year. It first issues any of them that can now be issued.
     ///
     /// - Throws: `not-found`, `too-many-gifts`, `upgrade-not-finished`.
     package func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt]
@@ -149,7 +154,8 @@ extension Receipts {
 }
 
 extension Receipt {
-    /// Whether it certifies its gift, is exported for a prescribed form, or suffices without one.
+    /// Whether the receipt certifies its gift, can be exported for a country's prescribed form, or suffices for a small
+    /// gift.
     var servesForTax: Bool { isCertifiable || smallGiftForm != nil }
 }
 
@@ -160,6 +166,6 @@ extension ReceiptRecipient {
 }
 
 extension CountryProfile {
-    /// Whether it has a tax receipt, or an export for a prescribed form.
+    /// Whether the country has a tax receipt, or an export for a prescribed form.
     fileprivate var certifiesGifts: Bool { form != nil || !requiredFields.isEmpty }
 }

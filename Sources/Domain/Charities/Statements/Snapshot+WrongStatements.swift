@@ -3,8 +3,9 @@ internal import DomainDonors
 internal import KVStore
 
 extension Snapshot {
-    /// Returns the cancellations of the donors' statements that list a gift which has changed or gone. The notice to
-    /// their holders, or else the next request, issues the replacement.
+    /// Returns targets that cancel each statement of these donors that lists a gift which has changed or been removed.
+    /// The replacement is issued by the ``ReceiptMail`` that notifies the holders, or else by the next request for the
+    /// statement.
     func wrongStatements(of donors: [DonorID], _ id: OrganizationID) async throws -> [RegisterTarget] {
         if donors.isEmpty { return [] }
         var (targets, seen): ([RegisterTarget], Set<DonorID>) = ([], [])
@@ -20,7 +21,7 @@ extension Snapshot {
         return targets
     }
 
-    /// - Parameter donor: Nil if they are deleted. Their statement stays valid while its gifts do.
+    /// - Parameter donor: Nil for a deleted donor, whose statement stays valid as long as its gifts are unchanged.
     private func isCorrect(_ statement: Receipt, for donor: Donor?) async throws -> Bool {
         guard var filter = statement.period?.filter else { return true }
         filter.donor = donor?.id.rawValue
@@ -33,7 +34,8 @@ extension Snapshot {
 }
 
 extension RegisterTarget {
-    /// A statement also supersedes those of the records that were merged into its donor.
+    /// Makes the target of a statement, which also supersedes the statements of the records that were merged into its
+    /// donor.
     init(_ statement: Receipt, of donor: Donor, year: Int) {
         self.init(statement)
         keys += donor.records.filter { $0.id != donor.id }.map {

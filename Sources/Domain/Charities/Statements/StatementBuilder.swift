@@ -7,7 +7,7 @@ internal import DomainEvents
 internal import DomainNotifications
 package import KVStore
 
-/// The only maker of annual statements. It decides a gift's day, its tax year and its figures.
+/// Drafts all yearly statements. It alone decides a gift's day, tax year and figures on a statement.
 ///
 ///     a donor record's gifts ─▶ draft(for:year:) ─▶ the register
 ///     a user's own payments  ─▶ paidGifts        ─▶ their own copy, and that of their anonymous gifts
@@ -30,7 +30,8 @@ struct StatementBuilder {
 
     func year(of line: ReceiptLine) -> Int { (identity?.profile.taxYearStart ?? .january).year(of: line.date) }
 
-    /// Omits void gifts. Online gifts are dated in the organization's time zone or, if it has none, in their event's.
+    /// Returns the line of each gift that is not void. An online gift is dated in the organization's time zone or, if
+    /// the organization has none, in the event's.
     func lines(of all: [ReceivedGift]) async throws -> [(gift: ReceivedGift, line: ReceiptLine)] {
         let gifts = all.filter { !$0.isVoid }
         let events = identity?.profile.timeZone == nil ? try await snapshot.statementEvents(gifts.map(\.event)) : [:]
@@ -50,7 +51,8 @@ struct StatementBuilder {
         return draft
     }
 
-    /// Returns the statement of a donor record and those that were merged into it, and its gifts.
+    /// Drafts the statement of a donor, including the records that were merged into it. Also returns the statement's
+    /// gifts.
     ///
     /// - Throws: `too-many-gifts`.
     func draft(for donor: Donor, year: Int, at level: FeatureLevel) async throws -> (Receipt, [ReceivedGift]) {
@@ -79,7 +81,8 @@ package struct PaidGift: Sendable {
 }
 
 extension Snapshot {
-    /// Returns the settled gifts that some users have made since a time, by organization. Some may be older.
+    /// Returns the settled gifts that some users have made since a time, by organization. The result may include older
+    /// gifts.
     func paidGifts(
         by payers: [UserID],
         to wanted: OrganizationID?,
@@ -88,7 +91,8 @@ extension Snapshot {
         var donations: [Stored<Donation>] = []
         for payer in payers {
             for try await stored in ListCursor({ try await self.donations(of: payer, $0) }) {
-                // The list is in the order in which payments began, and a charge can come much later.
+                // The list is in the order in which payments began, and a charge can come much later, so read 31 days
+                // further.
                 let made = stored.record.made ?? stored.version.instant
                 if made.advanced(by: .seconds(31 * 86_400)) < since { break }
                 if stored.record.status == .succeeded { donations.append(stored) }
@@ -109,7 +113,7 @@ extension Snapshot {
         return found
     }
 
-    /// Returns what a user has paid to all organizations in a span of time, oldest first.
+    /// Returns the gifts that a user has paid to any organization in a span of time, oldest first.
     package func paidGifts(by user: UserID, during span: Range<Instant>) async throws -> [PaidGift] {
         try await paidGifts(by: [user], to: nil, since: span.lowerBound).flatMap(\.gifts)
             .filter { span.contains($0.donation.paidAt) }.sorted(by: PaidGift.isEarlier)
@@ -127,7 +131,8 @@ extension PaidGift {
 }
 
 extension Receipt {
-    /// Leaves room for the numbers and times that the register adds.
+    /// Throws `too-many-gifts` unless the document fits into one stored value, with a margin for the numbers and times
+    /// that the register adds.
     func checkSize() throws {
         guard encoded.count <= TransactionLimits.valueBytes - (16 << 10) else {
             throw DomainError.tooManyStatementLines

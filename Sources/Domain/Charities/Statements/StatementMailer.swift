@@ -4,7 +4,7 @@ internal import DomainDonors
 package import DomainNotifications
 internal import KVStore
 
-/// Prepares the mails of one step of a ``StatementMailing`` or a ``YearEnd``.
+/// Prepares the emails of one step of a ``StatementMailing`` or a ``YearEnd``.
 struct StatementMailer {
     let notifier: Notifier
     let receipts: Receipts
@@ -13,12 +13,13 @@ struct StatementMailer {
     private let cause: MailCause
     private let run: JobRun
 
-    /// A mail with only anonymous gifts is in no count and no quota that staff can read.
+    /// The writes that queue one email. An email with only anonymous gifts is left out of every count and quota that
+    /// staff can read.
     typealias Prepared = (changes: JobChanges, isCounted: Bool)
 
     private var organization: OrganizationID { builder.organization }
 
-    /// - Parameter author: Without one, the mails have a quota of their own, under the organization's id.
+    /// - Parameter author: The user whose quota pays for the emails. If it is nil, the organization's own quota pays.
     init(
         _ builder: StatementBuilder,
         year: Int,
@@ -35,7 +36,8 @@ struct StatementMailer {
         self.run = run
     }
 
-    /// Returns nil for a donor who is gone, has no address, or has no gift left in the year.
+    /// Prepares one email. Returns nil for a donor who is deleted, has no email address, or has no gift left in the
+    /// year.
     func mail(to recipient: StatementRecipient, of mailing: StatementMailing) async throws -> Prepared? {
         do {
             guard recipient.isContact else { return try await mail(toPayer: UserID(recipient.donor), of: mailing) }
@@ -43,11 +45,11 @@ struct StatementMailer {
             guard let donor = try await run.snapshot.donor(id, of: organization), donor.details.email != nil else {
                 return nil
             }
-            // This commits on its own. If the step is repeated, it returns the same statement.
+            // This call runs its own transaction. If the step is repeated, the call returns the same statement.
             let statement = try await receipts.statement(ofDonor: id, from: organization, year: year)
             return try await mail(statement, enclosing: [], to: donor).map { ($0, true) }
         } catch is DomainError {
-            // A deleted contact, or a statement that is too long, must not stop the others.
+            // A deleted contact, or a statement that is too long, must not stop the other emails.
             return nil
         }
     }
@@ -61,7 +63,8 @@ struct StatementMailer {
             facts.append(NoticeArgument("enclosures", .text(list)))
         }
         let send: JobChanges
-        // An account's inbox shows the total, so it gets no statement of merged records. Its mails have its language.
+        // Notify the donor's account only if the donor is one record without a language of its own. The account's inbox
+        // shows the total, which must not include merged records, and its emails use the account's language.
         if let user = donor.recipient, donor.records.count == 1, donor.details.language == nil {
             send = try await notify(user, facts, cause, tracking: donor.mailTracking)
         } else {
@@ -120,7 +123,7 @@ struct StatementMailer {
 }
 
 extension Receipts {
-    /// Returns the documents that a `yearly-statement` mail carries.
+    /// Returns the documents that a `yearly-statement` email carries.
     package func statements(in mail: MailContext) async throws -> [Receipt] {
         guard let id = mail.organization, let year = mail.text("year").flatMap({ Int($0) }) else { return [] }
         if mail.text("number") != nil {

@@ -1,12 +1,13 @@
 package import DomainCore
 package import KVStore
 
-/// The progress of mailing one year's statements.
+/// The progress of emailing one year's statements.
 ///
-///     anonymous payers ──▶ donor records ──▶ mails to donors ──▶ mails to anonymous payers
+///     collect anonymous payers ──▶ collect donor records ──▶ email donors ──▶ email anonymous payers
 ///
-/// The rows remove duplicates without holding all donors in memory. The commit that schedules a donor's mail deletes
-/// their row, so each gets one statement whatever fails.
+/// The collecting phases store one ``StatementRecipient`` row for each recipient, which removes duplicates without
+/// holding all donors in memory. The transaction that queues a donor's email deletes that donor's row, so each donor
+/// gets one statement even if a step fails.
 ///
 /// A mailing that began below feature level 4 collects all payers and then the contacts, as older nodes expect.
 package struct StatementMailing: Record, Hashable {
@@ -23,13 +24,13 @@ package struct StatementMailing: Record, Hashable {
     var eventCursor: [UInt8]?
     /// The cursor in the list that the phase reads.
     var cursor: [UInt8]?
-    /// The manager whose quota and right it uses. Nil for an admin, and below feature level 4.
+    /// The manager whose quota and permission the mailing uses. Nil for an admin, and below feature level 4.
     var author: UserID?
     var isByDonorRecord = false
-    /// Whether only anonymous payers are left. Its duration would tell staff their number.
-    /// A ``YearEnd`` starts a mailing with it.
+    /// Whether only anonymous payers are left. Staff see the mailing as finished from then on, because the remaining
+    /// time would reveal the number of these payers. A ``YearEnd`` starts its mailing with this flag set.
     var isPastNamedDonors = false
-    /// Omits the anonymous payers whose gifts have not changed since an earlier mailing.
+    /// If set, the mailing omits the anonymous payers whose gifts have not changed since this time.
     var changedSince: Instant?
     package var unknownFields = UnknownFields()
 
@@ -43,7 +44,8 @@ package struct StatementMailing: Record, Hashable {
     /// The status that staff see.
     package var isFinished: Bool { phase == .finished || isPastNamedDonors }
 
-    /// The statements of one year can be mailed again after a day, for example to include a late correction.
+    /// Returns whether this mailing may start after `last`. A year's statements can be emailed again after a day, for
+    /// example to include a late correction.
     func mayFollow(_ last: StatementMailing) -> Bool {
         last.phase == .finished && startedAt >= last.startedAt.advanced(by: .seconds(86_400))
     }
@@ -88,7 +90,7 @@ package struct StatementMailing: Record, Hashable {
 
     var key: DomainKey { Self.key(organization, year: year) }
 
-    /// The prefix of its ``StatementRecipient`` rows.
+    /// The key prefix of the mailing's ``StatementRecipient`` rows.
     var recipients: DomainKey { Self.prefix(organization).appending(byte: 1).appending(UInt64(year)) }
 
     static func keys(of organization: OrganizationID) -> DomainKey { prefix(organization).appending(byte: 0) }

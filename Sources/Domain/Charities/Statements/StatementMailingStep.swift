@@ -17,7 +17,7 @@ struct StatementMailingStep: Job {
     var unknownFields = UnknownFields()
 
     private static let pageSize = 200
-    /// Each mail renders a PDF, and shares its lane with receipts. This many are queued a second.
+    /// The number of emails that are queued each second. Each email renders a PDF, and shares its lane with receipts.
     private static let mailsPerStep = 10
 
     init(_ mailing: StatementMailing) {
@@ -65,7 +65,7 @@ struct StatementMailingStep: Job {
 
     // MARK: Collecting
 
-    /// Reads the ledger, because the reader of gifts does not disclose who gave anonymously.
+    /// Collects payers from the ledger, because ``GiftReader`` does not disclose who gave anonymously.
     private static func collectPayers(_ mailing: inout StatementMailing, _ run: JobRun) async throws -> JobChanges {
         let snapshot = run.snapshot
         if mailing.event == nil {
@@ -99,7 +99,8 @@ struct StatementMailingStep: Job {
         var rows: [(key: DomainKey, donor: UserID)] = []
         for id in Set(donors).sorted() {
             let donor = id.isGuest ? try await snapshot.user(id)?.claimedBy?.user ?? id : id
-            // An account's statement includes its gifts as a guest, so both share a row, and the account wins.
+            // An account's statement includes the gifts that its user made as a guest. Both therefore share one row,
+            // which names the account.
             let guest = donor.isGuest ? donor : try await snapshot.guestUsers(of: donor).first
             rows.append((prefix.appending(guest ?? donor), donor))
         }

@@ -7,20 +7,31 @@ extension FeatureLevel {
     package static let yearEnd: FeatureLevel = 5
 }
 
-/// What an organization's donors lack for one tax year, as a job last found it. Pages read only this and its rows.
+/// The state of the *year end*: the work that gives each named donor a statement and all tax receipts for one tax year.
+///
+/// Staff start one ``Task`` at a time, and ``YearEndStep`` runs it a page at a time:
 ///
 ///     check, issue:  clearing ─▶ collecting the year's gifts ─▶ reviewing each donor ─▶ finished
 ///     confirmPost:   confirming each letter ─▶ finished
 ///
-/// It knows nothing of anonymous donors. A ``StatementMailing`` sends their statements afterwards.
+/// Clearing deletes the rows of the last review. Collecting adds up the ``totals``, and puts each donor into the
+/// ``queue``. Reviewing finds what each donor lacks (``YearEndReviewer``), and keeps a ``YearEndRow`` in the ``list``
+/// for each donor who still needs something. The task `issue` also issues the documents, and emails them or prepares a
+/// letter.
+///
+/// A step commits its rows, its emails and this record together, and only if ``step`` is unchanged, so no step takes
+/// effect twice. Documents are issued before that, in idempotent transactions of their own.
+///
+/// The web pages read only this record and its rows, so they show what the last task found. The rows and counts omit
+/// anonymous donors, whose statements a ``StatementMailing`` sends afterwards.
 package struct YearEnd: Record, Hashable {
     /// The raw values are persisted.
     package enum Task: UInt64, Hashable, Sendable, CaseIterable {
-        /// Only finds out what is lacking.
+        /// Finds the documents that donors lack, and changes none.
         case check = 1
-        /// Also issues it, and mails it or prepares its letter.
+        /// Also issues the missing documents, and emails them or prepares their letters.
         case issue = 2
-        /// Notes that the letters are in the post.
+        /// Records that staff have posted the letters.
         case confirmPost = 3
 
         package var name: String { self == .confirmPost ? "confirm-post" : "\(self)" }
@@ -29,7 +40,7 @@ package struct YearEnd: Record, Hashable {
     package struct Request: Sendable {
         let task: Task
         let year: Int
-        /// The ``YearEnd/step`` whose letters were printed. Required to confirm them.
+        /// The ``YearEnd/step`` at which the letters were printed. The task `confirmPost` requires it.
         let revision: UInt64?
 
         package init(_ task: Task, year: Int, revision: UInt64?) {
@@ -45,22 +56,23 @@ package struct YearEnd: Record, Hashable {
         case finished = 5
     }
 
-    /// Numbers of donors, except ``taxReceipts``. The raw values are indexes into the stored list.
+    /// The counters of a year end. All except ``taxReceipts`` count donors. The raw values are indexes into the stored
+    /// list.
     package enum Count: Int, Sendable, CaseIterable {
-        /// Those with a named gift in the year. Until they are reviewed, it includes those who got everything back.
+        /// Donors with a named gift in the year. Until the review, this includes donors whose gifts were all returned.
         case donors
         case reviewed
-        /// They lack something that can be mailed.
+        /// Donors who lack a document and can be emailed.
         case toMail
-        /// They lack something that must be issued and then posted.
+        /// Donors who lack a document that must be issued and then posted.
         case toPost
-        /// Their letter is ready to print.
+        /// Donors whose letter is ready to print.
         case letters
         case mailed
         case posted
         /// The tax receipts that are still to be issued.
         case taxReceipts
-        /// They have a gift whose tax receipt needs something from staff, or too many gifts for a statement.
+        /// Donors with a gift whose tax receipt needs something from staff, or with too many gifts for a statement.
         case blocked
 
         package var name: String { "\(self)" }
@@ -75,16 +87,16 @@ package struct YearEnd: Record, Hashable {
     var cursor: [UInt8]?
     var author: UserID
     package internal(set) var updatedAt: Instant
-    /// The start of a mailing from before statements noted their delivery.
+    /// The start of a mailing from the time before statements recorded their delivery.
     var earlierMailing: Instant?
     var counts = [UInt64](repeating: 0, count: Count.allCases.count)
-    /// By currency.
+    /// The totals of each currency.
     package internal(set) var totals: [YearEndTotals] = []
     package var unknownFields = UnknownFields()
 
     package var isFinished: Bool { phase == .finished }
 
-    /// A task that has stalled can be replaced.
+    /// Returns whether the task has made no step for ten minutes. Staff may then start another task.
     package func isStalled(at now: Instant) -> Bool { now >= updatedAt.advanced(by: .seconds(600)) }
 
     package internal(set) subscript(count: Count) -> Int {
@@ -148,13 +160,13 @@ package struct YearEnd: Record, Hashable {
     }
 }
 
-/// Leads from a year's statements to the gifts in its books, in minor units:
-/// `stated + returned + unnamed - history + elsewhen == booked`.
+/// Reconciles a year's statements with the gifts in the books, in minor units: `stated + returned + unnamed - history +
+/// elsewhen == booked`.
 package struct YearEndTotals: Record, Hashable {
     package let currency: Currency
     /// The sum of all donors' statements.
     package internal(set) var stated: Int64 = 0
-    /// The refunds and chargebacks that these deduct.
+    /// The refunds and chargebacks that the statements deduct.
     package internal(set) var returned: Int64 = 0
     /// The gifts that are anonymous, or whose donor is deleted.
     package internal(set) var unnamed: Int64 = 0
@@ -163,7 +175,8 @@ package struct YearEndTotals: Record, Hashable {
     package internal(set) var booked: Int64 = 0
     package var unknownFields = UnknownFields()
 
-    /// The gifts of other years that are booked in this one, less the reverse.
+    /// The gifts of other years that are booked in this year, less the gifts of this year that are booked in other
+    /// years.
     package var elsewhen: Int64 {
         Int64(clamping: Int128(booked) + Int128(history) - Int128(stated) - Int128(returned) - Int128(unnamed))
     }
@@ -192,14 +205,14 @@ package struct YearEndTotals: Record, Hashable {
     }
 }
 
-/// What one donor lacks.
+/// The documents that one donor lacks, and how they will be delivered.
 package struct YearEndRow: Record, Hashable {
     /// The raw values are persisted.
     package enum Statement: UInt64, Hashable, Sendable, CaseIterable {
         case held = 1
         case missing = 2
         case outdated = 3
-        /// It is issued, and has not reached the donor.
+        /// The statement is issued, but has not reached the donor.
         case undelivered = 4
         case tooLong = 5
 

@@ -5,7 +5,8 @@ internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
-/// Finds what one donor lacks and, if the year end is to issue it, does so and prepares the mail.
+/// Finds the documents that one donor lacks. For the task `issue`, it also issues them and prepares the email or
+/// letter.
 struct YearEndReviewer {
     struct Result {
         var row: YearEndRow
@@ -15,7 +16,7 @@ struct YearEndReviewer {
         var weight = 0
     }
 
-    /// Further tax receipts wait for the next mail or letter.
+    /// The most tax receipts in one email or letter. Further receipts wait for the next one.
     private static let maxEnclosures = 100
 
     let sendsMail: Bool
@@ -43,7 +44,7 @@ struct YearEndReviewer {
         mailer = StatementMailer(builder, year: state.year, by: state.author, notifier, receipts, run)
     }
 
-    /// Returns nil for a donor who has gone, or has been merged into another, since the gifts were collected.
+    /// Returns nil for a donor who has been deleted, or merged into another donor, since the gifts were collected.
     func review(_ id: DonorID) async throws -> Result? {
         let snapshot = builder.snapshot
         guard let donor = try await snapshot.donor(id, of: state.organization), donor.id == id else { return nil }
@@ -97,14 +98,14 @@ struct YearEndReviewer {
 
     private func holds(_ donor: Donor, _ document: Receipt, lastMail: MailStatus?) -> Bool {
         guard let issuedAt = document.issuedAt else { return false }
-        // It may have gone to a record that has been separated since.
+        // The document may have gone to a record that has since been separated from this donor.
         if !document.heldBy.isEmpty, !document.heldBy.contains(where: donor.includes) { return false }
         if document.delivery == .post { return true }
         if let lastMail, lastMail.fate.isFailure, lastMail.changedAt >= issuedAt { return false }
         if document.delivery == .mail || document.isMailed { return true }
         let day = Duration.seconds(86_400)
         guard document.kind == .statement else {
-            // The mail about an online gift carries its first receipt.
+            // The email about an online gift carries the gift's first receipt.
             return document.replaces.isEmpty && document.paidAt.map { issuedAt < $0.advanced(by: day * 31) } == true
         }
         return document.language == nil && donor.details.email != nil

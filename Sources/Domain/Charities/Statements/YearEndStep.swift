@@ -15,9 +15,11 @@ struct YearEndStep: Job {
     var unknownFields = UnknownFields()
 
     private static let pageSize = 200
-    /// Each mail renders a PDF, and shares its lane with receipts. This many are queued a second.
+    /// The number of donors in one step. A step that queues emails is followed by a pause of one second, because each
+    /// email renders a PDF and shares its lane with receipts.
     private static let donorsPerStep = 10
-    /// A step ends with the donor who brings its documents or their lines to this, which bounds its commit.
+    /// A step ends once its donors have this many documents and lines together, which bounds the size of its
+    /// transaction.
     private static let weightPerStep = 150
 
     init(_ yearEnd: YearEnd) { (organization, year, step) = (yearEnd.organization, yearEnd.year, yearEnd.step) }
@@ -75,7 +77,8 @@ struct YearEndStep: Job {
     private static func collect(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
         let (snapshot, id) = (run.snapshot, state.organization)
         let builder = try await StatementBuilder(of: id, in: snapshot)
-        // The gifts are read latest first, so the first page and the books agree about a year that is running.
+        // Read the books with the first page. Gifts are read latest first, so the two then agree even while the year is
+        // running.
         if state.cursor == nil { try await addBooks(to: &state, builder) }
         let page = try await GiftReader(of: id, in: snapshot, details: [.donor, .returns])
             .page(builder.period(state.year).filter, PageRequest(limit: pageSize, after: state.cursor))
@@ -157,7 +160,8 @@ struct YearEndStep: Job {
         }
     }
 
-    /// Whether this starts depends only on the time, because the length of a mailing tells the number of its donors.
+    /// Starts the mailing for anonymous donors, at most once a day. The limit is a fixed time rather than the end of
+    /// the last mailing, because the length of a mailing would reveal the number of its donors.
     private static func mailAnonymousStatements(after state: YearEnd, _ run: JobRun) -> JobChanges {
         { txn in
             var mailing = StatementMailing(state.organization, year: state.year, startedAt: try await txn.now())
@@ -166,7 +170,8 @@ struct YearEndStep: Job {
             (mailing.author, mailing.sent) = (state.author, state[.mailed])
             (mailing.isByDonorRecord, mailing.isPastNamedDonors) = (true, true)
             if let last {
-                // A statement of the whole year follows one that ended with the day of its mailing.
+                // Skip unchanged donors, unless the year has ended since the last mailing. That mailing's statements
+                // covered only a part of the year.
                 let profile = try await txn.profile(of: state.organization)
                 let ends = [last, mailing].map { StatementPeriod(state.year, of: profile, now: $0.startedAt).isOver }
                 if ends[0] == ends[1] { mailing.changedSince = last.startedAt }
@@ -178,7 +183,8 @@ struct YearEndStep: Job {
 
     // MARK: Confirming
 
-    /// The rows keep their letters, so that these can be printed again until the next check.
+    /// Marks a page of letters as posted. The rows keep their letters, so that staff can print them again until the
+    /// next check.
     private static func confirm(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
         let request = PageRequest(limit: donorsPerStep, after: state.cursor)
         let page = try await run.snapshot.records(YearEndRow.self, under: state.list, request)

@@ -4,21 +4,22 @@ internal import DomainDonations
 internal import DomainDonors
 package import KVStore
 
-/// The gifts that one user paid to one organization in one of its tax years, including anonymous ones.
+/// The gifts that one user paid to one organization in one of its tax years, including anonymous gifts.
 ///
-/// It does not depend on donor records, so a merge shows a user nothing of another's gifts.
+/// This statement does not depend on donor records, so a merge of donors never shows a user another person's gifts.
 package struct YearlyStatement: Sendable {
     package let organization: OrganizationID
-    /// Nil for the causes of a person.
+    /// Nil for a personal organization.
     package let issuer: OrganizationIdentity?
     package let period: StatementPeriod
     let parts: [Part]
 
-    /// The gifts that share a document outside the register. Several people may give with one address.
+    /// The gifts that share one document, which is not in the register. A statement has several parts because several
+    /// people may give with one email address.
     struct Part: Sendable {
         let document: Receipt
         let isAnonymous: Bool
-        /// The last change of one of its gifts.
+        /// The time of the last change to any of the part's gifts.
         let changedAt: Instant
     }
 
@@ -44,7 +45,7 @@ extension Receipts {
         return [builder.statement(year, of: user.rawValue, to: recipient, [])]
     }
 
-    /// Returns the organization's statement if it has exactly the user's name and gifts.
+    /// Returns the statement from the organization's register, if that has exactly the user's name and gifts.
     private func registered(
         _ part: YearlyStatement.Part,
         for user: UserID,
@@ -57,13 +58,15 @@ extension Receipts {
             let donor = try await snapshot.donor(DonorID(listed.id), of: id),
             donor.name?.searchWords == own.recipient.name?.searchWords
         else { return nil }
-        // Anybody can give under a contact's name and mail address, and must not learn their postal address.
+        // Anyone can give under a contact's name and email address, and must not learn the contact's postal address
+        // that way.
         let payers = try await [user] + snapshot.guestUsers(of: user)
         guard donor.records.allSatisfy({ $0.user.map(payers.contains) == true }) else { return nil }
         let (draft, _) = try await builder.draft(for: donor, year: year, at: database.level)
         guard Set(draft.lines.map(\.gift)) == Set(own.lines.map(\.gift)) else { return nil }
         let target = RegisterTarget(draft, of: donor, year: year)
-        // Otherwise a donor could add a statement to the register after each gift.
+        // Issue a statement only for a year that is over. Otherwise a donor could add one to the register after each
+        // gift.
         let found =
             try await builder.period(year).isOver
             ? register(target, of: id, snapshot) : RegisterUpdate([target], of: id, snapshot).unchanged?[0]
@@ -110,7 +113,8 @@ extension Snapshot {
         user.isGuest ? nil : try await self.user(user)?.profile.name
     }
 
-    /// Includes the gifts that the user made as a guest with their confirmed address.
+    /// Returns a user's statements, including the gifts that the user made as a guest with their confirmed email
+    /// address.
     fileprivate func statements(
         of user: UserID,
         only wanted: OrganizationID?,

@@ -4,12 +4,12 @@ package import DomainDonors
 package import DomainNotifications
 internal import KVStore
 
-/// The year end as an organization's managers use it. It names donors, so the admin role gives no access.
+/// The operations of an organization's managers on a ``YearEnd``. They name donors, so the admin role gives no access.
 extension YearlyStatements {
     /// The most letters in one file.
     package static let lettersPerFile = 500
 
-    /// - Parameter year: Nil for the one that is running.
+    /// - Parameter year: Nil for the current tax year.
     package func yearEnd(_ year: Int?, of id: OrganizationID, for user: UserID) async throws -> YearEnd {
         let snapshot = try await snapshot(of: id, for: user)
         let year = if let year { year } else { currentYear(of: try await snapshot.profile(of: id)) }
@@ -17,7 +17,7 @@ extension YearlyStatements {
             ?? YearEnd(id, year: year, by: user, at: services.now)
     }
 
-    /// Returns a page of the donors who need something. A deleted one has no record.
+    /// Returns a page of the donors who need something. The row of a deleted donor comes with a nil `donor`.
     package func donors(
         of state: YearEnd,
         _ request: PageRequest,
@@ -29,9 +29,9 @@ extension YearlyStatements {
         return page.map { ($0, donors.removeFirst()) }
     }
 
-    /// Returns the valid documents of each letter, with its language.
+    /// Returns the valid documents of each letter, with the letter's language.
     ///
-    /// - Parameter file: From 1.
+    /// - Parameter file: The number of the file, counted from 1.
     package func letters(
         of state: YearEnd,
         file: Int,
@@ -46,7 +46,7 @@ extension YearlyStatements {
         var letters: [(documents: [Receipt], language: Language)] = []
         for (row, donor) in zip(rows, try await snapshot.donors(rows.map(\.donor), of: id)) {
             let documents = row.letter.map { _ in unread.removeFirst().record }
-            // Without its statement, a letter has no address.
+            // Skip a letter whose statement is cancelled, because the statement carries the address.
             guard documents[0].isValid, donor?.id == row.donor, donor?.name != nil else { continue }
             let language =
                 if let own = documents[0].language { own } else {

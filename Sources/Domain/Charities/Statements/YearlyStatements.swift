@@ -5,7 +5,18 @@ internal import DomainDonations
 internal import DomainEvents
 internal import KVStore
 
-/// Mails an organization's yearly statements to all of its donors.
+/// Starts and reports the two ways in which staff send yearly statements to all of an organization's donors.
+///
+/// A *statement* lists one donor's gifts in one tax year. ``StatementBuilder`` drafts two kinds:
+///
+/// - The statement of a donor record is a ``Receipt`` in the register. It includes offline gifts and merged records.
+/// - A ``YearlyStatement`` has only the gifts that one user paid, and is not stored. Anonymous gifts appear only here.
+///
+/// A ``StatementMailing`` emails the year's statement to every donor with an address, at most once a day. A ``YearEnd``
+/// sends each donor only what that donor lacks, including tax receipts, by email or by post.
+///
+/// The transaction of a request stores the record of the mailing or year end, and schedules its first step. Jobs do the
+/// rest. No count that staff see reveals the number of anonymous donors.
 package struct YearlyStatements: Sendable {
     let services: Services
     private let hasMail: Bool
