@@ -4,7 +4,7 @@ package import DomainTickets
 package import KVStore
 
 extension CharitiesCapability: MoneyProvider {
-    /// Cheques and cash in hand are searched among this many of the latest offline gifts.
+    /// The number of latest offline gifts that are searched for cheques and cash in hand.
     private static let giftsExaminedForDeposit = 500
 
     package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
@@ -35,7 +35,8 @@ extension CharitiesCapability: MoneyProvider {
         return items
     }
 
-    /// - Parameter invoices: Newest first. A payer may quote one that has been replaced, paid or cancelled.
+    /// - Parameter invoices: The invoices, newest first. A payer may quote an invoice that has been replaced, paid or
+    ///   cancelled.
     private static func orderItems(
         _ sales: [OfflineSale],
         _ invoices: [SaleInvoice],
@@ -78,13 +79,15 @@ extension CharitiesCapability: MoneyProvider {
         return try await items + closedItems(closed, codes, snapshot)
     }
 
-    /// The money for a cancelled order may have been on its way. It is recorded, and then due back.
+    /// Returns items for the invoices of orders that are no longer open. A payment for a cancelled order may have been
+    /// on its way. It is recorded, and is then due back to the payer.
     private static func closedItems(
         _ invoices: [SaleInvoice],
         _ codes: (ReservationID) -> [MoneyItem.Code],
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
-        // A job cancels the invoice some time after its order.
+        // Also read the orders of valid invoices with an amount due, because a job cancels an invoice some time after
+        // its order.
         let found = try await snapshot.reservations(
             anyHolder: invoices.filter { $0.cancelledAt != nil || $0.due > 0 }.map(\.reservation)
         )
@@ -101,7 +104,8 @@ extension CharitiesCapability: MoneyProvider {
         }
     }
 
-    /// Returns the running totals of the cheques and cash in hand. A deposit that is not recorded yet is usually one.
+    /// Returns the running totals of the cheques and cash in hand. A deposit that is not recorded yet usually equals
+    /// one of these totals.
     private static func undepositedTotals(
         of organization: OrganizationID,
         _ snapshot: Snapshot
@@ -116,7 +120,7 @@ extension CharitiesCapability: MoneyProvider {
         return held.sorted { ($0.payment.date, $0.id) < ($1.payment.date, $1.id) }.compactMap { id, payment in
             let (currency, earlier) = (payment.money.currency, totals[payment.money.currency])
             totals[currency, default: 0] += payment.inHand
-            // A single item is matched as itself.
+            // Omit the first total, because a single item is matched as itself.
             return earlier.map {
                 MoneyItem(MoneyReference(.undeposited, id), Money($0 + payment.inHand, currency), on: payment.date)
             }

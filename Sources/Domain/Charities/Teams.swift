@@ -122,7 +122,8 @@ package struct Teams: Sendable {
 
     /// Makes the caller a member, and ends the invitation.
     ///
-    /// - Throws: `invitation-ended`, `too-many-members`, `forbidden` for an operator account or a guest, or a store error.
+    /// - Throws: `invitation-ended`, `too-many-members`, `forbidden` for an operator account or a guest, or a store
+    ///   error.
     package func accept(
         token: String,
         operators: any OperatorDirectory,

@@ -16,7 +16,7 @@ extension CharitiesCapability: BankAccountKeeper {
     ) async throws -> [MoneyItem] {
         let days = query.since.daysSince1970...end.daysSince1970
         var bookings: [UInt64: [BookLine]] = [:]
-        // A late entry is booked after its own day.
+        // Scan beyond the last day, because a late entry is booked after its own day.
         try await OfflineLines(of: query.organization, events: [], in: snapshot).scan(
             days.lowerBound...Int(Int32.max),
             []
@@ -41,7 +41,8 @@ extension CharitiesCapability: BankAccountKeeper {
             }
     }
 
-    /// - Parameter bookings: They lead to the older gifts that were refunded, or bounced, on these days.
+    /// - Parameter bookings: The lines of these days by subject. They identify older gifts that were refunded or
+    ///   bounced on these days.
     private static func gifts(
         on days: ClosedRange<Int>,
         orIn bookings: [UInt64: [BookLine]],
@@ -59,7 +60,7 @@ extension CharitiesCapability: BankAccountKeeper {
             gifts += page.filter { gift in
                 switch gift.method.account {
                 case .bank: true
-                // The books never had the cheques of their history in hand.
+                // Skip cheques and cash from before the first day of the books, which never had them in hand.
                 case .hand: !gift.isHistory
                 case .elsewhere: gift.payment.movements.contains { amounts.contains($0.amount) }
                 }
@@ -70,7 +71,7 @@ extension CharitiesCapability: BankAccountKeeper {
         }
     }
 
-    /// Includes the payouts to helpers, and their repayments.
+    /// Returns the gateway's payouts, including the payouts to associates and their repayments.
     private static func gatewayPayouts(in bookings: [UInt64: [BookLine]]) -> [MoneyItem] {
         bookings.sorted { $0.key < $1.key }.compactMap { id, lines in
             // A payout without the gateway's id only corrects the books.
@@ -88,7 +89,8 @@ extension CharitiesCapability: BankAccountKeeper {
         }
     }
 
-    /// One that has a booking has been replaced by the gateway's payouts.
+    /// Returns the platform's payouts to the organization. It omits each payout that has a booking, because the
+    /// gateway's payouts have replaced it.
     private static func platformPayouts(
         _ query: MoneyQuery,
         _ zone: NamedTimeZone,

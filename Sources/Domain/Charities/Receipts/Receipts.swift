@@ -11,7 +11,7 @@ package import KVStore
 /// Each document is a ``Receipt``. An organization's *register* keeps all of its issued documents, and numbers them in
 /// a series without gaps. Only an anonymous gift's receipt is kept elsewhere, as a ``PrivateReceipt``.
 ///
-/// Four roles surround a document. One person usually has the first three, until staff merge, separate or move gifts:
+/// Four roles surround a document. One person has the first three, until staff merge or separate donors or move a gift:
 ///
 /// - The *donor* is the ``Donor`` that the gift belongs to now: `Snapshot.donor(of:)`.
 /// - The *addressee* is the donor that the document was issued to: `Snapshot.holder(of:)`. Copies go there:
