@@ -12,8 +12,8 @@ extension Services {
     ///
     /// Call this right before the transaction that posts the transfer, and again before each retry.
     ///
-    /// - Returns: nil while older nodes could mistake it for the transfer's id. The entries then keep the position at
-    ///   which the transfer began.
+    /// - Returns: Nil while older nodes could mistake the entry id for the transfer's id. The entries then keep the
+    ///   position at which the transfer began.
     package func mintEntry() async throws -> EntryID? {
         guard database.allowsLevel2Formats else { return nil }
         return try await ids.mint(EntryID.self)

@@ -29,7 +29,7 @@ extension LedgerCapability: PersonalDataProvider {
             }
             return (rows, page.next)
         },
-        // In the transaction, so that a concurrent transfer either refuses the erasure or follows it.
+        // The check runs in the transaction, so a concurrent transfer either blocks the erasure or commits after it.
         .begin { user, _ in { try await requireEmptyWallet(user, $0) } },
     ]
 

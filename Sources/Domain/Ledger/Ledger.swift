@@ -1,22 +1,22 @@
 public import DomainCore
 public import KVStore
 
-/// The double-entry ledger. Nothing else changes a balance.
+/// Writes transfers into the caller's transaction. Nothing else changes a balance.
 ///
-///     post      debit −, credit +, both entries, the record                         immediate
-///     hold      debit −, a hold at both, the record                                 pending
-///     resolve   holds go; posted: credit +, both entries · else: debit + again      once
+///     post      debits, credits, and writes both entries and the transfer
+///     hold      debits, and writes a hold at both accounts and the pending transfer
+///     resolve   deletes the holds; then either credits and writes both entries, or returns the debited amount
 ///
 /// **Histories** are in the order in which balances changed. An immediate transfer is ordered by its own id. A pending
-/// transfer gets a new ``EntryID`` when it is resolved, because a reader that has passed its original position would
-/// miss it.
+/// transfer gets a new ``EntryID`` when it is posted, because a reader that has passed its original position would miss
+/// it.
 ///
-/// **Invariant.** An account's counter is the sum of its entries minus its pending debits. It is therefore the
+/// **Invariant.** An account's counter is the sum of its entries minus its pending debits. The counter is therefore the
 /// available balance, and its floor accounts for pending transfers. Additions commute, so transfers to one cause do not
 /// conflict, and `post` needs no read.
 ///
-/// **A debt is a balance below zero.** Only a transfer that may overdraw can cause one. The floor then refuses every other
-/// debit, and credits repay the debt first, without a read.
+/// **A debt is a balance below zero.** Only a transfer that may overdraw can cause a debt. The floor then refuses every
+/// other debit, and credits repay the debt first, without a read.
 package enum Ledger {
     /// Posts a transfer immediately.
     ///
@@ -25,15 +25,16 @@ package enum Ledger {
     {
         precondition(transfer.state == .posted, "a pending transfer must be resolved, not posted")
         try debit(transfer, in: txn)
-        // The transfer's insert is checked, which proves that its entries, having the same id, are new too. A donation
-        // is stored with the cause's side, so that proof does not cover the donor's side.
+        // The store checks that the transfer's key is new, which proves that the entries with the same id are new too.
+        // A donation's transfer is stored with the cause's side, so the proof does not cover the donor's side.
         try credit(transfer, message: message, isNew: true, in: txn)
         let entry = LedgerEntry(debitOf: transfer)
         try insertEntry(entry, of: transfer.debit, transfer, isNew: transfer.home == nil, in: txn)
         try txn.insert(transfer, at: LedgerKeys.transfer(transfer.id, in: transfer.home))
     }
 
-    /// Reserves the amount in the debit account until it is resolved. The caller must record ``Transfer/home``.
+    /// Reserves the amount in the debit account until the transfer is resolved. The caller must record
+    /// ``Transfer/home``.
     package static func hold(_ transfer: Transfer, since begun: Instant, in txn: Transaction) throws(TransactionError) {
         var transfer = transfer
         transfer.state = .pending
@@ -139,7 +140,8 @@ extension Snapshot {
 
     /// Returns a transfer, or nil if it does not exist.
     ///
-    /// A donation's transfer id does not reveal where it is stored, so this reads all homes, and then the used slices.
+    /// A donation's transfer id does not reveal where the transfer is stored, so this method reads all homes, and then
+    /// the slices in use (see ``UsedSlices``).
     package func transfer(_ id: TransferID) async throws(TransactionError) -> Stored<Transfer>? {
         if let found = try await transfer(id, among: Home.all) { return found }
         return try await transfer(id, among: usedSlices())

@@ -58,8 +58,8 @@ public enum LedgerAccount: Hashable, Sendable {
         }
     }
 
-    /// The minimum balance: zero for wallets and event accounts. Others may go negative as long as the value can be
-    /// negated.
+    /// The minimum balance: zero for wallets and event accounts. The other accounts may go negative, as long as the
+    /// value can be negated.
     var floor: Int64 {
         switch self {
         case .wallet, .cause, .eventSales: 0
@@ -79,7 +79,8 @@ public enum LedgerAccount: Hashable, Sendable {
         }
     }
 
-    /// The maximum balance. The sum of a cause's 64 homes fits in an Int64; readers clamp what slices add.
+    /// The maximum balance of a cause in one home, or nil for other accounts. The sum of 64 homes fits in an Int64.
+    /// Slices of a split home can add more, so readers clamp the sum.
     var ceiling: Int64? {
         if case .cause = self { Int64.max / Int64(Home.count) } else { nil }
     }

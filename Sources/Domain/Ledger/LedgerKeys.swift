@@ -1,5 +1,7 @@
 package import DomainCore
 
+/// The keys of the ledger's tables.
+///
 /// A cause has balances, entries and holds in several homes, with one bucket in each. A nil `home` means the event's
 /// own home. For other accounts, `home` is ignored.
 package enum LedgerKeys {
@@ -34,7 +36,9 @@ package enum LedgerKeys {
         return TransferID(try reader.number())
     }
 
-    /// - Parameter home: The transfer's home, if it differs from the one in its id. See ``Transfer/home``.
+    /// Returns the key of a transfer's record.
+    ///
+    /// - Parameter home: The transfer's home, if it differs from the home in its id. See ``Transfer/home``.
     package static func transfer(_ id: TransferID, in home: Home? = nil) -> DomainKey {
         DomainKey(.transfers, in: home.map { id.bucket.moved(to: $0) } ?? id.bucket).appending(id)
     }

@@ -7,7 +7,7 @@ package enum LedgerRecord {
     case hold(LedgerAccount, TransferID, LedgerEntry)
     case transfer(Transfer)
 
-    /// Returns nil for other tables.
+    /// Returns nil if the entry belongs to none of the ledger's tables.
     package init?(_ item: ScannedEntry) throws {
         var reader = item.key
         switch item.table {
@@ -27,7 +27,8 @@ package enum LedgerRecord {
 }
 
 extension Transfer {
-    /// The user under whose keys the transfer's reference is stored; user 0, which never exists, if there is none.
+    /// The user under whose keys the record that the transfer refers to is stored. If the transfer names no user, this
+    /// is user 0, which never exists.
     package var referenceOwner: UserID {
         switch (debit, credit) {
         case (.wallet(let user), _), (_, .wallet(let user)): user

@@ -31,15 +31,17 @@ extension RecordView {
         all(under: LedgerKeys.holds(at: account, in: home))
     }
 
+    /// Returns a transfer, or nil if it does not exist.
+    ///
     /// - Parameter home: The transfer's ``Transfer/home``. Nil means the home in its id, which is right for all
-    ///   transfers but those of donations.
+    ///   transfers except donations.
     package func transfer(_ id: TransferID, in home: Home?) async throws(TransactionError) -> Stored<Transfer>? {
         try await record(at: LedgerKeys.transfer(id, in: home))
     }
 }
 
 extension Snapshot {
-    /// Returns transfers that are not part of a donation, in order. Throws if one is missing.
+    /// Returns the transfers with these ids, in order, and throws if one is missing. None may be a donation.
     package func transfers(_ ids: [TransferID]) async throws(TransactionError) -> [Stored<Transfer>] {
         try await records(at: ids.map { LedgerKeys.transfer($0) })
     }

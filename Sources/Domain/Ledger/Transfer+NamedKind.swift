@@ -1,11 +1,11 @@
 extension Transfer {
     /// The kind of a transfer as the API names it.
     ///
-    /// ``Kind`` is public and cannot gain cases. Dispatch therefore stores its transfers as sales with a ``Label``, and
-    /// the label takes the place of the kind.
+    /// ``Kind`` is public and cannot gain cases. The transfers of orders and associates are therefore stored as sales
+    /// with a ``Label``, and the API shows the label in place of the kind.
     package struct NamedKind: Hashable, Sendable, CaseIterable {
         package let kind: Kind
-        /// Set only if it replaces the kind.
+        /// The transfer's label if the API shows it in place of the kind, and otherwise nil.
         package let label: Label?
 
         /// The stored kind of the transfers that are named by their label.
@@ -31,7 +31,7 @@ extension Transfer {
 
     package var namedKind: NamedKind { NamedKind(kind, label) }
 
-    /// The label in the API, unless it is the kind there.
+    /// The label's name in the API. Nil if there is no label, or if the API shows the label as the kind.
     package var labelName: String? { namedKind.qualifier(label) }
 }
 

@@ -22,15 +22,15 @@ public struct Transfer: Record, Hashable {
     public let isAnonymous: Bool
     /// The start time, or nil if the transfer started with the commit that wrote this record.
     public internal(set) var begun: Instant?
-    /// The id of its entries, if it differs from the transfer's id.
+    /// The id of the transfer's entries, if it differs from the transfer's id.
     private var settledAs: EntryID?
     /// The donor, if the money does not come from a wallet.
     package var giver: UserID?
     /// The home of the cause's side, or nil for the event's own home.
     package let causeHome: Home?
     package var label: Label?
-    /// Whether the debit may take a wallet or an event below zero, because the money has left or is owed in any case.
-    /// Belongs to feature level 3.
+    /// Whether the debit may take a wallet or an event below zero, because the money has already left or is owed in any
+    /// case. Requires feature level 3.
     package var mayOverdraw = false
     public var unknownFields = UnknownFields()
 
@@ -118,19 +118,19 @@ public struct Transfer: Record, Hashable {
     /// The paying user, if there is one.
     public var payer: UserID? { if case .wallet(let user) = debit { user } else { giver } }
 
-    /// The home of the record, if it differs from the one in its id. A donation is stored with the cause's side, in the
-    /// donor's partition, and its id must not reveal the donor.
+    /// The home in which the transfer is stored, if it differs from the home in its id. A donation is stored with the
+    /// cause's side, in the donor's partition, and its id must not reveal the donor.
     package var home: Home? { kind == .donation ? causeHome : nil }
 
-    /// The id of its entries, which orders them in the histories of both accounts.
+    /// The id of the transfer's entries, which orders them in the histories of both accounts.
     public var entry: EntryID { settledAs ?? EntryID(id.rawValue) }
 
     /// The transfer's id, if it cannot be derived from the entry id.
     fileprivate var idIfSettled: TransferID? { settledAs == nil ? nil : id }
 
-    /// Posts a pending transfer.
+    /// Marks a pending transfer as posted.
     ///
-    /// - Parameter entry: Its position in the histories, or nil to keep the position at which it began.
+    /// - Parameter entry: The transfer's position in the histories, or nil to keep the position at which it began.
     package mutating func settle(as entry: EntryID?) {
         precondition(state == .pending, "a transfer is settled once")
         state = .posted
@@ -188,7 +188,7 @@ public struct LedgerEntry: Record, Hashable {
     public let isAnonymous: Bool
     /// The donor's message to the recipient.
     public internal(set) var message: String?
-    /// The commit that posted the entry, if a later one removed its message.
+    /// The timestamp of the commit that posted the entry. It is set only if a later commit removed the message.
     package internal(set) var postedAt: Timestamp?
     /// The transfer's id, if it differs from the entry's.
     private let settled: TransferID?

@@ -1,9 +1,9 @@
 internal import DomainCore
 
-/// Checks that each transfer has exactly the entries or holds that its state implies, and that each of these belongs to
-/// a transfer.
+/// Checks that each transfer has exactly the entries or holds that its state implies, and that each entry and hold
+/// belongs to a transfer.
 struct TransferRule: VerificationRule {
-    /// Links a posted transfer to one of its entries. The entry's key has its id and the account's bucket.
+    /// Links a posted transfer to one of its entries. The entry's key contains the entry id and the account's bucket.
     private struct Link: Hashable {
         let transferKey: [UInt8]
         let entryKey: [UInt8]
@@ -47,7 +47,8 @@ struct TransferRule: VerificationRule {
         [(transfer.debit, LedgerEntry(debitOf: transfer)), (transfer.credit, LedgerEntry(creditOf: transfer))]
     }
 
-    /// A transfer has both sides as entries if it is posted, as holds if it is pending, and otherwise not at all.
+    /// Expects both sides of a transfer as entries if it is posted, as holds if it is pending, and otherwise not at
+    /// all.
     private static func sides(_ transfer: Transfer) -> [Expectation] {
         let id = transfer.id
         return entries(of: transfer).flatMap { account, entry in
@@ -73,7 +74,7 @@ struct TransferRule: VerificationRule {
         }
     }
 
-    /// An entry or hold has a matching transfer that refers back to it.
+    /// Expects that an entry or a hold has a matching transfer that refers back to it.
     private static func side(
         _ account: LedgerAccount,
         _ bucket: Bucket,
@@ -94,7 +95,7 @@ struct TransferRule: VerificationRule {
 }
 
 extension LedgerEntry {
-    /// What an entry or a hold repeats of its transfer.
+    /// The fields that an entry or a hold copies from its transfer.
     fileprivate struct Side: Hashable {
         let money: Money
         let kind: Transfer.Kind
@@ -119,6 +120,6 @@ extension LedgerEntry {
         )
     }
 
-    /// Returns whether both are the same side of the same transfer, ignoring the message.
+    /// Returns whether both entries are the same side of the same transfer, ignoring the message.
     fileprivate func isSame(as other: LedgerEntry) -> Bool { side == other.side }
 }

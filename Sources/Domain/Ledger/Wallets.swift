@@ -15,7 +15,7 @@ public struct Wallets: Sendable {
         public let held: Int64
         /// The sum of pending incoming transfers, in minor units.
         public let incoming: Int64
-        /// The amount that the user owes, in minor units. While it is not zero, nothing is available.
+        /// The amount that the user owes, in minor units. While the user has a debt, nothing is available.
         package let debt: Int64
     }
 
@@ -79,7 +79,8 @@ public struct Wallets: Sendable {
         )
     }
 
-    /// Sums with saturation: each account bounds its own holds, but there may be several counterpart accounts.
+    /// Sums the amounts and clamps the result. Each account bounds its own holds, but a wallet may have holds with
+    /// several other accounts.
     private static func sum(_ amounts: [Int64]) -> Int64 {
         Int64(clamping: amounts.reduce(Int128(0)) { $0 + Int128($1) })
     }
