@@ -2,15 +2,17 @@ package import DomainCore
 package import DomainLedger
 package import KVStore
 
-/// A labelled transfer of an order, with a sign. Books, earnings and verification all read such transfers through it.
+/// A labelled transfer of an order, with a signed amount. The books, the earnings and verification all read such
+/// transfers through this type.
 ///
-/// The kind does not give the sign: rounding can move one part of a changed chargeback against the others.
+/// The transfer's kind does not determine the sign: when a chargeback changes, rounding can move one part in the
+/// opposite direction to the others.
 package struct OrderPart: Hashable, Sendable {
     /// One of ``Transfer/Label/orderParts``.
     package let label: Transfer.Label
-    /// Positive if it books the bill, negative if it reverses it.
+    /// The amount: positive if the transfer books the bill, and negative if it reverses the bill.
     package let money: Money
-    /// The user whose earnings it changes. Nil for tax that a card or a wallet has paid.
+    /// The user whose earnings the transfer changes. Nil for tax that a card or a wallet has paid.
     package let associate: UserID?
     fileprivate let kind: Transfer.Kind
     fileprivate let reference: UInt64

@@ -104,7 +104,7 @@ extension PaymentsCapability {
     ]
 
     private static let debtTables: [any DeclaredTables] = [
-        // These two list accounts whose balances readers must check. A balance is a counter, which has no index.
+        // These two tables list accounts whose balances readers must check. A balance is a counter, which has no index.
         TableDeclaration(
             .debtors,
             "debtors",
@@ -164,6 +164,6 @@ extension PaymentsCapability {
 }
 
 extension TableDeclaration.KeyPattern {
-    /// Matches a key that consists of one string by its length, which includes two terminating bytes.
+    /// Matches a key that consists of one string. Only the length is compared, which includes two terminating bytes.
     fileprivate static func text(_ name: String) -> Self { .length((name.utf8.count + 2)...(name.utf8.count + 2)) }
 }

@@ -24,7 +24,7 @@ extension PaymentsCapability: NoticeOriginProvider {
 }
 
 extension PaymentsCapability: MailDecorator {
-    /// Names the causes or the event that a refund comes from.
+    /// Adds the names of the causes or of the event to an email about a refund.
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
         guard mail.subject.type == "refund", let user = mail.user,
             let refund = try await mail.snapshot.refund(RefundID(mail.subject.id), of: user)?.record

@@ -27,7 +27,7 @@ extension PaymentsCapability: PersonalDataProvider {
         .export("disputes", under: Table.disputes.rows(of:)) { (dispute: Dispute) in
             ["id": .text(dispute.id), "paymentId": .init(dispute.payment), "lost": .init(dispute.isLost)]
         },
-        // Every card payment adds to this counter when it begins, so the read conflicts with a concurrent one.
+        // Every card payment adds to this counter when it begins, so the read conflicts with a concurrent payment.
         .begin { user, _ in
             { txn in
                 guard try await txn.count(at: WalletKeys.unsettled(user)) == 0 else { throw DomainError.openPayment }
@@ -43,13 +43,14 @@ extension PaymentsCapability: PersonalDataProvider {
                 "createdAt": .init(refund.begun),
             ]
         },
-        // A refund that the card cannot take would go to a wallet without an owner.
+        // An unfinished refund blocks the erasure: if the card rejected it, the money would go to an ownerless wallet.
         .begin { user, snapshot in
             for try await refund in snapshot.refunds(to: user) where refund.record.status == .processing {
                 throw DomainError.openPayment
             }
             for try await payment in snapshot.all(Payment.self, under: PaymentKeys.history(of: user)) {
-                // The release of feature level 3 left guests' payments out of the counter.
+                // Check the status too, because the release of feature level 3 left guests' payments out of the
+                // counter.
                 guard payment.record.withheld <= 0, payment.record.status != .processing else {
                     throw DomainError.openPayment
                 }
@@ -121,7 +122,8 @@ extension PaymentsCapability: PersonalDataProvider {
 
     private static let erasedBankAccount = "[deleted]"
 
-    /// Buyers need somebody who holds the event, or cancels it and answers for the refunds.
+    /// Throws if an event has sold tickets and is not over. Its buyers need an organizer who either holds the event, or
+    /// cancels it and is responsible for the refunds.
     private static func requireFulfilledSales(_ event: Event, _ snapshot: Snapshot) async throws {
         guard let end = [event.details.overAt, event.withdrawnDate].compactMap(\.self).max(),
             end > snapshot.timestamp.instant
@@ -134,7 +136,7 @@ extension PaymentsCapability: PersonalDataProvider {
         throw DomainError(.conflict, "unfulfilled-sales", detail)
     }
 
-    /// Only its owner can have the money of a personal event paid out.
+    /// Throws if a personal event has money, a debt or an unfinished transfer. Only its owner can request a payout.
     private static func requireNoFunds(_ event: Event, _ snapshot: Snapshot) async throws {
         let gifts = try await CauseAccount(event.id, event.currency).available(in: snapshot)
         let total = try await gifts + snapshot.balance(of: .eventSales(event.id), event.currency)
@@ -157,7 +159,8 @@ extension ExportValue {
 }
 
 extension Snapshot {
-    /// Returns a user's personal organization, and those in which no other owner has accepted.
+    /// Returns a user's personal organization, and the organizations in which no other user has accepted the owner
+    /// role.
     fileprivate func organizations(dependingOn user: UserID) async throws -> [OrganizationID] {
         var found = [OrganizationID.personal(user)]
         for id in try await responsibilities(of: user, atLeast: .owner) {
@@ -167,7 +170,7 @@ extension Snapshot {
         return found
     }
 
-    /// Searches one page of the list of all payouts for those that a user requested.
+    /// Returns the payouts that a user requested among one page of the list of all payouts, and the next cursor.
     fileprivate func payouts(by user: UserID, after cursor: [UInt8]?) async throws -> ([Stored<Payout>], [UInt8]?) {
         let listed = try await page(Payout.byAge, under: PayoutKeys.list, PageRequest(after: cursor))
         return (listed.items.filter { $0.record.requester == user }, listed.next)

@@ -2,7 +2,29 @@ internal import DomainAccounts
 package import DomainCore
 package import DomainNotifications
 
-/// Money that enters or leaves the platform: card payments, top-ups, refunds, disputes and payouts.
+/// Money that enters or leaves the platform: card payments, top-ups, refunds, disputes and payouts. The *gateway* is
+/// the payment provider, such as Stripe. Every movement of money is a transfer in the ``Ledger``.
+///
+///     card ── Payment ──▶ event, wallet or associate ── Payout ──▶ the recipient's bank
+///     card ◀── Refund or Dispute ──┘
+///     the gateway's balance ── GatewayPayout ──▶ the platform's bank
+///
+/// - A ``Payment`` charges a card for a *purpose*: a top-up, a donation, a reservation or an order. The capability that
+///   owns the purpose supplies its writes through ``PaymentPurpose``.
+/// - A ``TopUp`` adds money to a wallet, through a payment or, if no gateway is configured, through ``BuiltInGateway``.
+/// - A ``Refund`` returns money to the payer. A ``Dispute`` is a chargeback that the payer's bank has made.
+/// - A ``Payout`` sends money to an organizer or an associate, after an administrator has approved it.
+/// - A ``GatewayPayout`` is the gateway's own transfer to the platform's bank. Gala only records it.
+/// - A ``Debt`` is a balance below zero, for example after a chargeback of money that was already paid out.
+/// - A ``Fund`` is one of an event's two balances: gifts or sales.
+///
+/// The gateway is never called inside a transaction. A payment or card refund is committed first, together with its
+/// pending transfers and a job. The gateway is called next, and a later commit records its decision. The job repeats
+/// these steps after a crash, and a missing response never counts as a decline.
+///
+/// Requests, callbacks, jobs and ``Reconciliation`` may all report the same gateway object, in any order and on any
+/// node. Each object is booked once. A charge that matches no payment is rebuilt from its ``ChargeMemo``, or is booked
+/// to the `suspense` account for an administrator to decide.
 package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let services = registry.services
@@ -86,12 +108,13 @@ extension RequestSubject.Kind {
 
 /// A capability that accepts card payments.
 package protocol PaymentPurposeProvider: Capability {
-    /// Called while payments are registered: the provider's own services do not exist yet.
+    /// Returns the capability's purpose. This is called while ``PaymentsCapability`` registers its services, so the
+    /// provider's own services do not exist yet.
     static func paymentPurpose(in registry: ServiceRegistry) -> any PaymentPurpose
 }
 
 package struct PaymentSettings: Sendable {
-    /// Nil if the cluster accepts no cards.
+    /// The payment gateway, or nil if the cluster accepts no cards.
     package let gateway: (any PaymentGateway)?
     /// Charges top-ups if there is no `gateway`.
     let builtInGateway: any BuiltInGateway

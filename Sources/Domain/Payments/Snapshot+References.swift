@@ -23,7 +23,7 @@ extension Snapshot {
         return payouts.map(\.record)
     }
 
-    /// Returns the card payment of each top-up, or nil for one of the built-in gateway.
+    /// Returns the card payment of each top-up, or nil for a top-up through the built-in gateway.
     package func paymentIDs(ofTopUps ids: [(TransferID, UserID)]) async throws(TransactionError) -> [PaymentID?] {
         let topUps: [TopUp?] = try await optionalRecords(at: ids.map { WalletKeys.topUp($0, of: $1) })
         return topUps.map { $0?.payment }

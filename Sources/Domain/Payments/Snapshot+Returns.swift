@@ -35,7 +35,8 @@ extension Snapshot {
         return found
     }
 
-    /// Returns what the payer's bank has taken back of each event's gift, even if the platform bore the loss.
+    /// Returns the amount that the payer's bank has taken back of each event's gift, even if the platform bore the
+    /// loss.
     package func giftChargebacks(of payment: Payment) async throws(TransactionError) -> [EventID: Int64] {
         var amounts: [EventID: Int64] = [:]
         for share in try await disputes(of: payment).flatMap(\.shares) where share.purse == .gifts {

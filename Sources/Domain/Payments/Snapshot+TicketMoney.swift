@@ -4,7 +4,7 @@ internal import DomainLedger
 package import KVStore
 
 extension Snapshot {
-    /// Returns what each event's tickets have brought in, after refunds and chargebacks. Reads in one round trip.
+    /// Returns each event's income from tickets, after refunds and chargebacks. Reads in one round trip.
     package func ticketMoney(of events: [Event]) async throws(TransactionError) -> [EventID: Money] {
         let uses: [EventFunds.Use] = [.paidOut, .fees, .debtSettled]
         let keys = events.flatMap { event in

@@ -8,8 +8,8 @@ package struct TooManyDeclines: Error, Hashable {
 
 /// Limits how fast stolen card numbers can be tried.
 ///
-/// Each decline is a row under its payer, and another under the client's address, so all nodes count together. Rows are
-/// only inserted, so declines do not conflict, and a job deletes them when they leave the window.
+/// Each decline is stored as one row under its payer and another under the client's network address, so all nodes share
+/// one count. Rows are only inserted, so declines do not conflict. A job deletes the rows when they leave the window.
 ///
 ///     0x10 │ bucket of the subject │ 0x88 │ kind │ subject │ ~time │ payment     DeclinedCard
 package final class CardTesting: Sendable {
@@ -20,7 +20,7 @@ package final class CardTesting: Sendable {
     /// The network of the client whose request is being served, or nil if it is not known.
     @TaskLocal package static var clientNetwork: String?
 
-    /// The limits in force. Nil means no limit.
+    /// The number of declines that one user may have within the window. Nil means no limit.
     package var perUser: Int? { policy.declinesPerUser ?? (mode == .live ? Self.defaultPerUser : nil) }
     package var perAddress: Int? {
         guard policy.knowsClientAddresses else { return nil }
@@ -32,24 +32,26 @@ package final class CardTesting: Sendable {
     private let policy: SecurityPolicy
     private let mode: GatewayMode
 
-    /// - Parameter mode: The mode of the node's gateway. Payments are only admitted if the ledger has the same.
+    /// - Parameter mode: The mode of the node's gateway. Payments are admitted only if the ledger has the same mode.
     package init(_ services: Services, policy: SecurityPolicy = SecurityPolicy(), mode: GatewayMode) {
         self.services = services
         self.policy = policy
         self.mode = mode
     }
 
-    /// Returns what a new payment stores so that its decline is counted, or nil if no limit applies.
+    /// Returns the mark that a new payment stores so that its decline is counted, or nil if no limit applies.
     ///
     /// - Parameter ledger: The ledger id, which salts the digest of the client's address.
     func screening(ledger: String) -> Screening? {
         guard perUser != nil || perAddress != nil else { return nil }
         guard perAddress != nil, let network = Self.clientNetwork else { return Screening(client: nil) }
-        // 32 bits keep the clients of ten minutes apart. FNV-1a is enough, because the rows are short-lived.
+        // 32 bits are enough to distinguish the clients of ten minutes, and FNV-1a suffices for short-lived rows.
         let digest = (ledger + network).utf8.reduce(UInt32(0x811C_9DC5)) { ($0 ^ UInt32($1)) &* 0x0100_0193 }
         return Screening(client: UInt64(digest))
     }
 
+    /// Checks that neither the payer nor the client's address has reached its limit of declines.
+    ///
     /// - Throws: ``TooManyDeclines`` or ``TransactionError``.
     func check(_ payer: UserID, _ screening: Screening) async throws {
         let snapshot = try await services.database.snapshot().remembering()
@@ -66,7 +68,7 @@ package final class CardTesting: Sendable {
             let newest = try await ListCursor(pageSize: pageSize) {
                 try await snapshot.records(DeclinedCard.self, under: prefix, $0)
             }.collect(limit: limit).items
-            // The limit is reached for as long as the oldest of these is within the window.
+            // The limit is reached for as long as the oldest of these declines is within the window.
             guard newest.count == limit, let decline = newest.last?.record else { continue }
             blockedUntil = max(blockedUntil, decline.at.advanced(by: Self.window))
         }
@@ -99,7 +101,8 @@ package final class CardTesting: Sendable {
         try txn.schedule(job, at: decline.home, due: decline.at)
     }
 
-    /// A guest's declines are counted per visit, so that a stranger's do not block the owner of the address.
+    /// Returns the key prefix of a payer's declines. A guest's declines are counted per visit, so that a stranger who
+    /// types an email address cannot block its owner.
     static func declines(of payer: UserID, visit: UInt64? = nil) -> DomainKey {
         let key = DomainKey(.cardDeclines, in: Bucket(of: payer)).appending(byte: 1).appending(payer)
         return payer.isGuest ? key.appending(visit ?? 0) : key

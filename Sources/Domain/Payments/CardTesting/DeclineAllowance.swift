@@ -1,12 +1,12 @@
 internal import DomainCore
 
-/// Tells a hall from a card tester: most cards from a hall pay.
+/// Distinguishes a crowd behind one network address from a card tester: most of a crowd's payments succeed.
 ///
 /// Every four checkouts that this node settles for a client address excuse one decline from that address. The decline's
 /// row records the result, so all nodes agree on the limit, and a successful payment needs no write under the address.
 actor DeclineAllowance {
     private static let paymentsPerDecline = 4
-    /// Bounds the declines that an address can save up.
+    /// The maximum number of payments remembered for an address. It bounds the declines that can be excused in a row.
     private static let maxPayments = 200
     private static let maxClients = 1_000
 
@@ -21,7 +21,7 @@ actor DeclineAllowance {
         clients[client] = (min(payments(from: client, at: now) + 1, Self.maxPayments), now)
     }
 
-    /// Uses up the allowance for one decline, if there is one.
+    /// Uses up the allowance for one decline. Returns false if the address does not have enough allowance.
     func excuseDecline(from client: UInt64, at now: Instant) -> Bool {
         guard payments(from: client, at: now) >= Self.paymentsPerDecline else { return false }
         clients[client]?.payments -= Self.paymentsPerDecline

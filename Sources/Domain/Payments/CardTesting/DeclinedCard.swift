@@ -3,7 +3,7 @@ package import KVStore
 
 /// A card that the gateway refused. See ``CardTesting``.
 struct DeclinedCard: Record, Hashable {
-    /// The payment, or the id of whatever a card was to be saved for.
+    /// The payment or, if a card was only to be saved, the id of the record that the card was meant for.
     let payment: PaymentID
     let payer: UserID
     let client: UInt64?
@@ -42,7 +42,8 @@ struct DeclinedCard: Record, Hashable {
     }
 }
 
-/// Runs twice for each decline: at once to count it for its events, and at the end of the window to delete its rows.
+/// Counts a decline in the metrics of its events, and deletes the decline's rows at the end of the window. The job runs
+/// once for each of these two steps.
 struct DeclineJob: Job {
     static let kind = JobKind(81, "card-decline")
 
@@ -97,9 +98,9 @@ package protocol SalePurpose: PaymentPurpose {
     func events(of payment: Payment, in snapshot: Snapshot) async throws -> [EventID]
 }
 
-/// The declines that this node has counted, for metrics. A job that is retried may count one twice.
+/// The declines that this node has counted, for metrics. A job that is retried may count a decline twice.
 package actor DeclineCounts {
-    /// The maximum number of events with a count of their own. The one without a decline for longest makes room.
+    /// The maximum number of events with their own count. The event whose last decline is oldest is evicted first.
     package static let eventLimit = 50
 
     package private(set) var total = 0

@@ -4,7 +4,7 @@ internal import KVStore
 extension Payments {
     /// Counts a card that was declined on the gateway's own page, and closes that page once a limit is reached.
     ///
-    /// Such a decline does not end the payment, so only its signed callback reports it.
+    /// Such a decline does not end the payment, so only the gateway's signed callback reports it.
     ///
     /// - Parameters:
     ///   - event: The id of the callback's event, which is the same when the gateway resends it.
@@ -24,7 +24,7 @@ extension Payments {
     /// Counts the decline that a callback reports, once per event.
     ///
     /// - Parameters:
-    ///   - subject: The id of the payment, or of whatever the card was to be saved for.
+    ///   - subject: The id of the payment, or of the record for which the card was to be saved.
     ///   - screening: The result of the page's admission, or nil if it is no longer known.
     /// - Returns: Whether a limit is reached, so that the page must be closed.
     package func countDecline(

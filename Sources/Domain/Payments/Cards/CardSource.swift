@@ -20,13 +20,13 @@ package enum CardSource: Hashable, Sendable {
     package var isCheckout: Bool { if case .checkout = self { true } else { false } }
 }
 
-/// The state of a payment that is made on the gateway's hosted page.
+/// The state of a *checkout*: a payment that is made on the gateway's hosted page.
 package struct Checkout: Record, Hashable {
     /// The line item shown on the page.
     let item: String
     /// The gateway's session id. It is stored together with the page's URL, so no other session is ever shown.
     package internal(set) var session: String?
-    /// When the session may be created, if the gateway's rate did not allow it at once.
+    /// When the session may be created, if the gateway's rate limit did not allow its creation at once.
     var turn: Instant?
     /// When the latest claim to create the session expires.
     var claimedUntil: Instant?
@@ -54,6 +54,8 @@ package struct Checkout: Record, Hashable {
 }
 
 extension CardOrder {
+    /// Creates an order that is paid with a token or on the gateway's page.
+    ///
     /// - Parameter item: The line item shown on the gateway's page.
     package init(payer: UserID, money: Money, source: CardSource, item: String, for purpose: Payment.Purpose) {
         self.init(payer: payer, money: money, source: source.name, returnURL: source.returnURL, for: purpose)

@@ -32,7 +32,7 @@ package struct ChargeReport: Hashable {
     var state: ChargeState
     /// Why the charge was declined.
     var cause: DeclineCause?
-    /// Who has caused an unknown state, if a request to the gateway has failed.
+    /// The party that caused an unknown state, if a request to the gateway has failed.
     var party: FailureParty?
     /// Whether the decline holds only if no second confirmation has been claimed.
     var assumesOneConfirmation = false
@@ -98,23 +98,24 @@ enum ChargeStep: Hashable {
         }
     }
 
-    /// Infers why an intent was cancelled, if the response to that request was lost or staff cancelled it.
+    /// Infers why an intent was cancelled, if the response to the cancellation was lost or staff cancelled the intent.
     private static func cause(ofCancelled intent: PaymentIntent, _ payment: Payment, at now: Instant) -> DeclineCause {
         if intent.decline != nil || intent.reason != nil { return DeclineCause(intent.decline) }
         if payment.isAbandoned { return .cancelled }
-        // Nothing points to the card.
+        // The gateway reports no decline, so the card is not the cause.
         guard payment.isTooOldToCharge(at: now) else { return payment.isUnattended ? .unavailable : .cancelled }
         return payment.actionSince == nil ? .timedOut : .expired
     }
 }
 
 extension Payments {
-    /// An upper bound that no normal charge reaches.
+    /// The maximum number of steps in one attempt to advance a charge. No normal charge needs so many.
     private static let maxSteps = 6
 
     /// Advances a charge as far as currently possible by creating, confirming, reading or cancelling its intent.
     ///
-    /// - Parameter known: The payment's intent, if a callback has caused it to be fetched. It is then not confirmed.
+    /// - Parameter known: The payment's intent, if a callback has caused it to be fetched. Such an intent is not
+    ///   confirmed here.
     func advanceCharge(of payment: Payment, _ known: PaymentIntent? = nil, timeout: Duration) async -> ChargeReport {
         let gateway: any ExtendedGateway
         do { gateway = try await matchingGateway() } catch {
@@ -209,7 +210,8 @@ extension Payments {
                 }
                 var decline = ChargeReport(id, declined: cause, error.message)
                 if error.kind == .keyRefused {
-                    // The intent can be neither read nor cancelled. It is safe only if nothing else was sent.
+                    // With a refused key, the intent can be neither read nor cancelled. Declining the payment is safe
+                    // only if no other confirmation was sent.
                     guard right == .first, round == 0 else { return ChargeReport(id, failed: error) }
                     decline.assumesOneConfirmation = true
                     return decline
@@ -250,7 +252,7 @@ extension Payments {
         return await request(number)
     }
 
-    /// Attaches an intent to a payment and claims its first confirmation. A payment has at most one intent, ever.
+    /// Attaches an intent to a payment and claims its first confirmation. A payment never gets a second intent.
     ///
     /// - Returns: Whether `intent` is the payment's intent and may therefore be confirmed.
     func attach(_ intent: PaymentIntent, of known: Payment) async -> Bool {

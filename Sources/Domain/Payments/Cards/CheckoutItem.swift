@@ -22,7 +22,7 @@ package struct CheckoutItem: Sendable {
         fr: "Recharge de votre porte-monnaie"
     )
 
-    /// Adds a gift's first cause, and the number of others.
+    /// Returns the item followed by the name of a gift's first cause and the number of its other causes.
     package func to(_ cause: String, others: Int) -> CheckoutItem {
         let one = appending(en: " to \(cause)", de: " für \(cause)", es: " para \(cause)", fr: " pour \(cause)")
         guard others > 0 else { return one }
@@ -69,7 +69,8 @@ package struct CheckoutItem: Sendable {
 }
 
 extension Payments {
-    /// Returns the item in the language in which the payer gets the gateway's page. A token has no page, and no item.
+    /// Returns the item's text in the language in which the payer sees the gateway's page. The text is empty for a
+    /// payment by token, which has no page.
     package func text(
         for payer: UserID,
         by source: CardSource,
@@ -81,7 +82,8 @@ extension Payments {
         return try await item(snapshot)[snapshot.noticePreferences(of: payer)?.language ?? .english]
     }
 
-    /// Returns the name of a gift's first cause. It is not worth failing a payment for.
+    /// Returns the name of the first recipient, for the card statement. An error yields nil, because the name is not
+    /// worth failing a payment for.
     func statementName(of payment: Payment) async -> String? {
         guard let event = try? await purpose(of: payment).recipients(of: payment).first?.event else { return nil }
         return try? await services.database.snapshot().event(event)?.details.name

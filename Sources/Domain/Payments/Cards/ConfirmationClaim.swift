@@ -1,10 +1,10 @@
 internal import DomainCore
 internal import KVStore
 
-/// The right to send one confirmation of a payment's intent. It is committed before the request is sent.
+/// The right to send one confirmation of a payment's intent. The claim is committed before the request is sent.
 ///
-/// Claims keep requests, readers and jobs on all nodes from confirming at once. They rely on time, so they are not what
-/// prevents a second charge: the gateway charges an intent once.
+/// Claims keep requests, readers and jobs on all nodes from confirming at the same time. Claims rely on clocks, so they
+/// do not guarantee a single charge. That guarantee comes from the gateway, which charges an intent only once.
 struct ConfirmationClaim: Record, Hashable {
     /// How long a confirmation counts as in flight. The gateway keeps working on it after a node has stopped waiting.
     static let duration = Duration.seconds(20)
@@ -31,14 +31,15 @@ struct ConfirmationClaim: Record, Hashable {
 }
 
 extension Payment {
-    /// Whether the payer no longer expects a charge, so that none may be started.
+    /// Returns whether the payment is so old that the payer no longer expects a charge, so no charge may be started.
     func isTooOldToCharge(at now: Instant) -> Bool { now.duration(since: begun) > ChargeStep.confirmationTimeout }
 }
 
 extension Payments {
     /// Claims a further confirmation.
     ///
-    /// - Returns: False if one may be in flight, if none may be sent any more, or if the claim's outcome is unknown.
+    /// - Returns: False if another confirmation may be in flight, if the payment may no longer be confirmed, or if the
+    ///   claim's outcome is unknown.
     func claimConfirmation(of known: Payment) async -> Bool {
         guard services.database.level >= .realMoney else { return true }
         let key = PaymentKeys.payment(known.id, of: known.payer)

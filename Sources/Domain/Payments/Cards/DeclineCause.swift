@@ -1,6 +1,6 @@
 internal import DomainNotifications
 
-/// Why a payment ended without a charge. It selects the message to the payer. The raw values are persisted.
+/// Why a payment ended without a charge. The cause selects the message to the payer. The raw values are persisted.
 package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
     /// The payer's bank declined the card.
     case card = 1
@@ -12,7 +12,7 @@ package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
     case amount = 4
     /// The gateway refused the operator's key or account.
     case unavailable = 5
-    /// A test card met a live key, or the reverse.
+    /// A test card was used with a live key, or the reverse.
     case wrongMode = 6
     /// The gateway was not reached in time.
     case timedOut = 7
@@ -21,7 +21,7 @@ package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
     /// The payer gave up, or the purchase is no longer available.
     case cancelled = 9
 
-    /// Returns nil for an error that a retry may remove.
+    /// Returns nil for an error that may go away on a retry.
     init?(_ error: GatewayError) {
         switch error.kind {
         case .card(let decline): self.init(decline)
@@ -56,7 +56,8 @@ package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
     /// Whether the platform failed, and not the payer or their card.
     package var isPlatformFailure: Bool { self == .unavailable || self == .wrongMode || self == .timedOut }
 
-    /// The reason for the payer, or nil to pass on the gateway's message. Messages for operators can quote the key.
+    /// The reason shown to the payer, or nil to pass on the gateway's message. The gateway's messages for operators are
+    /// never passed on, because they can quote the key.
     var reason: String? {
         switch self {
         case .card, .cardUnusable, .rejected, .amount: nil

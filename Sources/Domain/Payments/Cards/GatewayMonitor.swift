@@ -20,7 +20,7 @@ package actor GatewayMonitor {
     package enum Poller {
         case client
         case job
-        /// A job that polls an open page within seconds, because no callback has arrived.
+        /// A job that polls an open checkout page within seconds, because this node has received no recent callback.
         case earlyJob
 
         fileprivate var interval: Duration { self == .earlyJob ? .seconds(2) : .milliseconds(100) }
@@ -28,7 +28,7 @@ package actor GatewayMonitor {
 
     /// How far new checkouts may run ahead of their rate.
     private static let checkoutBurst = Duration.seconds(1)
-    /// Leaves a session its full lifetime before its payment is overdue.
+    /// The longest wait for a turn. It leaves a session its full lifetime before the payment is overdue.
     private static let maxTurnDelay = Duration.seconds(8 * 60)
     /// How far ahead of its rate a burst of polls may run.
     private static let burst = Duration.seconds(10)
@@ -37,7 +37,7 @@ package actor GatewayMonitor {
     private var lastCallback: Instant?
     /// The time until which each budget is spent.
     private var spentUntil: [Poller: Instant] = [:]
-    /// The time that the checkouts so far still needed at an instant.
+    /// The time that the admitted checkouts still need at the gateway's rate, and the instant at which it was computed.
     private var backlog = (length: Duration.zero, at: Instant(milliseconds: 0))
 
     package func count(of kind: ErrorClass) -> Int { counts[kind] ?? 0 }
@@ -50,9 +50,10 @@ package actor GatewayMonitor {
         lastCallback.map { now < $0.advanced(by: period) } ?? false
     }
 
-    /// Admits a new checkout. They get two fifths of the calls, because each needs another one to settle.
+    /// Admits a new checkout. New checkouts get two fifths of the gateway calls, because each needs a second call to
+    /// settle.
     ///
-    /// - Returns: The time at which its session may be created, or nil for now.
+    /// - Returns: The time at which the checkout's session may be created, or nil if it may be created at once.
     func takeTurn(callInterval: Duration, at now: Instant) -> Instant? {
         guard callInterval > .zero else { return nil }
         let ahead = max(.zero, backlog.length - max(.zero, now.duration(since: backlog.at)))

@@ -3,7 +3,7 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// The address and language with which the gateway's page opens for a payer.
+/// The payer's email address and language, with which the gateway's page opens.
 package struct PayerContact: Sendable {
     let email: String?
     let language: Language?

@@ -2,17 +2,17 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// The time of a charge, companies as online donors, the tax details of a gift with tickets, and the tax terms of
-    /// offline gifts.
+    /// The level that stores the time of a charge, companies as online donors, the tax details of a gift with tickets,
+    /// and the tax terms of offline gifts.
     package static let taxFacts: FeatureLevel = 5
 }
 
 extension Payment {
-    /// The offsets of all time zones are multiples of it.
+    /// The offset of every time zone is a multiple of this duration.
     private static let quarterHourMilliseconds: UInt64 = 900_000
 
-    /// Returns the time of the charge, unless it is on the day of `known` in every time zone. Most records therefore
-    /// need not store it.
+    /// Returns the time of the charge, or nil if it is in the same quarter of an hour as `known`, and thus on the same
+    /// day in every time zone. Most records therefore need not store the time.
     package func chargeTime(unlessNear known: Instant) -> Instant? {
         let quarter = Self.quarterHourMilliseconds
         return charged.flatMap { $0.milliseconds / quarter == known.milliseconds / quarter ? nil : $0 }

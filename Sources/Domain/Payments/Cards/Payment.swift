@@ -1,9 +1,19 @@
 public import DomainCore
 internal import DomainEvents
 
-/// A card payment through the payment gateway.
+/// The record of one card payment through the payment gateway. ``Payments`` creates and advances it.
 ///
-/// Once money can have moved, only the gateway decides the outcome.
+///     processing ──▶ succeeded
+///          └───────▶ declined
+///
+/// The status changes once, and once money can have moved, only the gateway decides the outcome. A processing payment
+/// may be waiting for the payer (``nextAction``) or be abandoned (``isAbandoned``). An abandoned payment still succeeds
+/// if the gateway has already taken the money. Refunds and disputes leave the status alone, and change ``refunded`` and
+/// ``disputed`` instead.
+///
+/// The ``purpose`` names the top-up, donation, reservation or order that is paid for. The ``intent`` is the gateway's
+/// object for the charge, and a payment never gets a second one. A payment is *open* (``isOpen``) until its outcome
+/// and, after a success, the gateway's fee are known. ``PaymentJob`` polls open payments.
 public struct Payment: Record, Hashable {
     public let id: PaymentID
     public let payer: UserID
@@ -24,7 +34,7 @@ public struct Payment: Record, Hashable {
     package internal(set) var checkout: Checkout?
     /// The latest claim to confirm the intent.
     var confirmation: ConfirmationClaim?
-    /// The gateway's intent id. It is stored before the intent is confirmed or, with a checkout, on success.
+    /// The id of the gateway's intent. It is stored before the intent is confirmed or, for a checkout, on success.
     public internal(set) var intent: String?
     /// The URL at which the payer must confirm the payment or enter their card, or nil if no action is needed.
     public package(set) var nextAction: String?
@@ -50,19 +60,21 @@ public struct Payment: Record, Hashable {
     package var keptCard: KeptCard?
     /// Set while the payment is processing, if a decline counts against a limit.
     var screening: Screening?
-    /// Set if a part of ``money`` is for a gift, and only the rest for ``purpose``.
+    /// Set if a part of ``money`` is for a gift, and only the remainder is for ``purpose``.
     package let giftPart: GiftPart?
-    /// Nil if the platform bears the gateway's fees. That is decided when the payment begins.
+    /// The fees that the recipients bear, or nil if the platform bears them. The choice is made when the payment
+    /// begins.
     var fees: RecipientFees?
     /// See ``CardOrder/slice``.
     let slice: Home?
-    /// Kept while the payment is processing, so that any node can hand it to the gateway.
+    /// The memo is kept while the payment is processing, so that any node can send it to the gateway.
     package var memo: ChargeMemo?
-    /// Set once the payment has succeeded, unless a card has paid.
+    /// The payment method, such as PayPal. It is set when the payment succeeds, and stays nil for a card.
     package internal(set) var gatewayMethod: GatewayMethod?
-    /// When the gateway made the charge. Not stored: only the copy that ``PaymentPurpose/succeeded(_:)`` gets has it.
+    /// When the gateway made the charge. The time is not stored: it is set only in the copy that
+    /// ``PaymentPurpose/succeeded(_:)`` receives.
     var charged: Instant?
-    /// Holds its first job and its fee.
+    /// The home that stores the payment's first job and the transfer of its fee.
     var home: Home { slice ?? Home(namedBy: id) }
     public var unknownFields = UnknownFields()
 
@@ -151,8 +163,8 @@ public struct Payment: Record, Hashable {
         slice = order.slice
     }
 
-    /// Whether the payment is off-session. The payer cannot confirm it, and the capability that began it notifies them
-    /// of a decline.
+    /// Whether the payment is off-session, that is, charged to a saved card while the payer is absent. The payer cannot
+    /// confirm it, and the capability that began it notifies the payer of a decline.
     var isUnattended: Bool { !keepsCard && keptCard != nil }
 
     /// Ends the payment.
@@ -247,6 +259,7 @@ public struct Payment: Record, Hashable {
     }
 }
 
+/// The keys of payments, which are stored with their payer, and of unmatched intents.
 enum PaymentKeys {
     static func history(of payer: UserID) -> DomainKey {
         DomainKey(.payments, in: Bucket(of: payer)).appending(payer)

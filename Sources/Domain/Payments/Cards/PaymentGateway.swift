@@ -32,7 +32,7 @@ public protocol PaymentGateway: Sendable {
     /// Fetches an intent.
     func intent(_ id: String, patience: Duration) async -> GatewayResult<PaymentIntent>
 
-    /// Refunds money from an intent to the card, once per refund however often it is called.
+    /// Refunds money from an intent to the card. Each refund is made once, however often this method is called.
     ///
     /// - Parameter isRepeated: Whether the refund may have been requested before. If so, it is looked up first.
     func refund(_ refund: CardRefund, isRepeated: Bool, patience: Duration) async -> GatewayResult<GatewayRefund>
@@ -107,11 +107,11 @@ public struct PaymentIntent: Hashable, Sendable {
     /// The charge's balance transaction, once it exists. If its currency is not the payment's, `fee` stays nil.
     package var settled: SettledAmount?
     package var mode: GatewayMode?
-    /// Intents that were made below feature level 4 have none.
+    /// The memo in the intent's metadata. Intents that were created below feature level 4 have none.
     package var memo: ChargeMemo?
-    /// By the gateway's clock.
+    /// When the intent was created, by the gateway's clock.
     package var created: Instant?
-    /// The method of the latest charge, unless that is a card.
+    /// The payment method of the latest charge, or nil for a card.
     package var method: GatewayMethod?
     /// When the latest charge was made, by the gateway's clock.
     package var charged: Instant?
@@ -163,7 +163,7 @@ public struct CardRefund: Hashable, Sendable {
     package var ledger: String?
     /// A text by which staff find the refund in the gateway's dashboard.
     package var description: String?
-    /// Whether to request it again after it has failed for lack of funds.
+    /// Whether to request the refund again after it has failed for lack of funds.
     package var repeatsUnfunded = false
 
     public init(refund: RefundID, intent: String, money: Money) {
@@ -220,7 +220,7 @@ public struct GatewayDispute: Hashable, Sendable {
     public var id: String
     /// The payment, if it was made for this cluster.
     public var payment: PaymentID?
-    /// The balance changes, oldest first. Their ids are stable.
+    /// The changes of the gateway's balance, oldest first. Their ids are stable.
     public var movements: [Movement]
     /// Whether the bank has decided to keep the money.
     public var isLost: Bool

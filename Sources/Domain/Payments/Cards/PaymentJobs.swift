@@ -12,7 +12,7 @@ struct PaymentJob: Job {
     private static let fastFeePollPeriod = Duration.seconds(30)
     /// A fee that is still unknown at this age is assumed to be zero.
     private static let feeTimeout = Duration.seconds(86_400)
-    /// The pause between polls of an open checkout page, unless an early one is admitted.
+    /// The pause between polls of an open checkout page, unless an early poll is admitted.
     static let relaxedPollDelay = Duration.seconds(60)
 
     let payment: PaymentID
@@ -41,7 +41,8 @@ struct PaymentJob: Job {
         writer.number(3, revision)
     }
 
-    /// Returns the time until the next poll: a sixth of the time so far, from 5 to 30 seconds, and 10 minutes after a day.
+    /// Returns the time until the next poll: a sixth of the age, limited to 5 to 30 seconds. After a day, the delay is
+    /// 10 minutes.
     private static func pollDelay(at age: Duration) -> Duration {
         age > .seconds(86_400) ? .seconds(600) : .seconds(min(max(age.components.seconds / 6, 5), 30))
     }
@@ -53,7 +54,7 @@ struct PaymentJob: Job {
             limit: maxConcurrency,
             isPutOff: { job, now in
                 if let until = await gateway.postpone(0, now) { return until }
-                // The first run may have to make the charge, so only later ones are polls.
+                // The first run may have to make the charge, so only later runs count against the budget for polls.
                 if job.revision <= 1 { return nil }
                 if await payments.monitor.admitPoll(by: .job, at: now) { return nil }
                 return now.advanced(by: .seconds(1 + job.subject % 7))
@@ -115,8 +116,8 @@ extension Payments {
     /// Whether the payment waits for its payer, and a callback can be expected to report the outcome.
     func expectsCallback(for payment: Payment) async -> Bool { payment.awaitsPayer ? await receivesCallbacks() : false }
 
-    /// Decides whether an open page is next polled within seconds. A crowd opens hundreds of pages before its first
-    /// callback arrives, and all callbacks may go to another node, so there are only a few such polls.
+    /// Decides whether an open checkout page is next polled within seconds. Only a few such polls are admitted, because
+    /// a crowd opens hundreds of pages before the first callback arrives, and all callbacks may go to another node.
     func admitEarlyPoll() async -> Bool {
         if await receivesCallbacks() { return false }
         return await monitor.admitPoll(by: .earlyJob, at: services.now)

@@ -97,15 +97,16 @@ public struct CardOrder: Hashable, Sendable {
     package var guest: GuestMark?
     /// Set if the payer enters the card on the gateway's hosted page.
     var checkout: Checkout?
-    /// When the purpose gives an unpaid checkout up. The gateway is asked just before, in case a callback was lost.
+    /// When the purpose gives up an unpaid checkout. The gateway is polled just before, in case a callback was lost.
     package var deadline: Instant?
     /// The name for the card statement, if the caller has already read it.
     package var statementName: String?
-    /// Needs ``FeatureLevel/twoPartCharges``.
+    /// The part of the amount that is a gift. Requires ``FeatureLevel/twoPartCharges``.
     package var giftPart: GiftPart?
-    /// One of the ``UsedSlices`` in the payer's partition, if their home is split.
+    /// One of the ``UsedSlices`` in the payer's partition, if the payer's home is split.
     package var slice: Home?
-    /// Describes the purchase to ``RebuildablePurpose``. The gateway stores it, so it holds only ids and amounts.
+    /// Describes the purchase to ``RebuildablePurpose``. The gateway stores these bytes, so they hold only ids and
+    /// amounts.
     package var details: [UInt8]?
     package var occurrence: ChargeMemo.Occurrence?
     package var promises: [ChargeMemo.Promise] = []

@@ -1,7 +1,7 @@
 package import DomainCore
 internal import KVStore
 
-/// The checks that come before the gateway is asked: the ledger's mode, and the limits on declined cards.
+/// The checks that come before a call to the gateway: the ledger's mode, and the limits on declined cards.
 extension Payments {
     /// Checks that a payer may present a card now.
     ///

@@ -1,13 +1,14 @@
 package import DomainCore
 
-/// Prices that cards can pay.
+/// Checks whether a card can pay an amount.
 extension Payments {
     /// Returns the number of minor units of which a card payment must be a multiple: 10 for KWD at Stripe.
     package func step(of currency: Currency) -> Int64 { max(1, gateway?.extended.limits(for: currency).step ?? 1) }
 
     /// Returns why a card cannot pay `money`, or nil if it can.
     ///
-    /// - Parameter onHostedPage: The page has the gateway's limits even where its test tokens have none.
+    /// - Parameter onHostedPage: Whether the payer uses the gateway's page. The page enforces the gateway's limits even
+    ///   if test tokens are exempt from them.
     package func fault(in money: Money, onHostedPage: Bool) -> (code: String, detail: String)? {
         gateway?.fault(in: money)
             ?? (onHostedPage ? gateway?.extended.limits(for: money.currency).fault(in: money) : nil)

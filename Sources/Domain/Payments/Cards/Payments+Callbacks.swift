@@ -7,8 +7,8 @@ public struct GatewayUnavailable: Error {
     public let reason: String
 }
 
-/// A callback is only a hint to fetch the intent from the gateway, so duplicate, late or reordered callbacks are
-/// harmless.
+/// Handles the gateway's callbacks. A callback is only a hint to fetch the intent from the gateway, so duplicate, late
+/// or reordered callbacks are harmless.
 extension Payments {
     /// Handles a callback about an intent.
     ///
@@ -35,7 +35,7 @@ extension Payments {
             try await recover(intent)
             return
         }
-        // Only the session decides, and a declined card leaves it open.
+        // Only the session decides a checkout, and a declined card leaves the session open.
         if payment.checkout != nil, payment.status == .processing, intent.status != .succeeded { return }
         if payment.checkout?.session != nil, payment.status == .processing {
             payment = try await refresh(payment)
@@ -64,7 +64,7 @@ extension Payments {
         if let payment, payment.intent == intent || payment.intent == nil && payment.status == .processing {
             return true
         }
-        // An earlier release may have booked it to `suspense`.
+        // An earlier release may have booked the intent to `suspense`.
         return try await services.database.snapshot().get(PaymentKeys.unmatched(intent).bytes) != nil
     }
 
@@ -114,7 +114,8 @@ extension Payments {
 
     /// Returns whether the commit that booked an unmatched charge also booked its fee.
     ///
-    /// The record does not say so. The fee's transfer has that commit's timestamp, and an id just after the charge's.
+    /// ``UnmatchedIntent`` does not record this. The fee's transfer is recognized by that commit's timestamp, and by an
+    /// id just after the id of the charge's transfer.
     func isFeeBooked(ofUnmatched intent: String) async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         guard let booked = try await snapshot.record(UnmatchedIntent.self, at: PaymentKeys.unmatched(intent)) else {
@@ -149,10 +150,11 @@ struct UnmatchedIntent: Record {
     let payment: PaymentID
     /// The transfer to the `suspense` account.
     let transfer: TransferID
-    /// See ``RebuildObstacle``. This and the following belong to feature level 4.
+    /// Why the payment could not be rebuilt; see ``RebuildObstacle``. This and the following properties require feature
+    /// level 4.
     var reason: String?
     var event: EventID?
-    /// Whether an administrator has ordered its refund.
+    /// Whether an administrator has ordered a refund of the charge.
     var isRefunding = false
     var unknownFields = UnknownFields()
 

@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Payments on the gateway's hosted page.
+/// Payments on the gateway's hosted page. The gateway's object for such a page is a *session*.
 ///
 ///     commit 1   the payment is processing; the purpose holds its transfers
 ///     gateway    creates a session, which cannot be paid without its URL
@@ -11,9 +11,9 @@ internal import KVStore
 ///     payer      enters cards until one pays, or leaves
 ///     commit 3   the session was read as paid or expired, and the payment ends
 ///
-/// The session's intent belongs to the page: it is never confirmed or cancelled from here.
+/// The session's intent belongs to the gateway's page, so Gala never confirms or cancels it.
 extension Payments {
-    /// The age at which a session is expired from here, in case the gateway has not done so.
+    /// The age at which Gala expires a session, in case the gateway has not done so.
     private static let maxSessionAge = Duration.seconds(40 * 60)
 
     /// Whether payers can use the gateway's hosted page.
@@ -137,7 +137,7 @@ extension Payments {
         }
         var response = await create(request)
         if case .failure(let error) = response, error.code == "email_invalid" {
-            // The gateway is stricter about addresses than earlier releases were. Its page asks for another one.
+            // The gateway is stricter about email addresses than earlier releases were. Its page asks for a new one.
             request.customerEmail = nil
             response = await create(request)
         }
@@ -167,7 +167,7 @@ extension Payments {
     private func settle(session id: String, of named: PaymentID) async throws {
         // Any other session was never shown, or belongs to another system on the same account.
         guard let payment = try await find(named), payment.checkout?.session == id, payment.isOpen else { return }
-        // A read in flight may have been answered before the change that the callback reports, so it is not joined.
+        // Do not join a read in flight: the gateway may have answered it before the change that this callback reports.
         await reads.begin(named)
         try await reads.ending(named) {
             let report = await advanceCharge(of: payment, timeout: .seconds(5))
@@ -176,7 +176,7 @@ extension Payments {
         }
     }
 
-    /// Gives up a payment at its payer's request. Idempotent.
+    /// Abandons a payment at its payer's request. Idempotent.
     ///
     /// - Returns: The payment. It has succeeded if the payer had already paid, and is still processing if the gateway
     ///   has not responded.
@@ -213,11 +213,11 @@ extension Payment {
     /// The text by which staff find the payment in the gateway's dashboard.
     var dashboardText: String { "Gala \(purpose.kind.name) \(purpose.id), payment \(id)" }
 
-    /// Takes over the session, intent and card of a report.
+    /// Copies the session, intent and card of a report into the payment.
     ///
-    /// - Returns: False if the report is about another session than the payment's, and must be ignored.
+    /// - Returns: False if the report is about a session other than the payment's, and must be ignored.
     mutating func adoptSession(of report: ChargeReport) -> Bool {
-        // With an intent, the session was paid but a restore has lost its id.
+        // A processing checkout has an intent only if its session was paid and a restore has lost the session's id.
         guard checkout != nil, status == .processing, intent == nil else { return true }
         if case .action = report.state {
             guard checkout?.session == nil, !isAbandoned else { return false }

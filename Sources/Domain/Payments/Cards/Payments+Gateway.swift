@@ -3,12 +3,13 @@ internal import KVStore
 
 /// Access to the gateway for work that another node may have begun.
 ///
-/// A gateway of the other mode knows none of the ledger's objects, and its money is of the other kind. Neither its
-/// successes nor its refusals say anything about the ledger, so it is not asked at all.
+/// A gateway in test mode knows none of a live ledger's objects, and the reverse. Its successes and refusals would say
+/// nothing about the ledger, so a gateway whose mode differs from the ledger's is never called.
 extension Payments {
     /// Returns this node's gateway.
     ///
-    /// - Throws: ``GatewayUnavailable`` if there is none, or the ledger is not known to have its mode.
+    /// - Throws: ``GatewayUnavailable`` if the node has no gateway, if the ledger's mode cannot be read, or if the two
+    ///   modes differ.
     package func matchingGateway() async throws(GatewayUnavailable) -> any ExtendedGateway {
         guard let gateway else { throw GatewayUnavailable(reason: "No payment gateway is configured.") }
         guard services.database.level >= .realMoney else { return gateway.extended }

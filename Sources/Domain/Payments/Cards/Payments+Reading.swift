@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// Why an open checkout is read. That decides whether the read is worth a call to the gateway.
+/// The kind of caller that reads an open checkout. It decides whether the read is worth a call to the gateway.
 package enum PaymentReader: Sendable {
     case client
     /// A page that sends the payer to the gateway.
@@ -13,12 +13,12 @@ package enum PaymentReader: Sendable {
 }
 
 extension Payments {
-    /// For this long, a forwarding page takes a new session to be unpaid.
+    /// How long a forwarding page assumes that a new session is unpaid, without calling the gateway.
     private static let forwardingPeriod = Duration.seconds(15)
-    /// How long a return page waits for a callback, which may reach another node, before it asks the gateway.
+    /// How long a return page waits for a callback, which may reach another node, before it calls the gateway.
     static let callbackWait = Duration.seconds(2)
 
-    /// Returns a payment. If it is processing in the snapshot, the result may be newer.
+    /// Returns a payment. If the payment is processing in the snapshot, the result may be newer than the snapshot.
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     package func payment(_ id: PaymentID, of payer: UserID, from snapshot: Snapshot) async throws -> Payment {
@@ -28,7 +28,7 @@ extension Payments {
         if payment.checkout?.session != nil { return try await readSession(of: payment, since: snapshot.timestamp) }
         // The request that began the payment creates the charge. A concurrent reader must not race with it.
         guard payment.intent != nil || services.now >= payment.claimableFrom else { return payment }
-        // Claims limit these calls, and a payer must not lose their turn to polls.
+        // Skip the budget for polls: claims already limit these calls, and a payer must not lose their turn to polls.
         if payment.checkout != nil, storesTurns { return try await refresh(payment) }
         return await monitor.admitPoll(by: .client, at: services.now) ? try await refresh(payment) : payment
     }
@@ -52,7 +52,8 @@ extension Payments {
         }
     }
 
-    /// Under overload, callbacks and pages are late too. Asking the gateway as well would repeat their work.
+    /// Doubles a waiting period while the node is overloaded. Callbacks and pages are late then too, and an extra call
+    /// to the gateway would only repeat their work.
     private func stretched(_ period: Duration) async -> Duration {
         await services.pacer?.isOverloaded == true ? period * 2 : period
     }

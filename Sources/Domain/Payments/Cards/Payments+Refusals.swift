@@ -3,8 +3,8 @@ internal import KVStore
 
 /// Requests that fail although nothing is wrong with the card.
 extension Payment {
-    /// The error for a payment that the gateway refused because of the operator's account or of the amount; otherwise
-    /// nil. Unlike a decline, it is not stored as the request's outcome.
+    /// The error for a payment that the gateway refused because of the operator's account or because of the amount;
+    /// otherwise nil. Unlike a decline, this error is not stored as the request's outcome.
     package var failure: (any Error)? {
         guard status == .declined else { return nil }
         switch cause {
@@ -23,11 +23,12 @@ extension Payment {
 }
 
 extension IdempotentRequest {
-    /// Deletes the record of a request whose payment has failed, so that a retry with the same key starts a new one.
+    /// Deletes the record of a request whose payment has failed, so that a retry with the same key starts a new
+    /// payment.
     ///
-    /// - Returns: False if a copy of the request has already been answered. That response stays.
+    /// - Returns: False if a copy of the request has already been answered. That response is kept.
     func release(_ payment: Payment, in txn: Transaction) async throws(TransactionError) -> Bool {
-        // A copy may have deleted the record, and a retry may have written a new one.
+        // A copy of the request may have deleted the record, and a retry may have written a new one.
         guard let record = try await txn.record(RequestRecord.self, at: key.place)?.record,
             record.subject == RequestSubject(.payment, payment.id)
         else { return true }

@@ -2,18 +2,20 @@ package import DomainCore
 internal import KVStore
 
 extension FeatureLevel {
-    /// A checkout's turn, claim and last poll.
+    /// The level that stores a checkout's turn, claim and last poll.
     static let checkoutTurns: FeatureLevel = 4
 }
 
-/// Decides who creates a checkout's session, and when.
+/// Decides which caller creates a checkout's session, and when. A *turn* is the time from which the gateway's rate
+/// limit allows the creation.
 ///
-///     within the rate   the request creates it. Nobody else may until the payment's job is due
-///     beyond the rate   the request stores a turn. From then on, the first reader or job to commit a claim creates it
+/// - Within the rate limit, the request creates the session. No other caller may do so until the payment's job is due.
+/// - Beyond the rate limit, the request stores a turn. From that time, the first reader or job to commit a claim
+///   creates the session.
 ///
-/// Claims only save calls. If one expires too early, the second session is never shown.
+/// Claims only save calls. If a claim expires too early, a second session is created but never shown.
 extension Payments {
-    /// How long the job leaves a turn to the payer's page.
+    /// How long after a turn the job waits, so that the payer's page can create the session first.
     private static let turnGrace = Duration.seconds(10)
     /// The time that a claim allows for storing the session: half of the payer's wait so far, within these limits.
     /// Repeated claims therefore back off.
@@ -21,10 +23,10 @@ extension Payments {
 
     var storesTurns: Bool { services.database.level >= .checkoutTurns }
 
-    /// The time between this node's calls, or zero if there is no limit.
+    /// The time between this node's calls to the gateway, or zero if there is no limit.
     var callInterval: Duration { gateway?.extended.callInterval ?? .zero }
 
-    /// Makes the first calls for a payment that this request has just committed, or gives it a turn.
+    /// Makes the first gateway calls for a payment that this request has just committed, or gives the payment a turn.
     func start(_ payment: Payment, _ order: CardOrder, _ contact: PayerContact?) async -> ChargeReport {
         guard let checkout = payment.checkout else {
             return await GatewayPriority.$current.withValue(.checkout) {
@@ -80,6 +82,6 @@ extension Payment {
     /// The time from which a reader or the job may claim the creation of the session.
     var claimableFrom: Instant { checkout?.claimedUntil ?? checkout?.turn ?? firstPoll }
 
-    /// The time at which the payer gets the gateway's page, while they are in the queue for it.
+    /// The time at which the payer will get the gateway's page, or nil if the payer is not queued for it.
     package var turn: Instant? { awaitsCheckout && checkout?.claimedUntil == nil ? checkout?.turn : nil }
 }

@@ -1,17 +1,27 @@
 public import DomainCore
 public import KVStore
 
-/// Charges cards. ``PaymentPurpose`` describes how a capability accepts card payments.
+/// Charges cards, and drives each ``Payment`` to its outcome. ``PaymentPurpose`` describes how a capability accepts
+/// card payments.
+///
+/// A payment with a card token takes three commits. An *intent* is the gateway's object for one charge.
 ///
 ///     commit 1   the request has begun; the payment is processing; the purpose holds its transfers
 ///     gateway    creates an intent, which takes no money yet
 ///     commit 2   the intent is attached to the payment
-///     gateway    takes the money
+///     gateway    confirms the intent, which takes the money
 ///     commit 3   the payment has ended; the purpose posts or voids its transfers; the request is concluded
 ///
-/// If the response to the first call is lost, a new intent is created, since no money was taken. If the response to the
-/// second is lost, the intent is fetched. Only the attached intent is ever confirmed, so the card is charged once,
-/// however many nodes work on the payment or crash.
+/// If the response to the first gateway call is lost, a new intent is created, since no money was taken. If the
+/// response to the second call is lost, the intent is fetched. Only the attached intent is ever confirmed, so the card
+/// is charged at most once, however many nodes work on the payment or crash.
+///
+/// A payment on the gateway's hosted page, a ``Checkout``, has the same three commits. Its second commit stores the
+/// page's session instead of an intent, and the payer confirms the charge on that page.
+///
+/// The request waits for the gateway for ``answerTime``, and then reports the payment as processing. Commit 1 also
+/// schedules a ``PaymentJob``, so the payment ends even if the node crashes. The request, a callback from the gateway,
+/// a reader of the payment and the job can each make commit 3 (``Settlement``). The first decision wins.
 public struct Payments: Sendable {
     /// The maximum number of attempts for a step with an unknown outcome. The stored status makes retries idempotent.
     private static let maxAttempts = 3
@@ -125,7 +135,7 @@ public struct Payments: Sendable {
         precondition(key.caller == order.payer, "the caller must be the payer")
         var payment = try await new(order)
         try await admit(&payment, as: order.guest, once: key)
-        // Before the commit, because the request has usually read these records for the item's text.
+        // Read the contact before the commit: the request has usually just read these records for the item's text.
         let contact = try await payment.checkout == nil ? nil : PayerContact(order.payer, services.database.snapshot())
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.payment, payment.id)) { txn in
@@ -159,7 +169,7 @@ public struct Payments: Sendable {
     private func new(_ order: CardOrder, isAwaited: Bool = true) async throws -> Payment {
         let minted = try await services.ids.mint(at: [Home(of: order.payer)])[0]
         let id = PaymentID(services.colocating(minted, with: order.slice))
-        // A node that has just started has no estimate, and the payment would be too old to charge.
+        // A node that has just started has no estimate of the time, and its payment would seem too old to charge.
         let now =
             services.now.milliseconds > 0 ? services.now : try await services.database.snapshot().timestamp.instant
         let pollTime = isAwaited ? now.advanced(by: max(Self.minPollDelay, answerTime + .seconds(2))) : now
@@ -309,7 +319,7 @@ public struct Payments: Sendable {
         payment.isAbandoned = true
         if payment.checkout != nil { payment.nextAction = nil }
         try await txn.save(payment, replacing: old)
-        // That job would have the same key.
+        // The job for the last poll is due now and has the same key, so no second job is needed.
         if payment.checkout?.lastPoll == now { return }
         try txn.schedule(PaymentJob(payment, poll: 0), at: Home(namedBy: id), due: now)
     }

@@ -2,17 +2,17 @@ internal import DomainCore
 
 /// The sessions that this node is creating, or has created and not yet stored.
 ///
-/// A claim expires by the clock. On an overloaded node it expires while its holder is still at work, and each further
-/// creation would add to the overload.
+/// A claim to create a session expires by the clock. On an overloaded node, the claim can expire while its holder is
+/// still at work. This actor then prevents a second creation, which would add to the overload.
 actor SessionCreations {
-    /// Far below the lifetime of a session.
+    /// How long an unstored session is remembered. This is far below the lifetime of a session.
     private static let retention = Duration.seconds(300)
     private static let maxUnstored = 2_000
 
     private var inFlight: Set<PaymentID> = []
     private var unstored: [PaymentID: (report: ChargeReport, until: Instant)] = [:]
 
-    /// Runs `create`, unless it is already running for the payment, or its session still has to be stored.
+    /// Runs `create`, unless it is already running for the payment, or an earlier session still has to be stored.
     nonisolated func once(for id: PaymentID, at now: Instant, _ create: () async -> ChargeReport) async -> ChargeReport
     {
         if let known = await begin(id, at: now) { return known }
@@ -21,7 +21,7 @@ actor SessionCreations {
         return report
     }
 
-    /// Call after the commit that has applied a report with a new session.
+    /// Forgets a payment's unstored session. Call this after the commit that has applied the session's report.
     func forget(_ id: PaymentID) { unstored[id] = nil }
 
     private func begin(_ id: PaymentID, at now: Instant) -> ChargeReport? {

@@ -7,7 +7,7 @@ actor SessionReads {
     /// Registers a read, even if another is in flight.
     func begin(_ id: PaymentID) { reads[id, default: (0, [])].count += 1 }
 
-    /// Registers a read and returns true, or waits until one in flight has ended and returns false.
+    /// Registers a read and returns true. If a read is already in flight, waits for its end and returns false.
     func beginOrJoin(_ id: PaymentID) async -> Bool {
         guard reads[id] != nil else {
             begin(id)
@@ -19,7 +19,7 @@ actor SessionReads {
 
     func waiting(for id: PaymentID) -> Int { reads[id]?.waiting.count ?? 0 }
 
-    /// Performs a registered read, which includes storing its result.
+    /// Performs a registered read, and then wakes the waiting readers. `read` must also store its result.
     nonisolated func ending<Value>(_ id: PaymentID, _ read: () async throws -> Value) async throws -> Value {
         let result: Result<Value, any Error>
         do { result = .success(try await read()) } catch { result = .failure(error) }

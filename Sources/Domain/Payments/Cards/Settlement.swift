@@ -86,7 +86,7 @@ struct Settlement {
             let didEnd = payment.end(by: .succeed)
             guard didEnd || payment.fee == nil && fee != nil && payment.status == .succeeded else { return payment }
             if didEnd { payment.gatewayMethod = method }
-            // The purpose reads the card that the session has saved.
+            // Save first, because the purpose reads the card that the session has saved.
             if didEnd, payment.checkout != nil { try await save() }
             if didEnd, case .succeeded(let write) = change, try await write(txn) == .tooLate {
                 try await refundLatePayment(&payment, in: txn)
@@ -99,7 +99,7 @@ struct Settlement {
             guard payment.end(by: .decline) else { return payment }
             payment.reason = String(reason.prefix(500))
             if storesCause { payment.cause = report.cause }
-            // The purpose reads the cause.
+            // Save first, because the purpose reads the cause of the decline.
             try await save()
             if case .declined(let write) = change { try await write(txn) }
             let wasCardRefused = report.cause?.isAboutCard == true
@@ -114,7 +114,8 @@ struct Settlement {
         return payment
     }
 
-    /// Moves a job that has not run yet. Most payments then end before it is due, which saves its two commits.
+    /// Postpones the payment's first job if it is not due yet. Most payments then end before the job is due, which
+    /// saves the job's two commits.
     private func postponeFirstPoll(of payment: inout Payment, in txn: Transaction) throws(TransactionError) {
         guard let due = report.firstPoll, now < payment.firstPoll, payment.firstPoll < due else { return }
         txn.cancel(PaymentJob(payment), at: payment.home, due: payment.firstPoll)

@@ -19,7 +19,7 @@ struct AssociateDebtSettled: Job {
         money = settlement.money
     }
 
-    /// Does nothing for other debtors, or if admins settle their own debt.
+    /// Schedules the notification. Does nothing if the debtor is not an associate, or has settled their own debt.
     static func schedule(after settlement: DebtSettlement, in txn: Transaction) throws(TransactionError) {
         guard txn.level >= level, case .associate(let user) = settlement.debtor, user != settlement.author else {
             return

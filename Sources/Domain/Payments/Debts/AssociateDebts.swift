@@ -3,12 +3,13 @@ internal import DomainLedger
 package import KVStore
 
 extension FeatureLevel {
-    /// Associates in the list of debtors, and settlements of their debts.
+    /// The level that lists associates as debtors, and settles their debts.
     package static let associateDebts: FeatureLevel = 4
 }
 
 extension Debts {
-    /// Returns the account that a settlement means if it names only a user: the wallet, unless only the earnings owe.
+    /// Returns the debtor that a settlement means if it names only a user. That is the user's wallet, unless only their
+    /// earnings as an associate are below zero.
     package func debtor(_ user: UserID, in currency: Currency?) async throws(TransactionError) -> Debtor {
         let snapshot = try await services.database.snapshot()
         guard let currency, try await snapshot.balance(of: .wallet(user), currency) >= 0,
@@ -19,14 +20,14 @@ extension Debts {
 }
 
 extension Transaction {
-    /// Lists an associate whose balance may be below zero. Requires ``FeatureLevel/associateDebts``.
+    /// Adds an associate whose balance may be below zero to the debtors. Requires ``FeatureLevel/associateDebts``.
     package func listDebtor(associate user: UserID, _ currency: Currency) async throws(TransactionError) {
         let account = DebtAccount(.associate(user), currency)
-        // All debtors share a bucket, which a write for every cash order would make hot.
+        // Write only a missing row. All debtors share a bucket, which a write for every cash order would make hot.
         if try await get(DebtKeys.debtor(account).bytes) == nil { listDebtor(account) }
     }
 
-    /// Passes money that has just returned to an associate on to `dispute-loss`, as far as it was written off.
+    /// Moves money that has just returned to an associate on to `dispute-loss`, up to the amount that was written off.
     ///
     /// - Parameter since: When the money was taken.
     package func reverseWriteOffs(

@@ -2,7 +2,8 @@ package import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// A change of a debt that is neither income nor a chargeback.
+/// A write-off of a debt, its reversal, or a repayment outside the platform. Income and chargebacks change a debt
+/// without such a record.
 package struct DebtSettlement: Record, Hashable {
     /// The id of the first transfer.
     package let id: TransferID
@@ -10,7 +11,7 @@ package struct DebtSettlement: Record, Hashable {
     package let kind: Kind
     let parts: [Part]
     package let made: Instant
-    /// The administrator, or nil for a reversal.
+    /// The administrator, or nil for a reversal and for the automatic write-off of a guest's debt.
     package let author: UserID?
     package let reason: String?
     package var unknownFields = UnknownFields()
@@ -65,7 +66,7 @@ package struct DebtSettlement: Record, Hashable {
 
     package var money: Money { Money(parts.reduce(0) { $0 + $1.amount }, account.currency) }
 
-    /// - Parameter parts: At least one.
+    /// - Parameter parts: At least one part.
     init(
         _ kind: Kind,
         of account: DebtAccount,
@@ -132,7 +133,8 @@ package struct DebtSettlement: Record, Hashable {
 }
 
 extension Debtor {
-    /// The wallet, or a fund of the event. A transfer without a `causeHome` uses the event's own home.
+    /// Returns the debtor's account. `fund` matters only for an event, whose transfers use the event's own home unless
+    /// they have a `causeHome`.
     func account(_ fund: Fund) -> LedgerAccount {
         switch (self, fund) {
         case (.user(let user), _): .wallet(user)

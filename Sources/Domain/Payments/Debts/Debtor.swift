@@ -35,9 +35,9 @@ package struct NamedDebt: Hashable, Sendable {
     package let name: String?
 }
 
-/// A debtor's accounts in one currency. As a record, it lists accounts that have been overdrawn at some time.
+/// A debtor's accounts in one currency. Stored as a record, it says that they may have been overdrawn at some time.
 ///
-/// Income repays a debt without a read, so it cannot remove the entry. Readers look at the balance.
+/// Income repays a debt without a read, so it cannot remove the record. Readers must check the balance.
 struct DebtAccount: Record, Hashable {
     let debtor: Debtor
     let currency: Currency
@@ -66,7 +66,7 @@ struct DebtAccount: Record, Hashable {
     }
 }
 
-/// Debts are rare, so one bucket holds all rows.
+/// The keys of the tables of debts. Debts are rare, so one bucket holds all rows.
 enum DebtKeys {
     private static let bucket = Bucket(of: "debts")
 

@@ -14,7 +14,7 @@ package struct Debts: Sendable {
     package func all(_ page: PageRequest) async throws(TransactionError) -> Page<Debt> {
         let snapshot = try await services.database.snapshot()
         return try await page.select(
-            // A guest user's is about to be written off.
+            // A guest user's debt is left out, because it is about to be written off.
             where: { $0.money.amount > 0 && $0.debtor.user?.isGuest != true },
             in: { part throws(TransactionError) in
                 let listed: Page<Stored<DebtAccount>> = try await snapshot.records(under: DebtKeys.debtors, part)

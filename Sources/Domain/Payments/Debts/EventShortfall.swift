@@ -7,10 +7,10 @@ internal import KVStore
 struct EventShortfall: Sendable {
     let event: EventID
     let organization: OrganizationID
-    /// Zero if all of it was written off.
+    /// The current debt. It is zero if the whole debt was written off.
     let debt: Money
-    /// Whether the debt and the write-offs exceed the fees that the event has borne. If not, its refunds were all backed
-    /// by payments.
+    /// Whether the debt and the write-offs exceed the fees that the event has borne. If they do not, payments backed
+    /// all of the event's refunds.
     let exceedsFees: Bool
 }
 
@@ -18,7 +18,8 @@ extension Snapshot {
     /// Returns the events that have a debt or a write-off, oldest first.
     func eventShortfalls() async throws(TransactionError) -> [EventShortfall] {
         let listed = try await allRecords(DebtAccount.self, under: DebtKeys.eventDebtors).map(\.record)
-        // The list keeps repaid debts. Only these two counters can be negative, so batched reads rule most of them out.
+        // The list keeps repaid debts. Only these two counters can be negative, so two batched reads rule most events
+        // out.
         let gifts = try await counters(listed.map { LedgerKeys.balance(of: $0.debtor.account(.gifts), $0.currency) })
         let sales = try await counters(listed.map { LedgerKeys.balance(of: $0.debtor.account(.sales), $0.currency) })
         let writeOffKeys = listed.map(DebtKeys.writeOffs)

@@ -5,14 +5,15 @@ internal import KVStore
 /// A wallet that has spent card money which was then taken back, and has not repaid it.
 struct WalletShortfall: Sendable {
     let user: UserID
-    /// The debt and what was written off.
+    /// The sum of the debt and the amount written off.
     let money: Money
     /// The latest commit that has taken money back.
     let takenAt: Timestamp
 }
 
 extension Snapshot {
-    /// Leaves out guest users, who cannot spend from their wallets.
+    /// Returns the wallets that have a debt or a write-off. Guest users are left out, because they cannot spend from
+    /// their wallets.
     func walletShortfalls() async throws(TransactionError) -> [WalletShortfall] {
         let listed = try await allRecords(DebtAccount.self, under: DebtKeys.walletDebtors)
         let accounts = listed.map(\.record)

@@ -4,7 +4,8 @@ internal import KVStore
 
 /// The write-offs of one debtor that a won dispute can still reverse, oldest first.
 ///
-/// Without the reversal, a debtor whose chargeback was written off would get the money a second time when it returns.
+/// Without the reversal, a debtor whose chargeback was written off would gain the money twice: from the write-off, and
+/// again when the bank returns it.
 struct WriteOffs: Record, Hashable {
     private static let maxCount = 100
 
@@ -60,10 +61,10 @@ struct WriteOffs: Record, Hashable {
 }
 
 extension Transaction {
-    /// Passes money that has just returned to a debtor on to `dispute-loss`, as far as it was written off. A remaining
-    /// debt is repaid first.
+    /// Moves money that has just returned to a debtor on to `dispute-loss`, up to the amount that was written off. A
+    /// remaining debt is repaid first.
     ///
-    /// - Parameter since: When the money was taken. Earlier write-offs had other causes, and stay.
+    /// - Parameter since: When the money was taken. Earlier write-offs had other causes, and are not reversed.
     func reverseWriteOffs(
         of account: DebtAccount,
         _ returned: DebtSettlement.Part,
@@ -79,7 +80,8 @@ extension Transaction {
         try await DebtSettlement(.writeOffReversal, of: account, [part], made: now()).post(in: self)
     }
 
-    /// Reads a wallet's balance, or those of an event's funds. This conflicts with every concurrent payment to them.
+    /// Reads a wallet's balance, or the balances of an event's funds. The read conflicts with every concurrent payment
+    /// to these accounts.
     func balances(of account: DebtAccount) async throws(TransactionError) -> [(fund: Fund, amount: Int64)] {
         switch account.debtor {
         case .user, .associate:

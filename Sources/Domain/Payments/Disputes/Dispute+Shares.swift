@@ -1,12 +1,12 @@
 internal import DomainCore
 
-/// Allocates a chargeback to accounts.
+/// Allocates a chargeback to accounts, in this order:
 ///
 ///     taken from     withheld refunds, the recipients (largest remainder), the payer, the platform
 ///     returned to    the platform, the payer, the recipients (largest remainder)
 ///
-/// The payer bears what was refunded to them before, and all of a top-up. The platform bears only what exceeds the
-/// payment, which an exchange rate can cause.
+/// The payer bears the amount that was refunded to them before, and the whole of a top-up. The platform bears only the
+/// amount that exceeds the payment, which an exchange rate can cause.
 extension Dispute {
     /// The amount currently charged back.
     var amount: Int64 { shares.reduce(0) { $0 + $1.amount } }
@@ -29,7 +29,7 @@ extension Dispute {
         hasOthers: Bool
     ) -> [Share] {
         var shares = ShareList(self.shares)
-        // A refund that was booked after the chargeback has taken the same money from an event again.
+        // A refund that was booked after the chargeback may have taken the same money from a recipient again.
         var displaced: Int64 = 0
         for share in shares.all where share.isRecipient && !share.isLoss {
             let held = share.isSeller ? seller : recipients.first { share.isOf($0.event, $0.purse) }?.amount ?? 0
@@ -38,7 +38,7 @@ extension Dispute {
             displaced += overlap
         }
         take(displaced, of: payment, recipients, itemPrices: itemPrices, seller: seller, &shares)
-        // This chargeback seemed to exceed the payment only because the return of another was not booked yet.
+        // This chargeback may have seemed to exceed the payment only because another's return was not booked yet.
         if hasOthers, total == amount, let loss = shares.all.first(where: { $0.event == nil && $0.isLoss }) {
             let surplus = max(0, loss.amount - max(0, disputed - payment.money.amount))
             shares.add(-surplus, to: .platform)

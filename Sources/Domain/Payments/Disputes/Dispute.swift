@@ -1,6 +1,14 @@
 internal import DomainCore
 
-/// A chargeback of a payment by the payer's bank, which may still be reversed.
+/// The record of one dispute: the payer has asked their bank to reverse a payment. The money that the bank has taken
+/// back is the *chargeback*. ``Disputes`` books it.
+///
+///     open ──▶ won     the bank has returned the money, and `shares` is empty
+///       └────▶ lost    the chargeback is final, and `isLost` is set
+///
+/// A dispute has no stored status, because the bank can take and return money in several parts. Instead, ``shares``
+/// says which accounts bear the chargeback now. A payment can have several disputes, and their amounts add up to its
+/// ``Payment/disputed``. An inquiry by the bank that moves no money has no record.
 struct Dispute: Record, Hashable {
     /// The gateway's id.
     let id: String
@@ -14,7 +22,7 @@ struct Dispute: Record, Hashable {
     var isLost = false
     /// Whether a ``DisputeWatch`` has been scheduled.
     var isWatched = false
-    /// When it was first booked. Nil if that was below feature level 4.
+    /// When the dispute was first booked. Nil if that happened below feature level 4.
     var opened: Instant?
     var unknownFields = UnknownFields()
 
@@ -24,7 +32,8 @@ struct Dispute: Record, Hashable {
         let event: EventID?
         let purse: Fund
         let amount: Int64
-        /// Whether the platform bears this share. With an event, only below feature level 3, which has no debts.
+        /// Whether the platform bears this share. Such a share names an event only if it was booked below feature level
+        /// 3, which has no debts.
         let isLoss: Bool
         /// Whether the accounts of a ``SellerPurpose`` bear this share.
         let isSeller: Bool

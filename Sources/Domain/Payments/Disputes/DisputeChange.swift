@@ -23,7 +23,8 @@ struct DisputeChange: Sendable {
     private let ids: [TransferID]
     private let now: Instant
     private let hasDebts: Bool
-    /// Whether money returns while the platform bears a part of another dispute.
+    /// Whether a ``DisputeRecheck`` must follow, because money returns while the platform bears a part of another
+    /// dispute.
     private let needsRecheck: Bool
     private let seller: (any SellerPurpose)?
     private var flags: [PayoutFlag] = []
@@ -53,7 +54,8 @@ struct DisputeChange: Sendable {
         let otherDisputes = try await snapshot.disputes(of: payment.record).filter { $0.id != known.id }
         let others = otherDisputes.flatMap(\.shares)
         needsRecheck = hasDebts && total < known.amount && others.contains { $0.event == nil && $0.isLoss }
-        // Summed anew, because earlier releases counted a partial return differently in the payment and in the dispute.
+        // Sum the shares again, because earlier releases counted a partial return differently in the payment and in the
+        // dispute.
         disputed = others.reduce(total) { $0 + $1.amount }
         let recipients = try await purpose.recipients(of: payment.record).map { recipient in
             var share = recipient
@@ -98,12 +100,14 @@ struct DisputeChange: Sendable {
         }
     }
 
-    /// Whether a part takes money from the wallet that it may have spent. Withheld money is used first.
+    /// Returns whether a part takes money from the payer's wallet, which may have spent it. Withheld money is used
+    /// first.
     private func debitsWallet(_ part: Part) -> Bool {
         hasDebts && !part.share.isRecipient && !part.share.isLoss && part.share.amount > payment.record.withheld
     }
 
-    /// Below feature level 3 there are no debts, so the platform bears a share that its account cannot cover.
+    /// Plans the transfers for one changed share. Below feature level 3 there are no debts, so the platform bears a
+    /// share that its account cannot cover.
     private func plan(
         _ change: Dispute.Share,
         among changes: [Dispute.Share],
@@ -217,7 +221,7 @@ struct DisputeChange: Sendable {
 }
 
 extension GatewayDispute.Movement {
-    /// The gateway charges its fee in the account's currency, which need not be the payment's.
+    /// Returns the movement's fee. The gateway charges it in the account's currency, which need not be the payment's.
     fileprivate func fee(of payment: Payment) -> Money {
         guard let settled, settled.currency != payment.money.currency else { return Money(fee, payment.money.currency) }
         return Money(settled.fee, settled.currency)

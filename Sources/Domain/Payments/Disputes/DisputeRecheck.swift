@@ -1,10 +1,11 @@
 internal import DomainCore
 internal import KVStore
 
-/// Apportions a payment's chargebacks again after a refund that was made earlier but booked later. The part that both
-/// have taken from an event passes to the others or the payer, as if the refund had been booked first.
+/// Apportions a payment's chargebacks again after a refund that was made earlier but booked later. If the refund and a
+/// chargeback have taken the same money from an event, that part of the chargeback passes to the other recipients or to
+/// the payer, as if the refund had been booked first.
 ///
-/// It also runs after a won dispute whose return was booked later than the withdrawal of the next one.
+/// The job also runs if the return of a won dispute was booked after the chargeback of the next dispute.
 struct DisputeRecheck: Job {
     static let kind = JobKind(71, "dispute-recheck")
 
@@ -44,7 +45,7 @@ struct DisputeRecheck: Job {
                     try txn.schedule(next, at: run.home, due: run.now)
                 }
             }
-            // The shares are final. Together with the refund, they may have left nothing of a purchase.
+            // The shares are final. Together with the refund, they may have taken back a purchase's whole price.
             guard let purpose = try payments.purpose(of: payment) as? any OwingPurpose else { return { _ in } }
             return try await purpose.chargebackReduced(payment)
         }

@@ -1,8 +1,8 @@
 internal import DomainCore
 internal import KVStore
 
-/// Fetches an open dispute until it is decided. A loss moves no money, so reconciliation cannot find it if its callback
-/// is lost.
+/// Fetches an open dispute from the gateway until it is decided. Losing a dispute moves no money, so reconciliation
+/// would not notice the loss if its callback never arrived.
 struct DisputeWatch: Job {
     static let kind = JobKind(75, "dispute-watch")
     private static let maxConcurrency = 4
@@ -67,7 +67,7 @@ struct DisputeWatch: Job {
                     )
                 }
                 guard try await job.openDispute(in: txn) != nil else { return .over }
-                // A new job, because waiting for the bank is not a failed attempt.
+                // Schedule a new job, because waiting for the bank is not a failed attempt.
                 var next = job
                 next.polls += 1
                 try txn.schedule(next, at: run.home, due: run.now.advanced(by: next.delay))

@@ -1,10 +1,18 @@
 public import DomainCore
 internal import KVStore
 
-/// Books chargebacks and their reversals, by the amounts that the gateway has moved.
+/// Books chargebacks and their reversals, by the amounts that the gateway has moved. Gala never starts a dispute, and
+/// administrators respond to one in the gateway's dashboard.
+///
+/// A callback, ``Reconciliation`` or the ``DisputeWatch`` job fetches the dispute from the gateway, and passes it to
+/// ``book(_:of:)``. Each *movement*, a debit or credit of the gateway's balance, is booked in a commit of its own
+/// (``DisputeChange``). That commit posts the transfers and the gateway's fee, updates the ``Dispute`` and the
+/// ``Payment``, and makes the purpose's writes. It also records the movement's id, so each movement is booked once.
+/// Further commits mark a lost dispute, schedule the watch, and announce the deadline for evidence.
 ///
 /// The original recipients fund a chargeback, and go into debt if they no longer have the money. See
-/// ``Dispute/shares(totalling:of:_:_:itemPrices:seller:hasOthers:)``.
+/// ``Dispute/shares(totalling:of:_:_:itemPrices:seller:hasOthers:)``. Every change of a dispute rewrites its payment,
+/// so a concurrent refund or dispute conflicts with it and is planned again.
 public struct Disputes: Sendable {
     let services: Services
     @Boxed var payments: Payments
@@ -58,7 +66,7 @@ public struct Disputes: Sendable {
                 var dispute = known
                 dispute.isWatched = true
                 txn.put(dispute, at: DisputeKeys.dispute(id, of: payment.id, payment.payer))
-                // The payment's version guards its disputes.
+                // Rewrite the payment, because other transactions use its version to detect changed disputes.
                 try await txn.save(stored.record, replacing: stored.record)
                 try txn.schedule(job, at: Home(namedBy: payment.id), due: services.now.advanced(by: job.delay))
             }
@@ -120,8 +128,9 @@ extension RecordView {
 }
 
 extension Payments {
-    /// Returns the payment that a refund or dispute at the gateway concerns, or nil if it is not one of this ledger.
-    /// Other systems may share the gateway account and use the same payment ids, so the intent must match too.
+    /// Returns the payment that a refund or dispute at the gateway concerns, or nil if it is not a successful payment
+    /// of this ledger. Other systems may share the gateway account and use the same payment ids, so the intent must
+    /// match too.
     ///
     /// - Throws: ``GatewayUnavailable`` if the payment is not settled yet; callbacks arrive in any order.
     func settledPayment(_ id: PaymentID?, intent: String?) async throws -> Payment? {

@@ -1,11 +1,11 @@
 package import DomainCore
 package import KVStore
 
-/// What the payer's bank has taken back of a payment for tickets. Amounts are in minor units.
+/// The money that the payer's bank has taken back from a payment for tickets. Amounts are in minor units.
 package struct SaleChargeback: Hashable, Sendable {
-    /// The part that lowers the tickets' price. It excludes what an earlier refund or an added gift has paid for.
+    /// The part that lowers the tickets' price. It excludes the parts that an earlier refund or an added gift covers.
     package let amount: Int64
-    /// All of the payment's chargebacks.
+    /// The sum of all the payment's chargebacks.
     package let total: Int64
     /// Whether the bank has yet to decide one of the disputes.
     package let isOpen: Bool
@@ -21,7 +21,9 @@ package struct SaleChargeback: Hashable, Sendable {
 }
 
 extension RecordView {
-    /// - Parameter payment: Nil if a wallet paid.
+    /// Returns the chargebacks of a payment for tickets.
+    ///
+    /// - Parameter payment: The card payment, or nil if a wallet paid.
     package func saleChargeback(
         of payment: PaymentID?,
         payer: UserID
@@ -34,8 +36,8 @@ extension RecordView {
 }
 
 extension RefundOrder {
-    /// Lets the refund return what a final chargeback has left. A card takes no refund after a chargeback, so the money
-    /// goes to the wallet.
+    /// Lets the refund return the money that a final chargeback has left. A card accepts no refund after a chargeback,
+    /// so the money goes to the wallet.
     package mutating func follow(_ chargeback: SaleChargeback) {
         guard chargeback.total > 0 else { return }
         knownChargeback = chargeback.total

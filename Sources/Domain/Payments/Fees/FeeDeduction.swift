@@ -2,10 +2,10 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Moves a payment's fees from its recipients to `gateway-fees`, or back if the gateway has returned one.
+/// Moves a payment's fees from its recipients to `gateway-fees`, or back if the gateway has returned a fee.
 ///
-/// The commit that learns of a fee books it as the platform's, and reserves it in the events' funds. Nothing can
-/// therefore be paid out before this job has run.
+/// The commit that learns of a fee books it as the platform's expense, and reserves the amount in the events' funds.
+/// The reserved money therefore cannot be paid out before this job has run.
 struct FeeDeduction: Job {
     static let kind = JobKind(76, "fee-deduction")
 
@@ -36,7 +36,7 @@ struct FeeDeduction: Job {
     static func handler(_ services: Services) -> JobHandler {
         JobHandler.commit(FeeDeduction.self) { job, run in
             let stored = try await run.snapshot.existingPayment(job.payment, of: job.payer)
-            // A later job does this one's work too.
+            // If the fees have a newer revision, its job does this job's work too.
             guard let fees = stored.record.fees, fees.revision == job.revision else { return { _ in } }
             let due = fees.due(of: stored.record.money)
             let changes = zip(fees.shares, due).map {
@@ -85,7 +85,9 @@ struct FeeDeduction: Job {
         }
     }
 
-    /// - Parameter shares: Their amounts are negative.
+    /// Returns the writes that give fees back to the events.
+    ///
+    /// - Parameter shares: The shares to give back, with negative amounts.
     private static func give(
         _ shares: [RefundOrder.Share],
         of payment: Payment,

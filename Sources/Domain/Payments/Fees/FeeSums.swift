@@ -3,8 +3,9 @@ internal import DomainLedger
 
 /// Checks the fees that recipients bear:
 ///
-/// - A payment's shares add up to its amount, and it waits for no fee that it has booked.
-/// - What the payments have deducted from a fund is the sum of its fee transfers. ``PaymentSums`` checks its counter.
+/// - A payment's shares add up to its amount, and a fee that the payment has booked was passed on to the shares.
+/// - The amount that payments have deducted from a fund is the sum of the fund's fee transfers. ``PaymentSums`` checks
+///   the fund's counter.
 /// - A fund's fee reserve is the sum of its payments' reserves.
 struct FeeSums: GlobalVerificationRule {
     private static let name = "fees"

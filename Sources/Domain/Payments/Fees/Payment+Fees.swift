@@ -3,7 +3,7 @@ internal import DomainEvents
 package import KVStore
 
 extension FeatureLevel {
-    /// Fees that a payment's recipients bear.
+    /// The level from which a payment's recipients can bear its fees.
     package static let recipientFees: FeatureLevel = 4
 }
 

@@ -11,7 +11,7 @@ struct RecipientFees: Record, Hashable {
     var isAwaited: Bool
     /// The charge in the settlement currency, which gives the rate. Nil until its fee is reported.
     private(set) var settled: Money?
-    /// In the settlement currency.
+    /// The fee of the charge, in minor units of the settlement currency.
     private(set) var chargeFee: Int64 = 0
     /// The fees of disputes and refunds.
     private var laterFees: [LaterFee] = []
@@ -19,7 +19,7 @@ struct RecipientFees: Record, Hashable {
     var revision: UInt64 = 0
     var unknownFields = UnknownFields()
 
-    /// Amounts are in minor units of the payment's currency.
+    /// The part of the payment that went to one fund of an event. Amounts are in minor units of the payment's currency.
     struct Share: Record, Hashable {
         let event: EventID
         let fund: Fund
@@ -55,7 +55,7 @@ struct RecipientFees: Record, Hashable {
     }
 
     private struct LaterFee: Record, Hashable {
-        /// Negative if a fee was returned.
+        /// The fee. It is negative if the gateway returned a fee.
         let money: Money
         var unknownFields = UnknownFields()
 
@@ -97,7 +97,7 @@ struct RecipientFees: Record, Hashable {
         if fee.amount != 0 { laterFees.append(LaterFee(fee)) }
     }
 
-    /// Returns the fees that each share owes in all.
+    /// Returns the total fees that each share owes, including those already deducted.
     func due(of paid: Money) -> [Int64] {
         var sums = shares.map { _ in Int128(0) }
         for fee in [Money(chargeFee, (settled ?? paid).currency)] + laterFees.map(\.money) {
@@ -106,8 +106,8 @@ struct RecipientFees: Record, Hashable {
         return sums.map { max(0, min(Money.greatestAmount, Int64(clamping: $0))) }
     }
 
-    /// Returns the amount that each share keeps from being paid out: fees that are not deducted yet, and all of the
-    /// share while the fee is unknown.
+    /// Returns the amount of each share that must not be paid out: the fees that are not deducted yet and, while the
+    /// fee is unknown, the whole share.
     func reserves(of paid: Money) -> [Int64] {
         zip(shares, due(of: paid)).map { share, due in max(0, due - share.deducted) + (isAwaited ? share.gross : 0) }
     }
@@ -118,7 +118,8 @@ struct RecipientFees: Record, Hashable {
         return parts.map { $0 * fee.amount.signum() }
     }
 
-    /// Converts to the payment's currency, rounding half up. Without a rate, the platform bears the fee.
+    /// Converts a fee's magnitude to the payment's currency, rounding half up. Without a rate the result is zero, so
+    /// the platform bears the fee.
     private func magnitude(of fee: Money, in paid: Money) -> Int64 {
         let amount = Int64(clamping: fee.amount.magnitude)
         if fee.currency == paid.currency { return amount }

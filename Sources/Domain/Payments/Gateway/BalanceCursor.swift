@@ -1,13 +1,15 @@
 package import DomainCore
 
-/// Reads a list that the gateway orders newest first from its oldest item onwards, one request at a time.
+/// Reads the gateway's balance transactions from the oldest onwards, one request at a time. The gateway lists them
+/// newest first, so the cursor has two phases:
 ///
 ///     seeking   pages towards the oldest transaction, and returns nothing until it is found
 ///     reading   pages towards the newest
 ///
-/// A transaction can be listed after a newer one. Each pass therefore ends by rewinding to the last transaction that was
-/// older than ``overlap`` when it was read. A wrong clock only widens or narrows that overlap. Reconciliation
-/// finds one that is listed even later through its payout, or through the difference of the balances.
+/// A transaction can appear in the list after a newer one. Each pass therefore ends by rewinding to the last
+/// transaction that was older than ``overlap`` when it was read. A wrong clock only widens or narrows that overlap.
+/// Reconciliation finds a transaction that appears even later through its payout, or through the difference between the
+/// balances.
 package struct BalanceCursor: Hashable, Sendable {
     package static let overlap = Duration.seconds(120)
 
@@ -22,7 +24,7 @@ package struct BalanceCursor: Hashable, Sendable {
     /// The transaction up to which the list is final, or nil if the next pass must start with the oldest.
     private var checkpoint: String?
 
-    /// Parses a stored cursor. One that is nil or unreadable starts from the beginning.
+    /// Parses a stored cursor. A nil or unreadable cursor starts from the beginning.
     package init(_ text: String?) {
         let parts = (text ?? "").split(separator: " ").map(String.init)
         guard parts.count >= 2 else { return }

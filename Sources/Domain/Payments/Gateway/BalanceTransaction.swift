@@ -4,11 +4,11 @@ package import DomainCore
 package struct BalanceTransaction: Hashable, Sendable {
     /// The gateway's id. For a dispute, it is the id of the ``GatewayDispute/Movement``.
     package var id: String
-    /// By the gateway's clock.
+    /// When the transaction was made, by the gateway's clock.
     package var created: Instant
     package var source: Source
-    /// The amount and fee in the account's currency; nil if that cannot be represented as ``Money``, or if it
-    /// changes a separate balance, such as a reserve.
+    /// The amount and fee in the account's currency. Nil if they cannot be represented as ``Money``, or if the
+    /// transaction changes a separate balance, such as a reserve.
     package var settled: SettledAmount?
     /// The gross amount in the payment's currency, negative for a debit. Nil unless the source is a charge, a refund or
     /// a dispute.
@@ -34,7 +34,7 @@ package struct BalanceTransaction: Hashable, Sendable {
         case dispute(GatewayDispute)
         /// A transfer to the platform's bank or, if the amount is positive, its return.
         case payout(id: String)
-        /// A fee that belongs to no payment. It is the transaction's amount.
+        /// A fee that belongs to no payment. The transaction's amount is the fee.
         case fee
         case other(type: String)
     }
@@ -68,8 +68,9 @@ package struct SettledAmount: Hashable, Sendable {
     }
 }
 
+/// One page of the gateway's list of balance transactions.
 package struct BalancePage: Hashable, Sendable {
-    /// Oldest first, at most 100. It can be empty although `hasMore` is true.
+    /// At most 100 transactions, oldest first. The list can be empty although `hasMore` is true.
     package var transactions: [BalanceTransaction]
     /// An opaque position. Store it once the page's transactions are booked.
     package var cursor: String

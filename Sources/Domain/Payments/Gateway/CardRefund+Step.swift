@@ -4,15 +4,15 @@ extension CardRefund {
     package enum Step: Hashable, Sendable {
         /// The gateway has the refund.
         case found(GatewayRefund)
-        /// It must be requested under this idempotency key.
+        /// The refund must be requested under this idempotency key.
         case request(key: String)
     }
 
     /// Decides how to proceed, given the gateway's refunds of the intent.
     ///
-    /// The key changes only with the number of attempts that have failed for lack of funds. Those are final, so all
-    /// nodes derive the same key, and at most one attempt can pay. A server error never changes the key: its request
-    /// may still take effect.
+    /// The idempotency key changes only with the number of attempts that have failed for lack of funds. Such failures
+    /// are final, so all nodes derive the same key, and at most one attempt can pay. A server error never changes the
+    /// key, because the failed request may still take effect.
     package func step(after known: [GatewayRefund]) -> Step {
         let own = known.filter { $0.refund == refund }
         if let found = own.first(where: { !$0.isUnfunded }) { return .found(found) }

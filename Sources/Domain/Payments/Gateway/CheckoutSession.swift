@@ -3,7 +3,7 @@ package import DomainCore
 /// A request for a page, hosted by the gateway, on which a payer enters a card.
 package struct CheckoutRequest: Hashable, Sendable {
     package var mode: Mode
-    /// Where the payer is sent afterwards. Arriving there proves nothing.
+    /// The URL to which the payer is sent afterwards. A visit to this URL does not prove a payment.
     package var successURL: String
     /// The target of the page's back link. Following it leaves the session open.
     package var cancelURL: String?
@@ -13,12 +13,12 @@ package struct CheckoutRequest: Hashable, Sendable {
     package var description: String?
     /// The name of the cause, for the card statement.
     package var statementName: String?
-    /// Stored with the session's intent.
+    /// The memo to store with the session's intent.
     package var memo: ChargeMemo?
     package var submitType = SubmitType.pay
     /// A language tag such as `de`. If the gateway lacks the language, the browser's is used.
     package var locale: String?
-    /// Prefills the page. Ignored if `customer` is set.
+    /// The email address that prefills the page. Ignored if `customer` is set.
     package var customerEmail: String?
     /// The customer for whom a card is saved. If nil, the gateway creates one.
     package var customer: String?
@@ -52,18 +52,18 @@ package struct CheckoutSession: Hashable, Sendable {
     /// The gateway's id.
     package var id: String
     package var status: Status
-    /// The page. Nil unless the session is open.
+    /// The URL of the page. Nil unless the session is open.
     package var url: String?
-    /// By the gateway's clock.
+    /// When the session expires, by the gateway's clock.
     package var expiresAt: Instant
-    /// Nil in setup mode, and if another system created the session.
+    /// The payment. Nil in setup mode, and if another system created the session.
     package var payment: PaymentID?
     /// The reference of a session in setup mode.
     package var reference: String?
     package var ledger: String?
     package var money: Money?
-    /// Nil until the payer submits a card. After a declined card it has a `decline`, and the session stays open. It
-    /// must not be confirmed or cancelled.
+    /// The session's intent, or nil until the payer submits a card. After a declined card, the intent has a `decline`
+    /// and the session stays open. Gala must not confirm or cancel this intent.
     package var intent: PaymentIntent?
     /// The saved card, once the session is complete.
     package var keptCard: KeptCard?

@@ -3,9 +3,9 @@ package import DomainCore
 extension GatewayDispute.Movement {
     /// Expresses a dispute's balance transactions in the payment's currency.
     ///
-    /// The gateway reports only settled amounts, each converted at the rate of its day. The first withdrawal is the
-    /// disputed amount, and the last return of a won dispute is all that is still withdrawn. Any other amount is
-    /// converted back at its own rate or, without one, at the rate of the first withdrawal.
+    /// The gateway reports only settled amounts, each converted at the rate of its day. The first withdrawal counts as
+    /// the disputed amount, and the last return of a won dispute counts as everything that is still withdrawn. Any
+    /// other amount is converted back at its own rate or, if it has none, at the rate of the first withdrawal.
     ///
     /// - Parameter transactions: Oldest first. A rate is in settled minor units per minor unit of the payment.
     package static func movements(

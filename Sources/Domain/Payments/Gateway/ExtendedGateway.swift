@@ -26,7 +26,7 @@ package protocol ExtendedGateway: PaymentGateway {
 
     /// Tries each permission, and opens and expires a session. Fails if the key is invalid or a response is missing.
     ///
-    /// - Parameter ledger: Stored with the session, so that its callback also tests the signing secret.
+    /// - Parameter ledger: The ledger id to store with the session, so that its callback also tests the signing secret.
     func probe(ledger: String?, timeout: Duration) async -> GatewayResponse<GatewayProbe>
 
     // MARK: Intents
@@ -47,15 +47,17 @@ package protocol ExtendedGateway: PaymentGateway {
 
     func detachCard(_ card: KeptCard, timeout: Duration) async -> GatewayResponse<KeptCard>
 
-    /// Returns a customer's latest 100 intents, newest first and without their fees. It misses none that was created.
+    /// Returns a customer's latest 100 intents, newest first and without their fees. Unlike a search, the list does not
+    /// lag behind new intents.
     func intents(ofCustomer id: String, timeout: Duration) async -> GatewayResponse<[PaymentIntent]>
 
     // MARK: Hosted checkout
 
-    /// Returns the mail address with which an intent's session was opened or paid; nil if it has no session.
+    /// Returns the email address with which an intent's session was opened or paid, or nil if the intent has no
+    /// session.
     func payerAddress(ofIntent id: String, timeout: Duration) async -> GatewayResponse<String?>
 
-    /// Creates a session. It cannot be paid before its URL is shown, so a session whose response was lost is harmless.
+    /// Creates a session. Nobody can pay it before its URL is shown, so a session whose response was lost is harmless.
     func createSession(
         _ request: CheckoutRequest,
         attempt: UInt64,

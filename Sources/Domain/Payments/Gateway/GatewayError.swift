@@ -5,9 +5,10 @@ package struct GatewayError: Error, Hashable, Sendable {
     package var kind: Kind
     /// The gateway's error code, such as `charge_already_refunded`.
     package var code: String?
-    /// For the payer if the kind is `card` or an amount limit; otherwise for the operator.
+    /// The explanation. It is meant for the payer if the kind is `card` or an amount limit, and otherwise for the
+    /// operator.
     package var message: String
-    /// Whether a refused key is valid, but not for this request.
+    /// Whether a refused key is valid, but lacks the permission for this request.
     package private(set) var lacksPermission = false
 
     package enum Kind: Hashable, Sendable {
@@ -42,7 +43,7 @@ package struct GatewayError: Error, Hashable, Sendable {
     /// Whether this request certainly had no effect. It says nothing about earlier attempts.
     package var hadNoEffect: Bool { kind != .unknown }
 
-    /// Nil if that depends on the request.
+    /// The party that caused the error, or nil if that depends on the request.
     package var party: FailureParty? {
         switch kind {
         case .card, .amountTooSmall, .amountTooLarge: .payer
@@ -131,7 +132,8 @@ package struct CardDecline: Hashable, Sendable {
 }
 
 extension GatewayResult {
-    /// Drops the error's class. Errors that a retry or the operator can remove are `unknown`.
+    /// Converts a response, and drops the class of its error. An error that a retry or the operator can fix becomes
+    /// `unknown`.
     package init(_ response: GatewayResponse<Value>) {
         switch response {
         case .success(let value): self = .done(value)

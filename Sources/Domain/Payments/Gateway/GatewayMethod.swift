@@ -1,13 +1,13 @@
 package import KVStore
 
 extension FeatureLevel {
-    /// Payments, and the records that they pay for, name their ``GatewayMethod``.
+    /// The level from which payments, and the records that they pay for, name their ``GatewayMethod``.
     package static let gatewayMethods: FeatureLevel = 5
 }
 
 /// A payment method other than a card, which the payer has chosen on the gateway's page.
 ///
-/// A record without one counts as paid by card, so the records of card payments do not grow.
+/// A record without a method counts as paid by card, so the records of card payments do not grow.
 package struct GatewayMethod: Hashable, Sendable {
     private static let titles = [
         "bancontact": "Bancontact", "blik": "BLIK", "cashapp": "Cash App Pay", "eps": "EPS", "ideal": "iDEAL",
@@ -15,7 +15,7 @@ package struct GatewayMethod: Hashable, Sendable {
         "twint": "TWINT",
     ]
 
-    /// The gateway's name for it, such as `paypal`. It is stored, exported and used in the API.
+    /// The gateway's name for the method, such as `paypal`. The name is stored, exported and used in the API.
     package let name: String
 
     /// Returns nil for a card.

@@ -6,12 +6,12 @@ package struct GatewayPayoutStatus: Hashable, Sendable {
     package enum Listing: Hashable, Sendable {
         case available
         case inProgress
-        /// As for every manual or instant payout.
+        /// The gateway cannot list them, which is the case for every manual or instant payout.
         case unavailable
     }
 
     package var listing: Listing
-    /// The day on which the bank is expected to credit it.
+    /// The day on which the bank is expected to credit the payout.
     package var arrival: CalendarDate
 
     /// - Parameter arrival: Any time of that day in UTC.

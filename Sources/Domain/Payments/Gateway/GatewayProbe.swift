@@ -1,10 +1,10 @@
 package import DomainCore
 
-/// What the gateway's key and account can do, found without moving money.
+/// The result of testing the gateway's key and account without moving money.
 package struct GatewayProbe: Hashable, Sendable {
     package var mode: GatewayMode
     package var missing: [GatewayPermission] = []
-    /// Why the key may not open a checkout page, which can need permissions that ``missing`` does not cover.
+    /// Why the key may not open a checkout page. Opening a page can need permissions that ``missing`` does not cover.
     package var checkoutDenial: String?
     /// Why the gateway would not open a checkout page.
     package var checkoutRefusal: String?
@@ -20,7 +20,7 @@ package struct GatewayProbe: Hashable, Sendable {
         return "The key lacks these permissions: \(missing.map(\.title).joined(separator: ", "))."
     }
 
-    /// What keeps payments or refunds from working, each with its remedy during the set-up.
+    /// The problems that keep payments or refunds from working, each with its remedy, for display during the set-up.
     package var problems: [String] {
         [
             missingText.map { "\($0) Grant them in Stripe's dashboard, then enter the key again." },

@@ -1,45 +1,46 @@
 package import DomainCore
 
-/// A transfer of the gateway's balance to the platform's bank. Amounts are in its currency.
+/// A transfer of the gateway's balance to the platform's bank, which the gateway makes and ``Reconciliation`` records.
+/// It is unrelated to a ``Payout``, which pays an organizer or an associate. Amounts are in the payout's currency.
 package struct GatewayPayout: Record, Hashable {
     /// The raw values are persisted.
     package enum State: UInt64, Sendable {
-        /// Its transactions have not all been read.
+        /// The payout's balance transactions have not all been read.
         case pending = 1
         case itemized = 2
-        /// The gateway does not say what it consists of.
+        /// The gateway does not list the balance transactions that the payout consists of.
         case manual = 3
     }
 
     /// The gateway's id.
     package let id: String
-    /// Negative if the gateway has debited the bank account.
+    /// The amount. It is negative if the gateway has debited the bank account.
     package internal(set) var money: Money
-    /// By the gateway's clock.
+    /// When the payout was made, by the gateway's clock.
     package internal(set) var created: Instant
     package internal(set) var state = State.pending
     package internal(set) var arrival: CalendarDate?
-    /// The ledger's transfer for it, and a second one if the bank has returned it.
+    /// The ids of the ledger's transfer for the payout, and of a second transfer if the bank has returned the money.
     package internal(set) var transfers: [UInt64] = []
     /// The last balance transaction that was itemized.
     var cursor: String?
-    /// The failed payout whose list ``cursor`` is in; nil for this payout's own list.
+    /// The failed payout in whose list ``cursor`` is, or nil if the cursor is in this payout's own list.
     var repeating: String?
-    /// The failed payouts whose money this one pays again, and whose lists are still to be read.
+    /// The failed payouts whose money this payout pays again, and whose lists are still to be read.
     var toRepeat: [String] = []
     /// Fees that belong to no payment.
     package internal(set) var accountFees: Int64 = 0
     /// The net sum of everything else that belongs to no event, such as top-ups.
     package internal(set) var unassigned: Int64 = 0
-    /// On the site of one charity: the part of ``unassigned`` that is for orders. Belongs to feature level 7.
+    /// The part of ``unassigned`` that is for orders. Set only on the site of one charity, from feature level 7.
     package internal(set) var orders: Int64 = 0
-    /// The number of organizations that have a share in it.
+    /// The number of organizations that have a share in the payout.
     package internal(set) var organizations: Int64 = 0
     package var unknownFields = UnknownFields()
 
     package var isReturned: Bool { transfers.count > 1 }
 
-    /// Continues with the next list, if there is one.
+    /// Continues with the list of the next failed payout, or marks the payout as itemized if no list is left.
     mutating func endList() {
         repeating = toRepeat.popLast()
         if repeating == nil { state = .itemized } else { cursor = nil }
@@ -125,11 +126,11 @@ package struct GatewayPayoutLine: Record, Hashable {
     package let fund: Fund
     /// See ``PaymentCredit/subject``.
     package let subject: UInt64
-    /// Nil for an anonymous gift.
+    /// The gateway's intent id, or nil for an anonymous gift.
     package let intent: String?
-    /// Negative for a refund or a chargeback.
+    /// The amount before fees. It is negative for a refund or a chargeback.
     package let gross: Int64
-    /// What the gateway has kept, whoever bears it.
+    /// The fee that the gateway has kept, whether the event or the platform bears it.
     package let fee: Int64
     package var unknownFields = UnknownFields()
 

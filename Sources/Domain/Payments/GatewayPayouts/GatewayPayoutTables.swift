@@ -2,7 +2,7 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// The gateway's payouts and their lines.
+    /// The level that stores the gateway's payouts and their lines.
     package static let gatewayPayouts: FeatureLevel = 4
 }
 
@@ -18,7 +18,8 @@ extension Table {
     static let gatewayPayoutShares = Table.extended(159)
 }
 
-/// There is about one payout a day, so they share a bucket. Lines and shares are stored with their organization.
+/// The keys of gateway payouts. There is about one payout a day, so all share a bucket. Lines and shares are stored
+/// with their organization.
 enum GatewayPayoutKeys {
     static func payout(_ id: String) -> DomainKey { DomainKey(.gatewayPayouts, in: Bucket(0)).appending(id) }
 
@@ -46,7 +47,8 @@ enum GatewayPayoutKeys {
 }
 
 extension GatewayPayout: TableRecord {
-    /// An entry is an empty share, so that manual payouts merge with an organization's list.
+    /// Each index entry is an empty share, so that the list of manual payouts can be merged with an organization's
+    /// shares.
     static let byState = TableIndex<Self>(
         .gatewayPayoutStates,
         "gateway-payout-states",
@@ -99,7 +101,8 @@ extension GatewayPayout: TableRecord {
         references: GatewayPayoutKeys.payout(namedBy:)
     )
 
-    /// A payout's entry is booked when it is first written, so it cannot change during the scan.
+    /// Records the payouts of earlier balance entries. A payout's entry is booked when it is first written, so it
+    /// cannot change during the scan.
     static let backfillScan = BackfillScan(.gatewayPayouts, over: BalanceEntry.table) { rows, _, database in
         for row in rows {
             let entry = try Stored<BalanceEntry>(row.entry, at: row.key).record
@@ -117,7 +120,7 @@ extension GatewayPayout: TableRecord {
         var payout = old ?? GatewayPayout(id, money, created: entry.created)
         if payout.transfers.contains(transfer) { return }
         payout.transfers.append(transfer)
-        // The backfill can meet a return before its payout.
+        // The backfill can reach a return before it reaches the payout.
         if (entry.created, settled.amount) < (payout.created, 0) {
             (payout.money, payout.created) = (money, entry.created)
         }

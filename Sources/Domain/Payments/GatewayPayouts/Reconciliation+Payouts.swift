@@ -3,14 +3,15 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Divides the transactions of each automatic payout among the events.
+/// Divides the transactions of each automatic gateway payout among the events.
 ///
 /// Each commit moves the payout's cursor, so a transaction is counted once, whichever nodes run or crash.
 ///
-/// A failed payout is one credit in the next payout's list. Its own list is then read too: that has its gifts, and the
-/// debit that cancels the credit.
+/// A failed payout appears as one credit in the list of the next payout. The failed payout's own list is then read too,
+/// because it contains the gifts, and the debit that cancels the credit.
 extension Reconciliation {
-    /// A commit ends with the transaction that reaches this number. One transaction has at most 101 lines.
+    /// A commit ends with the balance transaction that reaches this number of lines. One transaction has at most 101
+    /// lines.
     private static let linesPerCommit = 150
 
     private struct Item {
@@ -19,7 +20,7 @@ extension Reconciliation {
         var isOrder = false
     }
 
-    /// Takes at least one step, even after the deadline.
+    /// Itemizes the pending payouts. Takes at least one step, even after the deadline.
     ///
     /// - Returns: False if time ran out.
     func itemizePayouts(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
@@ -35,7 +36,7 @@ extension Reconciliation {
         return true
     }
 
-    /// Returns nil if the payout has to wait for a later run.
+    /// Itemizes one more page of a payout, and returns the payout. Returns nil if it has to wait for a later run.
     private func advance(
         _ old: GatewayPayout,
         _ gateway: any ExtendedGateway,
@@ -48,7 +49,7 @@ extension Reconciliation {
                 if status.listing == .inProgress { return nil }
                 if status.listing == .unavailable { payout.state = .manual }
                 payout.arrival = status.arrival
-            // It belongs to an account that the cluster has used before.
+            // The payout belongs to a gateway account that the cluster used earlier.
             case .failure(let error) where error.kind == .notFound: payout.state = .manual
             case .failure(let error): throw error
             }
@@ -59,7 +60,7 @@ extension Reconciliation {
             after: payout.cursor,
             timeout: Self.requestTimeout
         ).get()
-        // The account's list may have got some of them after the cursor had passed.
+        // Some of these transactions may have appeared in the account's list after its cursor had passed them.
         guard try await enter(page.transactions, until: deadline) else { return old }
         let items = try await items(of: page.transactions.reversed())
         if items.isEmpty, !page.transactions.isEmpty { return nil }
@@ -72,7 +73,7 @@ extension Reconciliation {
         return try await commit(items, to: payout, replacing: old)
     }
 
-    /// Returns the payouts that some transactions return, if the gateway lists their content.
+    /// Returns the ids of the failed payouts whose money these transactions return, if the gateway lists their content.
     private func failedPayouts(
         among transactions: ArraySlice<BalanceTransaction>,
         _ gateway: any ExtendedGateway
@@ -86,7 +87,7 @@ extension Reconciliation {
         return ids
     }
 
-    /// Returns nil if another run has changed the payout.
+    /// Stores the items' lines and the payout. Returns nil if another run has changed the payout.
     private func commit(
         _ items: [Item],
         to new: GatewayPayout,
@@ -102,7 +103,7 @@ extension Reconciliation {
             let orders = items.filter(\.isOrder)
             if !orders.isEmpty, txn.level >= .orderMovements, let charity = try await txn.siteCharity() {
                 payout.orders += orders.reduce(0) { $0 + ($1.entry.net?.amount ?? 0) }
-                // A line needs an event. An empty share lists the payout all the same.
+                // Orders have no event, and therefore no lines. An empty share still lists the payout for the charity.
                 let (key, share) = try await Self.share(of: charity, in: &payout, txn)
                 txn.put(share, at: key)
             }
@@ -110,7 +111,7 @@ extension Reconciliation {
                 var (key, share) = try await Self.share(of: organization, in: &payout, txn)
                 share.add(line)
                 txn.put(share, at: key)
-                // The gateway lists the newest first.
+                // The gateway lists the newest first, so the reversed count stores the lines oldest first.
                 let lines = GatewayPayoutKeys.lines(in: payout.id, of: organization)
                 txn.put(line, at: lines.appendingNewestFirst(UInt64(share.count)))
             }
@@ -119,7 +120,8 @@ extension Reconciliation {
         }.value
     }
 
-    /// Counts the organization if its share is new. The caller stores the share.
+    /// Returns an organization's share of a payout, and counts the organization if the share is new. The caller stores
+    /// the share.
     private static func share(
         of organization: OrganizationID,
         in payout: inout GatewayPayout,
@@ -184,7 +186,7 @@ extension Reconciliation {
                 shares.filter { $0.event == part.event && $0.purse == part.fund }.reduce(0) { $0 + $1.amount }
             }
         case .dispute:
-            // A dispute's record has no shares once it is won.
+            // Use the payment's credits, because a dispute's record has no shares once the dispute is won.
             let kept = parts.map { $0.amount - $0.refunded }
             return kept.reduce(0, +) >= abs(transaction.money?.amount ?? 0) ? kept : parts.map(\.amount)
         // The money of a failed refund goes to the payer's wallet.

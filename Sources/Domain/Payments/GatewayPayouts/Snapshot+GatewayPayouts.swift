@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// An organization sees the automatic payouts in which it has lines, and every manual one with an empty share.
+/// Queries for gateway payouts. An organization sees the automatic payouts in which it has a share, and every manual
+/// payout with an empty share.
 extension Snapshot {
     package typealias SharedPayout = (payout: GatewayPayout, share: GatewayPayoutShare)
 

@@ -6,7 +6,7 @@ package import KVStore
 /// Money that the platform owes a guest, because their card could not take a refund.
 package struct GuestLiability: Hashable, Sendable {
     package let guest: UserID
-    /// Nil if the guest was erased before the refund failed.
+    /// The guest's email address, or nil if the guest was erased before the refund failed.
     package let email: String?
     package let money: Money
     /// For an erased guest, the gateway's ids of the refunded payments. Only the gateway still knows the payer.
@@ -15,8 +15,9 @@ package struct GuestLiability: Hashable, Sendable {
 
 /// The admins' queue of refunds to guests that must be paid outside the platform.
 ///
-/// The ledger keeps such a refund in the guest user's wallet account, like any other that a card could not take. Nobody
-/// can spend from that account. A chargeback takes what is owed for its own payment, and the rest is written off.
+/// The ledger keeps such a refund in the guest user's wallet account, like any other refund that a card could not take.
+/// Nobody can spend from that account. A chargeback takes only the money that is owed for its own payment, and the
+/// remainder of the chargeback is written off.
 package struct GuestLiabilities: Sendable {
     private let services: Services
 

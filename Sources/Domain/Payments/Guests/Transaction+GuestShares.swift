@@ -3,16 +3,16 @@ internal import DomainLedger
 internal import KVStore
 
 extension FeatureLevel {
-    /// The amount written off for each payment of a guest.
+    /// The level that stores the amount written off for each payment of a guest.
     static let guestShares: FeatureLevel = 4
 }
 
-/// Everybody who types an address shares its guest user's account. Each amount in it belongs to one payment.
+/// All guests who type the same email address share one account. Each amount in it belongs to one payment.
 extension RecordView {
-    /// Returns what is still owed for a guest's payment.
+    /// Returns the amount that is still owed to a guest for one payment.
     ///
-    /// An admin's repayment names no payment. It counts against every earlier refund, so that a doubt costs the
-    /// platform and never another guest.
+    /// An admin's repayment names no payment, so it counts against every earlier refund. In case of doubt, the platform
+    /// therefore bears the cost, and never another guest.
     func liability(for payment: Payment) async throws(TransactionError) -> Int64 {
         let (wallet, currency) = (LedgerAccount.wallet(payment.payer), payment.money.currency)
         let balance = try await balance(of: wallet, currency)
@@ -35,7 +35,8 @@ extension RecordView {
 }
 
 extension Transaction {
-    /// Whoever paid need not own the address, so the address must not carry a debt.
+    /// Writes off an amount for a guest. The payer need not own the email address, so the address must not carry a
+    /// debt.
     func writeOff(_ amount: Int64, ofGuest account: DebtAccount, as id: TransferID) async throws(TransactionError) {
         let (now, key) = (try await now(), DebtKeys.writeOffs(of: account))
         let part = DebtSettlement.Part(.gifts, amount, as: id)

@@ -4,9 +4,10 @@ package import DomainNotifications
 internal import KVStore
 
 extension Disputes {
-    /// Gives a dispute's deadline to the admins, who can respond, and to the organizers, who have the evidence.
+    /// Reports a dispute's deadline to the admins, who can respond, and to the organizers, who have the evidence.
     ///
-    /// The incident records that they were told. It also covers inquiries, which move no money and have no ``Dispute``.
+    /// The incident records that they were notified. It also covers the bank's inquiries, which move no money and have
+    /// no ``Dispute``.
     func announce(_ found: GatewayDispute, of payment: Payment) async throws {
         guard services.database.level >= .incidents else { return }
         try await services.commitPlan { snapshot in
@@ -39,7 +40,7 @@ extension Disputes {
         }
     }
 
-    /// Returns each organization with its own shares of the payment. They do not name the payer, who may be anonymous.
+    /// Returns each organization with its own shares of the payment. The payer may be anonymous, and is not named.
     private func recipients(
         of payment: Payment,
         _ snapshot: Snapshot

@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// The lifetime of an incident that a job raises is longer than the pause between that job's attempts.
+/// The incidents that concern the payment gateway. If a job raises an incident, the incident's lifetime is longer than
+/// the pause between the job's attempts.
 extension Incident.Kind {
     package static let gatewayKey = Self(
         "gateway-key",

@@ -12,7 +12,8 @@ extension Payments {
         return await observed(request(number))
     }
 
-    /// Records the error of a gateway response. Its content may be newer than the request's snapshot, so that is renewed.
+    /// Records the error of a gateway response, if any. Also renews the request's snapshot, because the response may be
+    /// newer than the snapshot.
     package func observed<Value>(_ response: GatewayResponse<Value>) async -> GatewayResponse<Value> {
         ReadScope.renew()
         if case .failure(let error) = response { await record(error) }
@@ -40,9 +41,10 @@ extension Payments {
         for kind in [Incident.Kind.gatewayKey, .gatewayAccount, .gatewayMode] { await incidents.resolve(kind) }
     }
 
-    /// Returns why an error ends a charge, or nil if a retry may remove it.
+    /// Returns why an error ends a charge, or nil if the error may go away on a retry.
     ///
-    /// A payer who is absent has contributed nothing but the card, so any other rejection is the operator's.
+    /// In an off-session payment, only the card comes from the payer. A rejection that does not concern the card is
+    /// therefore reported to the operator.
     func cause(of error: GatewayError, charging payment: Payment) async -> DeclineCause? {
         guard payment.isUnattended, error.isUnexplained, gateway?.extended.isFullFeatured == true else {
             return DeclineCause(error)
@@ -82,8 +84,8 @@ extension Payments {
 
     /// Records a callback with a bad signature.
     ///
-    /// Anybody can send one, so it is an incident only if it names the ledger's id, which only the gateway knows. While
-    /// valid ones arrive too, it comes from a second endpoint and does no harm.
+    /// Anybody can send such a callback, so it raises an incident only if it names the ledger id, which no outsider
+    /// knows. If valid callbacks arrive too, the bad one comes from a second endpoint and does no harm.
     package func recordRefusedCallback(ledger named: String?) async {
         await monitor.record(.badSignature)
         guard await !monitor.hasCallback(within: .seconds(60), of: services.now),

@@ -1,15 +1,16 @@
 internal import DomainCore
 internal import DomainNotifications
 
-/// All refunds share one incident of each kind, because a cancelled event can have thousands. When one of them ends
-/// the incident, any that still wait raise it again with their next poll.
+/// Incidents for refunds that do not complete. All refunds share one incident of each kind, because a cancelled event
+/// can have thousands of refunds. When one refund resolves the incident, those that still wait raise it again with
+/// their next poll.
 extension Refunds {
-    /// The age from which an error is reported.
+    /// The age of a refund from which its errors are reported.
     private static let errorGracePeriod = Duration.seconds(10 * 60)
-    /// The age from which a refund is reported that is pending without a reason.
+    /// The age from which a refund is reported if it is pending without a reason.
     private static let pendingGracePeriod = Duration.seconds(7 * 86_400)
 
-    /// Tells the operator if a response shows that a refund will not complete on its own.
+    /// Raises an incident if a response shows that a refund will not complete on its own.
     func raiseIncident(for refund: Refund, _ response: GatewayResponse<GatewayRefund>) async {
         guard refund.status == .processing else { return }
         let age = services.now.duration(since: refund.begun)
@@ -31,7 +32,7 @@ extension Refunds {
         await payments.incidents.raise(.refundFunds, detail + " There may be more.")
     }
 
-    /// Call when a refund that had to wait has ended.
+    /// Resolves the incidents that a refund may have raised. Call this when a refund that had to wait has ended.
     func resolveIncidents(after refund: Refund, _ report: RefundReport) async {
         await payments.incidents.open()
         if report == .succeeded { await payments.incidents.resolve(.refundFunds) }

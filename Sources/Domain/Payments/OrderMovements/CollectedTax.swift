@@ -1,10 +1,11 @@
 package import DomainCore
 package import KVStore
 
-/// The tax on one seller's orders in a month and currency, less what refunds and chargebacks have returned in it.
+/// The tax on one seller's orders in one month and currency, less the tax that refunds and chargebacks have returned in
+/// that month.
 package struct CollectedTax: Hashable, Sendable {
     package let seller: OrganizationID
-    /// Its first day.
+    /// The first day of the month.
     package let month: CalendarDate
     package let money: Money
 

@@ -3,7 +3,7 @@ internal import DomainCore
 package import KVStore
 
 extension OrderMovement {
-    /// Notes the movements that have no record yet. Their sources never change, so any snapshot of them will do.
+    /// Stores the movements that have no record yet. Their sources never change, so they may come from any snapshot.
     package static func noteEarlier(_ movements: [OrderMovement], in database: Database) async throws {
         for start in stride(from: 0, to: movements.count, by: Reconciliation.batchSize) {
             let explained = try await lastExplanation(in: database.snapshot())
@@ -17,8 +17,8 @@ extension OrderMovement {
         }
     }
 
-    /// When the books of the site's charity last got the gateway's whole balance. If this is wrong for a movement, the
-    /// next reconciliation books the difference.
+    /// Returns when the books of the site's charity were last given the gateway's whole balance. If this time is wrong
+    /// for a movement, the next reconciliation books the difference.
     private static func lastExplanation(in snapshot: Snapshot) async throws -> Instant? {
         let progress = try await snapshot.record(ReconciliationProgress.self, at: ReconciliationKeys.progress)?.record
         guard progress?.begin != nil, try await snapshot.siteCharity() != nil,
@@ -27,7 +27,7 @@ extension OrderMovement {
         return try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record.completedAt
     }
 
-    /// Follows the scan that builds ``Payment/ofOrderByIntent``.
+    /// Records the fees of earlier orders. It runs after the scan that builds ``Payment/ofOrderByIntent``.
     static let feeScan = BackfillScan(.orderMovements, over: BalanceEntry.table) { rows, snapshot, database in
         let entries = try rows.map { try Stored<BalanceEntry>($0.entry, at: $0.key).record }
             .filter { $0.fee != 0 && !$0.isOfAccount }

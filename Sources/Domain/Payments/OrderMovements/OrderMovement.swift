@@ -1,10 +1,11 @@
 package import DomainCore
 package import DomainLedger
 
-/// A transfer of an order or of an associate's account, or the gateway's fee for an order, as the books need it.
+/// A transfer of an order or of an associate's account, or the gateway's fee for an order, in the form that a charity's
+/// books need.
 ///
 /// The ledger spreads these transfers over the accounts of all associates and homes, and names no seller. The commit
-/// that makes one therefore also writes this record, which waits until the site's charity has booked it.
+/// that makes such a transfer therefore also writes this record, which waits until the site's charity has booked it.
 package struct OrderMovement: Record, Hashable {
     /// The raw values are persisted.
     package enum Part: UInt64, Sendable {
@@ -26,7 +27,7 @@ package struct OrderMovement: Record, Hashable {
     package let id: UInt64
     package let part: Part
     package let kind: Transfer.Kind
-    /// Negative for a reversal.
+    /// The amount. It is negative for a reversal.
     package let money: Money
     package let madeAt: Instant
     /// The id of the order, payout, repayment or write-off.
@@ -34,19 +35,19 @@ package struct OrderMovement: Record, Hashable {
     package var method: String?
     /// The number of the invoice or credit note.
     package var document: String?
-    /// The balance transaction that has a fee.
+    /// For a fee, the id of its balance transaction.
     package private(set) var gatewayID: String?
-    /// Set for the transfers of an order.
+    /// The selling organization. Set only for the transfers of an order.
     package var seller: OrganizationID?
-    /// Set for tax: the first day of its month, in the seller's time zone.
+    /// For tax, the first day of its month in the seller's time zone.
     package var taxMonth: CalendarDate?
-    /// Whether a reconciliation had booked its money as unassigned before this record was written.
+    /// Whether a reconciliation had booked the movement's money as unassigned before this record was written.
     package internal(set) var wasUnassigned = false
     var isBooked = false
     package var unknownFields = UnknownFields()
 
-    /// Returns nil for other transfers, and for a payout that is not paid. A pending refund counts, because its credit
-    /// note is issued and it is never voided.
+    /// Returns nil for a transfer that is not a movement, and for a payout that is not paid. A pending refund counts,
+    /// because its credit note is already issued and the refund is never voided.
     package init?(_ transfer: Transfer, at madeAt: Instant) {
         guard let (part, money) = Self.classify(transfer) else { return nil }
         id = transfer.id.rawValue
@@ -57,7 +58,8 @@ package struct OrderMovement: Record, Hashable {
         subject = transfer.reference
     }
 
-    /// The ledger's transfer of a fee names no payment if reconciliation has posted it, so this uses the gateway's entry.
+    /// Creates the movement for an order's fee. It uses the balance entry, because a fee transfer that reconciliation
+    /// has posted names no payment.
     init?(feeOf entry: BalanceEntry, order: UInt64) {
         let fee = entry.isConverted ? entry.convertedFee : entry.fee
         guard entry.outcome == .booked, fee != 0, let currency = (entry.money ?? entry.settled)?.currency else {

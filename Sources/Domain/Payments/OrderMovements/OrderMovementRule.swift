@@ -7,13 +7,13 @@ internal import KVStore
 struct OrderMovementRule: GlobalVerificationRule {
     private static let rule = "order-movements"
 
-    /// By part and currency: the transfers less the movements.
+    /// For each part and currency, the sum of the transfers minus the sum of the movements.
     private var differences: [String: Int128] = [:]
-    /// By seller, month and currency: the movements less the counter.
+    /// For each seller, month and currency, the sum of the movements minus the counter.
     private var tax: [String: Int128] = [:]
     private let backfill = BackfillState()
 
-    /// A class, because a lookup sets it.
+    /// This is a class so that the closure of a lookup can set its value.
     private final class BackfillState {
         var isComplete = false
     }

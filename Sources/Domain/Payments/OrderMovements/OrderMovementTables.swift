@@ -2,7 +2,7 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// Orders in the books of the site's charity, and the tax of each seller.
+    /// The level that adds orders to the books of the site's charity, and counts the tax of each seller.
     package static let orderMovements: FeatureLevel = 7
 }
 
@@ -18,8 +18,8 @@ extension Table {
 }
 
 extension OrderMovement: TableRecord {
-    /// One bucket, so that a reader finds all waiting movements in one scan. Writers only insert and add, so they do not
-    /// conflict.
+    /// All movements share one bucket, so that a reader finds the waiting ones in one scan. Writers only insert and
+    /// add, so they do not conflict.
     static let bucket = Bucket(of: "order-movements")
     static let unbookedKey = DomainKey(.unbookedOrderMovements, in: bucket)
 
@@ -54,7 +54,8 @@ extension OrderMovement: TableRecord {
 }
 
 extension Payment {
-    /// A balance entry names only the intent, so the backfill finds the fees of earlier orders through this.
+    /// Lists the payments of orders by intent. A balance entry names only the intent, so the backfill needs this index
+    /// to find the fees of earlier orders.
     static let ofOrderByIntent = TableIndex<Payment>(
         .orderIntents,
         "order-intents",

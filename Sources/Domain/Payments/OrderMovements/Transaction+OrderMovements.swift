@@ -9,7 +9,7 @@ extension Transaction {
         if let tax = CollectedTax(movement) { try add(tax.money.amount, to: tax.key.bytes) }
     }
 
-    /// Notes an associate's paid payout, repayment or write-off. Ignores those of other accounts.
+    /// Stores the movement for an associate's paid payout, repayment or write-off. Ignores transfers of other accounts.
     package func noteMovement(ofAssociate transfer: Transfer) async throws(TransactionError) {
         switch (transfer.debit, transfer.credit) {
         case (.associate, _), (_, .associate):

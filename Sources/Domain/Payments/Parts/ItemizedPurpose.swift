@@ -5,7 +5,7 @@ package protocol ItemizedPurpose: PaymentPurpose {
 }
 
 extension PaymentPurpose {
-    /// Returns the prices of the items that were paid together with a gift. It is empty for any other payment.
+    /// Returns the prices of the items that were paid together with a gift, or an empty list for any other payment.
     func pricesBesideGift(of payment: Payment) async throws -> [Int64] {
         guard let sale = (self as? TwoPartPurpose)?.sale as? any ItemizedPurpose else { return [] }
         return try await sale.itemPrices(of: payment)
@@ -16,7 +16,7 @@ extension [Int64] {
     /// The number of different sums at which the search stops. It bounds the work for a purchase with many prices.
     private static let maxSums = 10_000
 
-    /// Returns whether some of these prices add up to `amount`. It is also true if there are too many sums to tell.
+    /// Returns whether some of these prices add up to `amount`. Also returns true if there are too many sums to check.
     func mayAddUp(to amount: Int64) -> Bool {
         var sums: Set<Int64> = [0]
         for price in self {

@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// The fees and returns of one cause's share of a donation, or of the tickets of a reservation. In minor units.
+/// The fees, refunds and chargebacks of one *part* of a payment: a cause's share of a donation, or the tickets of a
+/// reservation. Amounts are in minor units.
 package struct PartMoney: Hashable, Sendable {
     /// The gateway's id of the charge; nil if a wallet paid. It identifies an anonymous donor at the gateway.
     package var gatewayID: String?
@@ -9,9 +10,9 @@ package struct PartMoney: Hashable, Sendable {
     package var chargeTotal: Money?
     /// The fees deducted from the event, including those of disputes.
     package var fee: Int64 = 0
-    /// The part's share of the gateway's fee, whoever bears it; nil while that is unknown.
+    /// The part's share of the gateway's fee, whether the event or the platform bears it. Nil while the fee is unknown.
     package var gatewayFee: Int64? = 0
-    /// Oldest first. A chargeback that was reversed is left out.
+    /// The refunds and chargebacks, oldest first. A chargeback that was reversed is left out.
     package var returns: [DatedReturn] = []
     /// Further chargebacks, which the platform bore in place of the event below feature level 3.
     package var absorbed: Int64 = 0
@@ -22,13 +23,13 @@ package struct PartMoney: Hashable, Sendable {
     package var chargedBack: Int64 { returns.reduce(0) { $0 + ($1.refund == nil ? $1.amount : 0) } }
 }
 
-/// Money that an event has refunded or lost.
+/// Money that an event has refunded, or has lost by a chargeback.
 package struct DatedReturn: Hashable, Sendable {
-    /// Nil for a chargeback.
+    /// The refund, or nil for a chargeback.
     package let refund: RefundID?
     package let amount: Int64
     package let at: Instant
-    /// Whether it is a refund that has not reached the payer.
+    /// Whether this is a refund that has not reached the payer yet.
     package var isOwed = false
 }
 
@@ -56,7 +57,8 @@ package struct PaidPurpose: Sendable {
 }
 
 extension Snapshot {
-    /// Returns the money of each credit, by its transfer. Only refunded and disputed purposes need reads of their own.
+    /// Returns the ``PartMoney`` of each credit, by the id of its transfer. The payments are read in one batch, and
+    /// only refunded or disputed purposes need further reads.
     package func money(ofPurposes all: [PaidPurpose]) async throws(TransactionError) -> [TransferID: PartMoney] {
         var charges = try await payments(all.compactMap { paid in paid.payment.map { ($0, paid.payer) } })[...]
         var found: [TransferID: PartMoney] = [:]
@@ -88,6 +90,8 @@ extension Snapshot {
 }
 
 extension Payment {
+    /// Returns the fees of each credit.
+    ///
     /// - Parameter credits: All credits of one of the payment's purposes.
     fileprivate func money(of credits: [PaymentCredit]) -> [PartMoney] {
         guard !credits.isEmpty else { return [] }

@@ -7,7 +7,7 @@ package struct PaymentCredit: Hashable, Sendable {
     /// In minor units.
     package let amount: Int64
     package let transfer: TransferID
-    /// The id by which organizers know it: a gift's transaction, or a reservation.
+    /// The id by which organizers know the credit: that of a gift's transaction, or of a reservation.
     package let subject: UInt64
     package var refunded: Int64 = 0
     package var isAnonymous = false
@@ -25,7 +25,8 @@ package struct PaymentCredit: Hashable, Sendable {
 
 /// A purpose whose money goes to events.
 package protocol CreditingPurpose: PaymentPurpose {
-    /// In the order in which fees are divided. Empty unless the payment has succeeded and its money was kept.
+    /// Returns the payment's credits, in the order in which fees are divided. The list is empty unless the payment has
+    /// succeeded and its money was kept.
     func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit]
 }
 

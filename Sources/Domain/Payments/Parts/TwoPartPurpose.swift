@@ -2,7 +2,7 @@ internal import DomainCore
 internal import KVStore
 
 /// Applies the outcome of a payment with a ``GiftPart`` to both purposes in one commit. The gift is made only if the
-/// sale is.
+/// sale succeeds.
 struct TwoPartPurpose: OwingPurpose, CreditingPurpose {
     let sale: any PaymentPurpose
     let gift: any PaymentPurpose

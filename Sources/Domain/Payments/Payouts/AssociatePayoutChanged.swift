@@ -2,15 +2,15 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Notifies an associate that their payout was requested or has ended. The first is their chance to stop a request that
-/// somebody else has made with their password.
+/// Notifies an associate that their payout was requested or has ended. The notification of the request lets them stop a
+/// payout that somebody else has requested with their password.
 struct AssociatePayoutChanged: Job {
     static let kind = JobKind(232, "associate-payout")
 
     let payout: PayoutID
     let associate: UserID
     let status: Payout.Status
-    /// Whether the status is news to the associate.
+    /// Whether the associate is notified. They are not notified of an approval, or of a requested cancellation.
     private let isNotified: Bool
     var subject: UInt64 { payout.rawValue }
     var revision: UInt64 { status.rawValue }

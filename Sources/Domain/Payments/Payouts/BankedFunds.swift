@@ -9,8 +9,8 @@ extension Table {
 
 /// The part of an event's balance that reached its charity's bank without a payout, and is therefore never payable.
 ///
-/// On the site of one charity the gateway pays that charity directly, and the balances stay in the ledger so that
-/// refunds find them. They are recorded here when the site stops being that charity's.
+/// On the site of one charity, the gateway pays that charity directly. The balances stay in the ledger, so that refunds
+/// can draw on them. They are recorded here when the site stops belonging to that charity.
 struct BankedFunds: Record, Hashable {
     private(set) var amounts: [Fund: Int64] = [:]
     var unknownFields = UnknownFields()
@@ -29,7 +29,8 @@ struct BankedFunds: Record, Hashable {
 
     static func key(_ event: EventID) -> DomainKey { Table.bankedFunds.rows(ownedBy: event) }
 
-    /// The gateway has already taken one fund's deficit, such as the fees of refunded tickets, out of the other.
+    /// Takes each fund's surplus, not its balance. The gateway has already deducted one fund's deficit, such as the
+    /// fees of refunded tickets, from the other fund.
     init(_ balance: EventBalance) {
         for fund in Fund.allCases where balance.surplus(of: fund) > 0 { amounts[fund] = balance.surplus(of: fund) }
     }
@@ -60,9 +61,9 @@ extension Snapshot {
 }
 
 extension Services {
-    /// Records all that the site's charity holds as banked. Money that arrives later is still at the gateway.
+    /// Records all the money of the site's charity as banked. Money that arrives later is still at the gateway.
     ///
-    /// - Throws: `payouts-open`, because paying or cancelling such a payout would release banked money.
+    /// - Throws: `payouts-open`, because paying or cancelling an open payout would release banked money.
     package func bankFunds(of charity: OrganizationID) async throws {
         let snapshot = try await database.snapshot()
         var changes: [(event: EventID, funds: BankedFunds)] = []

@@ -7,13 +7,23 @@ public struct PayoutID: HomedIdentifier {
     public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A transfer of an event's money to an organizer's bank account, or of an associate's earnings to theirs.
+/// A transfer of an event's money to an organizer's bank account, or of an associate's earnings to their own.
+/// ``Payouts`` creates and advances it.
 ///
-/// The money is held from the time of the request, so it cannot be spent twice. The approver must differ from the
-/// requester.
+///     requested ── approve ──▶ approved ── pay ──▶ paid
+///         ├── reject ──▶ rejected  └── fail ──▶ failed
+///         └── cancel ──▶ cancelled
+///
+/// A payout is *open* while it is requested or approved. Its money is held in pending transfers from the time of the
+/// request, so it cannot be spent twice. `pay` posts the transfers, and every other ending voids them. The approver
+/// must differ from the requester. Gala itself cancels (*voids*) an open payout, even an approved one, if refunds,
+/// chargebacks or the event's cancellation leave it uncovered.
+///
+/// A ``GatewayPayout`` is a different thing: the gateway moves its balance to the platform's bank, nobody approves that
+/// in Gala, and no event's balance changes.
 public struct Payout: Record, Hashable {
     public let id: PayoutID
-    /// Event 0, which never exists, if an associate is paid.
+    /// The event whose money is paid. If an associate is paid, this is event 0, which never exists.
     public let event: EventID
     /// The fund to debit.
     public let purse: Fund
@@ -38,7 +48,7 @@ public struct Payout: Record, Hashable {
     var acceptedRisks: [AcceptedRisk] = []
     /// The administrator that gave the last override.
     package internal(set) var overrider: UserID?
-    /// The user name of a requester who has been erased. The books must say who had the money sent.
+    /// The user name of a requester who has been erased. The books must still say who requested the money.
     var erasedRequester: String?
     public var unknownFields = UnknownFields()
 
@@ -134,7 +144,7 @@ public struct Payout: Record, Hashable {
         self.reason = reason
     }
 
-    /// Whether Gala cancelled it, not the organizer.
+    /// Whether Gala cancelled the payout, rather than the organizer.
     package var isVoided: Bool { status == .cancelled && reason != nil }
 
     public init(from reader: inout RecordReader) throws(RecordError) {
@@ -205,7 +215,7 @@ enum PayoutKeys {
 
     static func event(of id: PayoutID) -> DomainKey { DomainKey(.payoutEvents, in: id.bucket).appending(id) }
 
-    /// The list of all payouts. One bucket suffices because there are few.
+    /// The list of all payouts. One bucket suffices because payouts are rare.
     static let list = DomainKey(.payoutList, in: Bucket(of: "payouts"))
 
     static func listing(_ id: PayoutID) -> DomainKey { list.appendingNewestFirst(id) }

@@ -4,9 +4,11 @@ internal import DomainEvents
 internal import KVStore
 
 extension Snapshot {
-    /// Returns the risk that a payout repeats one that was lost. Only the bank's records can tell.
+    /// Returns the risk that a payout repeats an earlier one that was lost in a gap in the cluster's data. Only the
+    /// bank's records can show whether it does.
     ///
-    /// It ends for a fund or an associate once an administrator has looked, and paid one of their payouts.
+    /// The risk ends for a fund or an associate once an administrator has accepted it for one payout, and has paid that
+    /// payout.
     func riskOfGap(for payout: Payout) async throws(TransactionError) -> PayoutRisk? {
         guard let gap = try await dataGaps().recent.last else { return nil }
         let created: Instant?

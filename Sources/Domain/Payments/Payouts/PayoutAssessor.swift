@@ -6,11 +6,12 @@ internal import KVStore
 
 /// Finds the risks of open payouts in one snapshot.
 ///
-/// Events and accounts cost nothing to create, so a payout that its own event covers can still be the platform's loss.
+/// Events and accounts cost nothing to create, so a fraudster can leave a debt in one event and withdraw from another.
+/// A payout can therefore be the platform's loss although its own event covers it.
 struct PayoutAssessor: Sendable {
     private let snapshot: Snapshot
     private let organizers: any Organizers
-    /// Whether another bank account than the saved one is a risk, and not only a warning.
+    /// Whether a bank account other than the saved one is a risk, and not only a warning.
     private let isStrict: Bool
     private let shortfalls: [EventShortfall]
     private let trace: RefundTrace
@@ -53,7 +54,8 @@ struct PayoutAssessor: Sendable {
         return risks.filter { !payout.hasAccepted($0) }
     }
 
-    /// Any manager can name an account in a request, but only an owner can save one.
+    /// Returns a risk if the payout does not go to the organization's saved bank account. Any manager can name an
+    /// account in a request, but only an owner can save one.
     func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
         guard let id = event.namedOrganization else { return nil }
         guard let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record else {
@@ -65,7 +67,8 @@ struct PayoutAssessor: Sendable {
         return PayoutRisk(.otherBankAccount, extent: saved.savedAt.milliseconds, detail)
     }
 
-    /// Names no wallet and no amount, because the payment may be an anonymous donation.
+    /// Returns the risks of flagged money. Their texts name no wallet and no amount, because the payment may be an
+    /// anonymous donation.
     private func flags(on payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks: [PayoutRisk] = []
         let origins = trace.origins(of: payout.associate.map { .associate($0) } ?? .event(payout.event))
@@ -93,7 +96,7 @@ struct PayoutAssessor: Sendable {
 
     private func standing(of event: Event, for payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks: [PayoutRisk] = []
-        // A blocked user has no role either, which is a risk of its own.
+        // A blocked user has no role either, but the block is reported as a separate risk.
         if try await !organizers.upholdsGrants(of: payout.requester, event, in: snapshot),
             try await !snapshot.isBlocked(payout.requester)
         {
@@ -123,7 +126,9 @@ struct PayoutAssessor: Sendable {
             .filter(\.isConsentingOwner).map(\.user)
     }
 
-    /// - Parameter own: The payout's event. Its debt is a refusal, which no override lifts.
+    /// Returns a risk for each indebted event of the same organization, or of an organization with a common owner.
+    ///
+    /// - Parameter own: The payout's event, which is left out. Its debt causes a refusal, which no override lifts.
     private func eventDebts(
         of organization: OrganizationID,
         owners: [UserID],
@@ -165,6 +170,7 @@ struct PayoutAssessor: Sendable {
 }
 
 extension Membership {
-    /// Anybody can name a user as an owner, which must not link that user to a stranger's debts.
+    /// Whether the member is an owner and has accepted that role. Anybody can name a user as an owner, and that alone
+    /// must not link the user to a stranger's debts.
     var isConsentingOwner: Bool { role == .owner && namedUser.consent == .accepted }
 }

@@ -2,10 +2,11 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Marks an event or an associate that a wallet has paid after a top-up or a refund which was later taken back. They may
-/// hold stolen money, so their payouts need an override. The flag lapses if the dispute is won.
+/// Marks an event or an associate that was paid from a wallet, after the wallet got a top-up or a refund that was later
+/// taken back. The recipient may hold stolen money, so its payouts need an override. The flag lapses if the dispute is
+/// won.
 struct PayoutFlag: Record, Hashable {
-    /// ``Payout/noEvent`` if an associate is flagged.
+    /// The flagged event, or ``Payout/noEvent`` if an associate is flagged.
     let event: EventID
     let associate: UserID?
     /// The card payment from which the wallet got the money.
@@ -66,10 +67,11 @@ extension Snapshot {
     }
 }
 
-/// Flags the events and associates that a wallet has paid since a card payment credited it, one page of its history at a time.
+/// Flags the events and associates that a wallet has paid since a card payment credited it. Each run reads one page of
+/// the wallet's history.
 ///
-/// A chargeback writes the flags of the newest page itself, so that no payout slips through. This job adds older ones
-/// and those of payments that raced with it.
+/// A chargeback's own commit writes the flags for the newest page, so that no payout slips through. This job adds the
+/// flags for older pages, and for payments that raced with the chargeback.
 struct TopUpReversed: Job {
     static let kind = JobKind(73, "top-up-reversed")
     private static let pageSize = 200
@@ -103,7 +105,8 @@ struct TopUpReversed: Job {
         writer.bytes(4, after)
     }
 
-    /// Returns the flags for one page of the wallet's history, and the cursor of the next page if it matters.
+    /// Returns the flags for one page of the wallet's history, and the cursor of the next page if that must be read
+    /// too.
     static func flags(
         of payment: Payment,
         after: [UInt8]? = nil,
@@ -140,7 +143,7 @@ struct TopUpReversed: Job {
         JobHandler.commit(TopUpReversed.self) { job, run in
             let payment = try await run.snapshot.existingPayment(job.payment, of: job.payer).record
             let (found, cursor) = try await flags(of: payment, after: job.after, in: run.snapshot)
-            // Writing a flag again would void the overrides given since.
+            // Skip existing flags, because writing a flag again would void the overrides given since.
             let stored = try await run.snapshot.entries(at: found.map(\.key))
             let flags = zip(found, stored).filter { $1 == nil }.map(\.0)
             let revision = try await run.mint(1)[0]

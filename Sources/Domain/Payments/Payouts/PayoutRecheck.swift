@@ -3,9 +3,9 @@ internal import DomainEvents
 internal import DomainLedger
 internal import KVStore
 
-/// Voids an event's open payouts, newest first and one per commit, until the others are covered.
+/// Voids an event's open payouts, newest first and one per commit, until the remaining payouts are covered.
 ///
-/// Nothing depends on how soon it runs, because `approve` and `pay` check the cover themselves.
+/// The job may run late without harm, because `approve` and `pay` check the cover themselves.
 struct PayoutRecheck: Job {
     static let kind = JobKind(70, "payout-recheck")
 
@@ -61,10 +61,10 @@ extension Payouts {
             return (newestOfSales, Self.cancellationReason)
         }
         let reason = "Chargebacks or refunds have taken the money."
-        // A fund's own payouts go before those of the other fund, which only covers what it lacks.
+        // Void the payouts of the fund that lacks money first. The other fund only covers that fund's deficit.
         var secondChoice: Payout?
         for payout in [newestOfSales, open.first { $0.purse == .gifts }].compactMap(\.self) {
-            // Money that only waits for its fee delays a payout.
+            // Ignore the fee reserves: money that waits for its fee delays a payout, but does not void it.
             let balance = try await cover(of: event, payout.purse, snapshot).withoutFeeReserves
             if balance.unreserved(of: payout.purse) < 0 { return (payout, reason) }
             if balance.surplus(of: payout.purse) < 0 { secondChoice = payout }
@@ -74,7 +74,7 @@ extension Payouts {
 }
 
 extension Transaction {
-    /// Has an event's open payouts checked after this commit. Belongs to feature level 3.
+    /// Schedules a check of an event's open payouts after this commit. Requires feature level 3.
     func recheckPayouts(of event: EventID, because cause: some Identifier, at now: Instant) throws(TransactionError) {
         try schedule(PayoutRecheck(event, revision: cause.rawValue), at: Home(of: event), due: now)
     }

@@ -7,14 +7,15 @@ internal import KVStore
 package struct PayoutReview: Hashable, Sendable {
     package let payout: Payout
     package internal(set) var eventName: String?
-    /// The requester's user name. After their erasure, only a payout that is open or paid has it.
+    /// The requester's user name. After the requester's erasure, only an open or paid payout keeps the name.
     package internal(set) var requesterName: String?
-    /// Empty unless the payout is open.
+    /// The warnings. The list is empty unless the payout is open.
     package internal(set) var warnings: [PayoutWarning] = []
-    /// Whether no real money is behind the payout.
+    /// Whether the ledger is in test mode, so that the payout is not real money.
     package internal(set) var isTestMode: Bool
 
-    /// Creates a review without names, which must not be stored in a response: erasure would not find them there.
+    /// Creates a review without names. Names must not be stored in a response, because an erasure would miss them
+    /// there.
     package init(_ payout: Payout, isTestMode: Bool) {
         self.payout = payout
         self.isTestMode = isTestMode
@@ -24,7 +25,7 @@ package struct PayoutReview: Hashable, Sendable {
     package var needsOverride: Bool { warnings.contains { $0.reason != nil } }
 }
 
-/// A reason to look closely at a payout. If a step would be refused for it, the code is that of the refusal.
+/// A reason to look closely at a payout. If a step would be refused for this reason, `code` is the refusal's code.
 package struct PayoutWarning: Hashable, Sendable {
     package let code: String
     package let detail: String
@@ -80,7 +81,9 @@ extension Payouts {
         return try await reviews(of: found, withWarnings: true)
     }
 
-    /// - Parameter withWarnings: True only for administrators: a warning would alert a fraudster.
+    /// Returns the review of one payout.
+    ///
+    /// - Parameter withWarnings: True only for administrators, because a warning would alert a fraudster.
     package func review(_ payout: Payout, withWarnings: Bool = true) async throws -> PayoutReview {
         try await reviews(of: [payout], withWarnings: withWarnings)[0]
     }
@@ -99,7 +102,7 @@ extension Payouts {
         return reviews
     }
 
-    /// - Parameter assessor: Nil to leave out the warnings.
+    /// - Parameter assessor: The source of the payout's risks, or nil to leave out all warnings.
     private func review(
         _ payout: Payout,
         _ assessor: PayoutAssessor?,

@@ -22,7 +22,7 @@ struct PayoutRisk: Hashable, Sendable {
     let reason: Reason
     /// Distinguishes risks with the same reason, such as the debts of two events.
     let subject: String
-    /// An amount or a timestamp. A risk that grows after an override needs another one.
+    /// The size of the risk: an amount or a timestamp. A risk that grows after an override needs another override.
     let extent: UInt64
     let detail: String
 
@@ -34,7 +34,7 @@ struct PayoutRisk: Hashable, Sendable {
     }
 }
 
-/// A ``PayoutRisk`` that an override has accepted. Belongs to feature level 4.
+/// A ``PayoutRisk`` that an override has accepted. Requires feature level 4.
 struct AcceptedRisk: Record, Hashable {
     fileprivate let reason: String
     private let subject: String
@@ -61,7 +61,8 @@ struct AcceptedRisk: Record, Hashable {
 }
 
 extension Payout {
-    /// Limits the size of the record. Further risks need an override at each step.
+    /// The maximum number of accepted risks, which limits the record's size. Further risks need an override at each
+    /// step.
     private static let maxAcceptedRisks = 100
 
     var hasAcceptedFlaggedMoney: Bool {

@@ -2,7 +2,8 @@ package import DomainCore
 internal import DomainLedger
 package import KVStore
 
-/// Payouts of associates' earnings. Administrators decide on them like on those of events. They belong to feature level 3.
+/// Payouts of associates' earnings. Administrators decide on them as they do on events' payouts. They require feature
+/// level 3.
 ///
 /// An associate's account has no floor, so each step reads the balance in its transaction.
 extension Payouts {
@@ -104,7 +105,7 @@ extension Payouts {
             .contains { !$0.record.status.isUndone && $0.record.money.currency == currency }
     }
 
-    /// Voids an associate's open payouts, newest first, until the others are covered.
+    /// Voids an associate's open payouts, newest first, until the remaining payouts are covered.
     ///
     /// - Parameter refund: The amount that a refund is about to take in this transaction. Nil after a chargeback.
     package static func voidUncovered(

@@ -8,12 +8,13 @@ package protocol SalesReserveProvider: Capability {
     static func refundableSales(of event: EventID, in snapshot: Snapshot) async throws -> Int64
 }
 
-/// A payout is *covered* if, with its money deducted, the event has no debt and its sales hold what buyers can claim.
+/// A payout is *covered* if, with its money deducted, the event has no debt and its sales still hold the amount that
+/// buyers can claim.
 extension Payouts {
-    /// An event's payable amounts, and the cost of a cancellation. In minor units of its currency.
+    /// An event's payable amounts, and the cost of a cancellation. Amounts are in minor units of the event's currency.
     package struct Outlook: Hashable, Sendable {
         package let payableGifts: Int64
-        /// Zero until the event is over.
+        /// The payable sales, which are zero until the event is over.
         package let payableSales: Int64
         /// The part of the sales that buyers can still claim.
         package let refundableSales: Int64
@@ -53,7 +54,7 @@ extension Payouts {
         balance.feeMargins = try await snapshot.feeReserves(of: event.id)
         balance.banked = try await snapshot.bankedFunds(of: event.id)
         if event.status == .cancelled {
-            // All that was sold is owed to the buyers, including refunds that the cancellation has not reached yet.
+            // All sales are owed to the buyers, including the refunds that the cancellation has not made yet.
             balance.reserved = max(
                 0,
                 balance.amount(of: .sales) + (try await snapshot.salesSpentByOrganizer(of: event.id))
@@ -89,7 +90,8 @@ extension Payouts {
 }
 
 extension Snapshot {
-    /// Returns the fees and payouts from sales, including open ones, minus what was repaid or written off.
+    /// Returns the fees and payouts taken from an event's sales, including open payouts, minus the debts that were
+    /// repaid or written off.
     func salesSpentByOrganizer(of event: EventID) async throws -> Int64 {
         let uses: [EventFunds.Use] = [.paidOut, .fees, .debtSettled]
         return try await counters(uses.map { EventFunds.spent($0, from: .sales, of: event) }).reduce(0, +)

@@ -3,7 +3,7 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Checks the caller's login, and logs each step of a payout. The event is nil if an associate is paid.
+/// Checks the caller's login, and logs each step of a payout. `event` is nil if an associate is paid.
 extension Payouts {
     func recordRequest(of payout: Payout, _ event: Event?, in txn: Transaction) async throws {
         try await services.recordSensitive(

@@ -4,14 +4,30 @@ internal import DomainEvents
 internal import DomainLedger
 internal import KVStore
 
-/// Pays out events' money. Organizers request payouts; administrators approve them and record the bank's result.
+/// Pays out the money of events and the earnings of associates. ``Payout`` shows the states.
+///
+/// An organizer or an associate requests a payout. An administrator approves it, sends the money from the platform's
+/// bank account, and records the bank's result. Gala itself calls neither the bank nor the gateway. Each step is one
+/// commit, which also holds, posts or voids the payout's transfers.
+///
+/// `approve` and `pay` each check the payout again, in two ways:
+///
+/// - The payout must be *covered*: with its money deducted, the event has no debt, and its sales still hold the amount
+///   that buyers can claim. Sales can be paid out only after the event has ended or was closed. No override lifts these
+///   refusals.
+/// - Each ``PayoutRisk``, such as money that may come from a stolen card, needs the administrator's *override*.
+///   ``PayoutAssessor`` finds the risks, and the payout records which were accepted.
+///
+/// An event's cover is computed in a snapshot, and the commit requires it again through ``CounterFloor`` conditions, so
+/// new gifts do not conflict with it. After a chargeback or an overdraft, the ``PayoutRecheck`` job voids the event's
+/// open payouts that are no longer covered.
 public struct Payouts: Sendable {
     private static let maxAttempts = 5
 
     let services: Services
     let organizers: any Organizers
     let reserveProviders: [any SalesReserveProvider.Type]
-    /// Nil if the service is used on its own, without payments.
+    /// The ledger's identity, or nil if the service is used on its own, without payments.
     var ledger: LedgerIdentity?
     /// See ``SecurityPolicy/hasStrictStaffLogins``.
     var isStrict = false
@@ -62,6 +78,8 @@ public struct Payouts: Sendable {
         return IdempotentResult(conclusion, isReplay: runResult.isReplay, at: runResult.at)
     }
 
+    /// Plans the withdrawal of a payout's money.
+    ///
     /// - Returns: The plan, or the reason for refusing. The reason is not thrown, because a replayed request must get
     ///   its recorded outcome instead.
     private func plan(_ order: PayoutOrder) async throws -> Result<Withdrawal, DomainError> {
@@ -143,7 +161,8 @@ public struct Payouts: Sendable {
     /// Applies a decision to a payout. Repeating the last decision changes nothing.
     ///
     /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving one's own request; `illegal-transition`;
-    ///   for `approve` and `pay` also `payout-uncovered`, `override-needed`, `event-not-over`, `event-cancelled`; or ``TransactionError``.
+    ///   for `approve` and `pay` also `payout-uncovered`, `override-needed`, `event-not-over`, `event-cancelled`; or
+    ///   ``TransactionError``.
     public func decide(_ id: PayoutID, _ decision: Decision) async throws -> Payout {
         let known = try await payout(id, for: decision.user, isPrivileged: decision.isPrivileged)
         switch decision.step {
@@ -188,7 +207,7 @@ public struct Payouts: Sendable {
 
     /// Stores a payout whose status has just changed.
     ///
-    /// - Parameter entries: One id per transfer if it was paid.
+    /// - Parameter entries: One entry id per transfer if the payout was paid.
     func write(
         _ payout: Payout,
         replacing old: Payout,
@@ -226,9 +245,10 @@ public struct Payouts: Sendable {
 
     static let cancellationReason = "The event was cancelled, so its sales go back to the buyers."
 
-    /// Voids the open payouts of sales in the commit that cancels their event, so that the refunds find the money.
+    /// Voids the open payouts of sales in the commit that cancels their event, so that the refunds can use the money.
     ///
-    /// The number is limited by the size of a transaction. The refunds overdraw any others, which voids them too.
+    /// The size of a transaction limits the number of payouts. If more are open, the refunds overdraw the event, which
+    /// voids the remaining payouts too.
     static func voidSales(of event: EventID, in txn: Transaction) async throws(TransactionError) {
         let open = try await txn.all(Payout.self, under: PayoutKeys.payouts(of: event))
             .collect(limit: 20) { $0.record.purse == .sales && $0.record.status.isOpen }

@@ -2,16 +2,16 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Follows wallet money that no card money backs to the events and associates that it has paid.
+/// Follows wallet money that no card money backs to the events and associates that it has paid (the *payees*).
 ///
 ///     event with a shortfall ──overdraft──▶ wallet ──payment──▶ payee ──later refund──▶ wallet ──▶ …
 ///     card payment that was taken back ─────▲
 ///
-/// A wallet spends flagged money first, so what it spends afterwards is backed by real money. A flagged payee passes the
-/// flag to all its later refunds, whoever gets them, and to its earlier overdrafts, which the money may have repaid.
-/// Flags are only added, so cycles end.
+/// The trace assumes that a wallet spends flagged money first, so real money backs whatever the wallet spends
+/// afterwards. A flagged payee passes the flag to all its later refunds, regardless of their payer. It also passes the
+/// flag to its earlier overdrafts, which the money may have repaid. Flags are only added, so cycles end.
 ///
-/// It only reads the ledger: payments do no extra work, and no job has to run before a payout is safe.
+/// The trace only reads: payments do no extra work, and no job has to run before a payout is safe.
 struct RefundTrace: Sendable {
     enum Payee: Hashable, Comparable, Sendable {
         case event(EventID)
@@ -31,20 +31,20 @@ struct RefundTrace: Sendable {
         let since: Timestamp
     }
 
-    /// Limits the work of one review.
+    /// The maximum number of pages that one trace reads, which limits the work of a review.
     static let maxPages = 5_000
     private static let pageSize = 200
 
     private let snapshot: Snapshot
     private var pagesLeft: Int
-    /// False if the limit was reached, so that any payee may hold flagged money.
+    /// False if the limit of pages was reached. Any payee may then hold flagged money.
     private(set) var isComplete = true
     private var flaggedRefunds: [UserID: [RefundID: Flag]] = [:]
     private var firstPayments: [Payee: Flag] = [:]
-    /// By origin.
+    /// For each payee and origin, the time of the newest flagged payment.
     private var newestPayments: [Payee: [Origin: Timestamp]] = [:]
     private var reversedCredits: [UserID: [(flag: Flag, money: Money)]] = [:]
-    /// The flagged amounts that each wallet has paid.
+    /// For each payee, the flagged amount that each wallet has paid to it.
     private var received: [Payee: [UserID: Int128]] = [:]
     /// The flagged refunds that events have paid from their balances.
     private var passedOn: [EventID: [RefundID: Int64]] = [:]
@@ -102,7 +102,9 @@ struct RefundTrace: Sendable {
 
     // MARK: From payees to wallets
 
-    /// - Parameter since: Nil to flag only overdrafts.
+    /// Flags an event's refunds to wallets that overdrew the event, or were made since a time.
+    ///
+    /// - Parameter since: That time, or nil to flag only overdrafts.
     private mutating func flagRefunds(
         of event: EventID,
         origin: Origin,
@@ -149,7 +151,7 @@ struct RefundTrace: Sendable {
         var credits = reversedCredits[user, default: []].sorted { $0.flag.since < $1.flag.since }[...]
         guard let start = (refunds.values.map(\.since) + credits.map(\.flag.since)).min() else { return }
         var paid: [Payee: Int128] = [:]
-        // Money of several origins is attributed to the latest.
+        // Money from several origins is attributed to the latest origin.
         var unspent: [Currency: (origin: Origin, amount: Int128)] = [:]
         for posting in try await history(of: .wallet(user), since: start) {
             while let (flag, money) = credits.first, flag.since <= posting.at {

@@ -11,7 +11,7 @@ extension Snapshot {
         let origins = try await eventShortfalls().filter(\.exceedsFees).map(\.event)
         let kept = try await RefundTrace(from: origins, in: self, maxPages: RefundTrace.maxPages).amount(keptBy: event)
         guard kept > 0 else { return 0 }
-        // An override has released flagged money first.
+        // Payouts with an override count as having released flagged money first.
         let released = try await allRecords(Payout.self, under: PayoutKeys.payouts(of: event)).map(\.record)
             .filter { $0.status == .paid && $0.hasAcceptedFlaggedMoney }
         return max(0, released.reduce(kept) { $0 - $1.money.amount })

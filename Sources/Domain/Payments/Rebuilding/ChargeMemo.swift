@@ -1,11 +1,11 @@
 package import DomainCore
 
-/// What the gateway stores with a charge, so that its payment can be rebuilt if the store loses it.
+/// The data that the gateway stores with a charge, so that Gala can rebuild the payment if the store loses it.
 ///
-/// It holds ids and amounts, and no name, address or message. Staff can edit it in the gateway's dashboard, so whoever
-/// decodes ``details`` validates them.
+/// The memo holds ids and amounts, and no name, address or message. Staff can edit it in the gateway's dashboard, so
+/// code that decodes ``details`` must validate them.
 package struct ChargeMemo: Record, Hashable {
-    /// Stripe allows 50 values of 500 characters. A gift to 100 causes needs eight.
+    /// The length of one metadata value. Stripe allows 50 values of 500 characters. A gift to 100 causes needs eight.
     private static let partLength = 500
     private static let maxParts = 20
 
@@ -19,7 +19,7 @@ package struct ChargeMemo: Record, Hashable {
     package let promises: [Promise]
     package var unknownFields = UnknownFields()
 
-    /// An amount that was promised earlier, and that the charge pays.
+    /// A promise from a paddle raise that the charge pays, with its amount.
     package struct Promise: Record, Hashable {
         package let id: UInt64
         package let amount: Int64
@@ -41,12 +41,12 @@ package struct ChargeMemo: Record, Hashable {
         }
     }
 
-    /// One of the charges that a saved card makes without its owner. Each must be made only once.
+    /// One of the off-session charges of a saved card. Each occurrence must be charged only once.
     package struct Occurrence: Record, Hashable {
         /// The id of the recurring gift, or of the reservation that a gift was added to.
         package let subject: UInt64
         package let date: Instant
-        /// The subject's own description of its dates. Empty if there is only one.
+        /// The subject's own description of its dates. Empty if the subject has only one date.
         package let schedule: [UInt64]
         package var unknownFields = UnknownFields()
 
@@ -105,7 +105,7 @@ package struct ChargeMemo: Record, Hashable {
 
     // MARK: Metadata
 
-    /// The memo in base64url, in as many values as it needs. Empty if it would not fit.
+    /// The memo in base64url, split into as many metadata values as it needs. Empty if the memo would not fit.
     package var metadata: [(name: String, value: String)] {
         let text = Array(Base64.encodeForAddresses(encoded).utf8)
         guard text.count <= Self.maxParts * Self.partLength else { return [] }

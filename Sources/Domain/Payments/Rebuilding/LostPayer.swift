@@ -2,13 +2,14 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-/// The user who gets a rebuilt payment.
+/// The user to whom a rebuilt payment belongs.
 ///
-/// Most payers on a busy day are new, so they are lost together with their payments. The gateway still has the address
-/// that its page was opened with. That address's guest user takes their place, as if they had typed it again.
+/// Most payers on a busy day are new, so their users are lost together with their payments. The gateway still has the
+/// email address with which its page was opened. The guest user of that address replaces the lost user, as if the payer
+/// had typed the address again.
 struct LostPayer: Sendable {
     let id: UserID
-    /// Set if the guest user must be created.
+    /// The email address, if the guest user must be created.
     private var address: String?
 
     /// Returns the user of a memo, or the guest user who has replaced them; nil if there is neither.
@@ -19,9 +20,9 @@ struct LostPayer: Sendable {
         return nil
     }
 
-    /// Returns the guest user of an address, or nil if the address is invalid.
+    /// Returns the guest user of an email address, or nil if the address is invalid.
     ///
-    /// - Parameter seed: Determines the id of a new one. A lost guest user's id yields that id again.
+    /// - Parameter seed: Determines the id of a new guest user. A lost guest user's id yields that id again.
     static func guest(at address: String, seed: UInt64, in snapshot: Snapshot) async throws -> LostPayer? {
         guard Profile.violatedRule(ofNewAddress: address) == nil else { return nil }
         let entry = try await snapshot.record(GuestEntry.self, at: GuestEntry.key(of: FoldedAddress(address)))
@@ -60,7 +61,7 @@ struct LostPayer: Sendable {
         guard let entry = try await txn.record(GuestEntry.self, at: GuestEntry.key(of: folded))?.record else {
             return try await txn.insertGuest(id, at: folded)
         }
-        // The address was typed in the meantime. The next attempt finds its user.
+        // Another request has created the address's guest user in the meantime. The next attempt finds that user.
         guard entry.user == id else { throw .overloaded }
     }
 }

@@ -6,15 +6,16 @@ internal import KVStore
 ///     charge without a payment ─▶ first commit again, with the intent attached ─▶ settled like any other
 ///                              └▶ obstacle ─▶ suspense ─▶ assigned or refunded by an administrator
 ///
-/// A charge gets a ``RebuiltCharge`` or an ``UnmatchedIntent``. Each commit reads both, so it takes only one of the two
-/// ways, once. Reconciliation then books its refunds and disputes as it does those of any payment.
+/// The first path writes a ``RebuiltCharge``, and the second an ``UnmatchedIntent``. Each commit reads both records, so
+/// a charge takes only one path, once. Reconciliation then books the charge's refunds and disputes as usual.
 extension Payments {
     private static let rebuiltSource = "rebuilt"
 
-    /// Books a charge of this ledger whose payment is missing, or was given up for lack of news. Idempotent.
+    /// Books a charge of this ledger whose payment is missing, or was given up because the store did not know of the
+    /// charge. Idempotent.
     ///
-    /// - Returns: Whether it has a payment now. If not, its money is in `suspense`.
-    /// - Throws: ``GatewayUnavailable`` or ``TransactionError``. It must then be tried again.
+    /// - Returns: Whether the charge has a payment now. If not, any money that it took is in `suspense`.
+    /// - Throws: ``GatewayUnavailable`` or ``TransactionError``. The caller must then try again.
     @discardableResult
     func recover(_ intent: PaymentIntent) async throws -> Bool {
         guard intent.status == .succeeded else { return false }
@@ -69,7 +70,7 @@ extension Payments {
         return order
     }
 
-    /// Returns a processing payment with the intent attached. It has the id that the intent names, if that is free.
+    /// Returns a processing payment with the intent attached. It gets the id that the intent names, if that id is free.
     func payment(
         for order: CardOrder,
         chargedBy intent: String,

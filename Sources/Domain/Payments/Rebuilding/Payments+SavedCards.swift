@@ -1,9 +1,10 @@
 package import DomainCore
 internal import KVStore
 
-/// Asks the gateway before a saved card is charged, because the store may have lost an earlier charge without knowing.
+/// Queries the gateway before a saved card is charged, because the store may have lost an earlier charge unnoticed.
 ///
-/// It reads the list of the card's customer. Stripe's search may lag, and its idempotency keys last only a day.
+/// The query lists the intents of the card's customer. Stripe's search would not do, because it may lag, and neither
+/// would its idempotency keys, which last only a day.
 extension Payments {
     /// Rebuilds the lost payments of a saved card, back to the latest charge that the store knows.
     ///
@@ -34,9 +35,9 @@ extension Payments {
         return unexplained
     }
 
-    /// Looks for a charge that makes a new intent for an off-session payment unnecessary.
+    /// Looks for an earlier charge that makes a new intent for an off-session payment unnecessary.
     ///
-    /// - Returns: Nil if the card may be charged.
+    /// - Returns: The report to settle the payment with, or nil if the card may be charged.
     func reportOfEarlierCharge(
         for payment: Payment,
         at gateway: any ExtendedGateway,

@@ -4,7 +4,8 @@ package import KVStore
 
 /// A purpose that can write the first commit of a lost payment again.
 package protocol RebuildablePurpose: PaymentPurpose {
-    /// Keeps the purchase's old ids, unless the store has used them for an attempt that it believes to have failed.
+    /// Prepares the purchase of a lost charge. The purchase keeps its old ids, unless the store has used them for an
+    /// attempt that it records as failed.
     ///
     /// - Throws: ``RebuildObstacle`` if an administrator must decide, or ``DomainError`` to be tried again later.
     func rebuild(_ lost: LostCharge, _ snapshot: Snapshot) async throws -> RebuiltPurchase
@@ -12,6 +13,8 @@ package protocol RebuildablePurpose: PaymentPurpose {
 
 /// The purpose that takes the charges which an administrator assigns to an event.
 package protocol AssignablePurpose: PaymentPurpose {
+    /// Prepares a purchase that gives the money to an event.
+    ///
     /// - Throws: ``DomainError`` if the event cannot take the money.
     func assign(
         _ money: Money,
@@ -55,7 +58,7 @@ package struct RebuiltPurchase: Sendable {
 
 /// Why a payment cannot be rebuilt.
 package struct RebuildObstacle: Error {
-    /// For administrators. It is stored, and must not name or identify the payer.
+    /// The explanation for administrators. It is stored, and must not name or identify the payer.
     let reason: String
     /// The event that the money was meant for, if there is one.
     let event: EventID?
@@ -69,7 +72,7 @@ package struct RebuildObstacle: Error {
 }
 
 extension TopUpPurpose: RebuildablePurpose {
-    /// The money has been taken, so the limits on top-ups do not apply.
+    /// Prepares a lost top-up. The money has already been taken, so the limits on top-ups do not apply.
     package func rebuild(_ lost: LostCharge, _ snapshot: Snapshot) async throws -> RebuiltPurchase {
         guard !lost.payer.isGuest else {
             throw RebuildObstacle("It topped up the wallet of an account that is missing.")

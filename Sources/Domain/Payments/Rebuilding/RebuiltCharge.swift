@@ -5,7 +5,8 @@ extension Table {
     static let rebuiltCharges = Table.extended(27)
 }
 
-/// Links a charge to the payment that was made for it afterwards. That need not be the one in the charge's metadata.
+/// Links a charge to the payment that was created for it afterwards. That payment's id may differ from the id in the
+/// charge's metadata.
 struct RebuiltCharge: Record {
     static let table = TableDeclaration(
         .rebuiltCharges,
@@ -59,7 +60,7 @@ extension RecordView {
 }
 
 extension Payments {
-    /// Returns the payment that was rebuilt for an intent or, if there is none, the one that the intent names.
+    /// Returns the payment that was rebuilt for an intent or, if there is none, the payment that the intent names.
     func find(_ id: PaymentID, chargedBy intent: String?) async throws -> Payment? {
         let named = try await find(id)
         guard let intent, services.database.level >= .dataGaps else { return named }

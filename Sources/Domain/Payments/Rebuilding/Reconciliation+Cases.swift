@@ -7,9 +7,10 @@ internal import KVStore
 ///
 /// Both decisions read and write the charge's ``UnmatchedIntent`` or ``RebuiltCharge``, so only one takes effect.
 extension Reconciliation {
-    /// Turns an unmatched charge into an anonymous gift, with a payment that later refunds and disputes find. Idempotent.
+    /// Turns an unmatched charge into an anonymous gift, with a payment that later refunds and disputes find.
+    /// Idempotent.
     ///
-    /// - Parameter address: The donor's, for the receipt. It is used only if the payer is not known.
+    /// - Parameter address: The donor's email address, for the receipt. It is used only if the payer is not known.
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `charge-decided`, `upgrade-not-finished`;
     ///   ``GatewayUnavailable`` or ``TransactionError``.
     package func assign(charge id: String, to event: EventID, address: String?, by admin: UserID) async throws {
@@ -30,7 +31,7 @@ extension Reconciliation {
             naming: unmatched.payment,
             begun: entry.created
         )
-        // A fee in another currency is booked only with its entry, so it stays the platform's.
+        // A fee in another currency is booked only with its balance entry, so the platform continues to bear it.
         if entry.isConverted { (payment.fee, payment.fees) = (0, nil) }
         let reversals = try await reversals(of: entry, money, at: Home(namedBy: unmatched.payment))
         let link = RebuiltCharge(payment.id, .init(event: event, admin: admin))
@@ -51,7 +52,7 @@ extension Reconciliation {
         if isWritten { _ = try await payments.refresh(payment, intent) }
     }
 
-    /// Refunds what is left of an unmatched charge, and starts a run that books the refund. Idempotent.
+    /// Refunds the remainder of an unmatched charge, and starts a run that books the refund. Idempotent.
     ///
     /// - Throws: ``DomainError``: `not-found`, `charge-decided`, `refund-refused`, `upgrade-not-finished`;
     ///   ``GatewayUnavailable`` or ``TransactionError``.
@@ -85,7 +86,7 @@ extension Reconciliation {
             guard error.hadNoEffect, error.kind != .rateLimited else { throw GatewayUnavailable(reason: error.message) }
             reason = error.message
         }
-        // An earlier request may still be in flight.
+        // Keep a mark that an earlier request has set, because that request may still be in flight.
         if !unmatched.isRefunding { try await markRefunding(false, id, rest) }
         throw DomainError(.conflict, "refund-refused", "The gateway has not refunded the charge: \(reason)")
     }
@@ -108,16 +109,16 @@ extension Reconciliation {
             }
             unmatched.isRefunding = isRefunding
             txn.put(unmatched, at: PaymentKeys.unmatched(id))
-            // An accepted charge is listed again, so that its refund leaves no negative remainder.
+            // List an accepted charge again, so that its refund leaves no negative remainder.
             let key = ReconciliationKeys.unmatched(id)
             guard try await txn.get(key.bytes) == nil else { return }
             txn.put(UnmatchedCharge(intent: id, money: rest, since: try await txn.now()), at: key)
         }
     }
 
-    /// Returns the entry of a charge of which nothing has gone back to the payer.
+    /// Returns the balance entry of a charge, and throws if the charge has any refund or dispute.
     ///
-    /// Refunds and disputes that were booked to `suspense` would be booked again for the new payment.
+    /// Refunds and disputes that were booked to `suspense` would otherwise be booked again for the new payment.
     private func untouchedEntry(of intent: PaymentIntent, at gateway: any ExtendedGateway) async throws -> BalanceEntry
     {
         guard try await gateway.refunds(ofIntent: intent.id, timeout: Self.requestTimeout).orUnavailable().isEmpty,

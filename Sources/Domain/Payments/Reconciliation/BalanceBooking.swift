@@ -2,24 +2,25 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// An entry with its outcome, ready to be committed with the transfers that nothing else posts.
+/// A ``BalanceEntry`` with its outcome, ready to be committed. The commit also posts the transfers that no payment,
+/// refund or dispute posts for the entry.
 struct BalanceBooking {
     private(set) var entry: BalanceEntry
     private var fee = Fee.due
-    /// The other side of an entry of the kind `other`.
+    /// The account on the other side of the transfer, for an entry of the kind `other`.
     private var account: LedgerAccount.Platform?
     /// The fee, if the transaction belongs to an order.
     private var orderFee: OrderMovement?
-    /// Raised by the commit that writes the entry, unless the transaction precedes the ledger's first payment.
+    /// An incident for the entry's commit to raise, unless the transaction precedes the ledger's first payment.
     var incident: Incident?
 
     /// Whether the ledger has the transaction's fee already.
     enum Fee {
         case due
         case booked
-        /// The payment books its fee when it learns of it, so only the commit can tell.
+        /// The payment books its fee when it learns of it, so only the commit can check whether the fee is still due.
         case unlessBooked(by: Payment)
-        /// Due, and one more fee of this payment.
+        /// The fee is due, and is added to this payment's later fees.
         case additional(to: Payment)
     }
 
@@ -57,7 +58,7 @@ struct BalanceBooking {
 
     /// Writes the entry, unless it has a final outcome already.
     ///
-    /// - Parameter ids: For the transfers of the amount and of the fee.
+    /// - Parameter ids: The ids for the transfers of the amount and of the fee.
     fileprivate func write(
         _ ids: (amount: TransferID, fee: TransferID),
         _ progress: inout ReconciliationProgress,
@@ -70,7 +71,7 @@ struct BalanceBooking {
             progress.totals.remove(known)
         }
         var entry = entry
-        // The account may have been in use for years.
+        // The gateway account may have been in use for years before the ledger's first payment.
         if entry.isOfAccount, known == nil, !progress.hasBegun, txn.level >= .accountMovements {
             entry.outcome = .foreign
         }
@@ -155,7 +156,8 @@ struct BalanceBooking {
 }
 
 extension Reconciliation {
-    /// Keeps a commit within a transaction's size if gifts have many causes.
+    /// The maximum number of fee shares in a batch. It keeps a commit within a transaction's size if gifts have many
+    /// causes.
     private static let maxFeeShares = 200
 
     func commit(_ batch: [BalanceBooking]) async throws {
@@ -179,7 +181,7 @@ extension Transfer {
     /// Creates the transfer that raises the ledger's view of the gateway's balance by `money`, or lowers it if `money`
     /// is negative. Returns nil if there is nothing to move.
     ///
-    /// - Parameter account: The other side.
+    /// - Parameter account: The account on the other side of the transfer.
     init?(
         _ id: TransferID,
         gatewayGains money: Money?,

@@ -53,7 +53,8 @@ extension BalanceEntry {
 }
 
 extension Snapshot {
-    /// Returns those ids of intents, charges and balance transactions that reconciliation has found to be this site's.
+    /// Returns those of the ids that reconciliation has found to belong to this site. An id may name an intent, a
+    /// charge or a balance transaction.
     package func reconciledCharges(among ids: [String]) async throws -> Set<String> {
         let transactions = ids.filter { $0.hasPrefix("txn_") }
         let entries: [BalanceEntry?] = try await optionalRecords(at: transactions.map(ReconciliationKeys.entry))
@@ -72,7 +73,7 @@ extension Snapshot {
 
     /// Returns the intent of a charge, refund, dispute or balance transaction that reconciliation has seen.
     package func intent(ofGatewayID id: String) async throws -> String? {
-        // These ids have a prefix, such as `ch_`. Other words cost no read.
+        // The gateway's ids have a prefix, such as `ch_`. Any other search term needs no read.
         guard id.contains("_") else { return nil }
         if let entry = try await record(BalanceEntry.self, at: ReconciliationKeys.entry(id)) {
             return entry.record.intent

@@ -1,19 +1,19 @@
 package import DomainCore
 
-/// The record that one balance transaction of the gateway has been handled.
+/// Records that reconciliation has handled one balance transaction of the gateway.
 ///
-/// Only a waiting entry changes its outcome. The commit that gives it another also posts whatever no payment, refund or
-/// dispute books for it, so that happens once.
+/// Only a waiting entry changes its outcome. The commit that gives an entry its final outcome also posts the transfers
+/// that no payment, refund or dispute books for it, so they are posted once.
 package struct BalanceEntry: Record, Hashable {
     /// The gateway's id of the balance transaction.
     package let id: String
     package let kind: Kind
     package internal(set) var outcome = Outcome.waiting
-    /// By the gateway's clock.
+    /// When the transaction was made, by the gateway's clock.
     let created: Instant
     /// The gross amount in the settlement currency, negative for a debit.
     let settled: Money?
-    /// In the settlement currency.
+    /// The gateway's fee, in minor units of the settlement currency.
     let fee: Int64
     /// The gross amount in the payment's currency.
     let money: Money?
@@ -27,9 +27,9 @@ package struct BalanceEntry: Record, Hashable {
     var obstacle: String?
     /// The transfers that were posted with the entry.
     var transfers: [TransferID] = []
-    /// Whether the books of the site's charity have been given its ``AccountMovement``s.
+    /// Whether the books of the site's charity have been given the entry's ``AccountMovement``s.
     var isPassedOn = false
-    /// Whether those books have been given its ``AccountSum``s.
+    /// Whether the books of the site's charity have been given the entry's ``AccountSum``s.
     var isSummed = false
     package var unknownFields = UnknownFields()
 
@@ -51,7 +51,7 @@ package struct BalanceEntry: Record, Hashable {
         case suspense = 2
         /// Made by another system on the same gateway account, or before the first payment. The ledger omits it.
         case foreign = 3
-        /// Every run tries it again.
+        /// The transaction cannot be booked yet. Later runs try it again.
         case waiting = 4
     }
 
@@ -79,7 +79,7 @@ package struct BalanceEntry: Record, Hashable {
     /// The change of the gateway's balance.
     var net: Money? { settled.map { Money($0.amount - fee, $0.currency) } }
 
-    /// Whether it belongs to the account as a whole, and to no payment.
+    /// Whether the entry belongs to the gateway account as a whole, and to no payment.
     var isOfAccount: Bool { [.payout, .fee, .other].contains(kind) }
 
     var isConverted: Bool {

@@ -2,7 +2,7 @@ package import DomainCore
 
 /// A sum of money for each currency. Sums that are zero are not kept, and sums stop at the limits of `Int64`.
 package struct CurrencySums: Record, Hashable {
-    /// Sorted by currency.
+    /// The sums, sorted by currency.
     package private(set) var all: [Money] = []
     package var unknownFields = UnknownFields()
 

@@ -4,8 +4,8 @@ internal import KVStore
 
 /// Compares `gateway-clearing` with the gateway's balance.
 ///
-/// The two cannot be read at one instant. A comparison therefore counts only if neither the ledger nor the gateway's
-/// list changed while the balance was read.
+/// The two balances cannot be read at one instant. A comparison therefore counts only if neither the ledger nor the
+/// gateway's list changed while the gateway's balance was read.
 extension Reconciliation {
     private static let comparisonAttempts = 3
 
@@ -15,7 +15,7 @@ extension Reconciliation {
         let totals: EntryTotals
     }
 
-    /// Returns nil if money kept moving.
+    /// Returns one comparison per currency, or nil if money kept moving or time ran out.
     func compareBalances(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> [BalanceComparison]? {
         var before = try await books(in: services.database.snapshot())
         for _ in 0..<Self.comparisonAttempts {
@@ -23,7 +23,7 @@ extension Reconciliation {
             let balances = try await gateway.account(timeout: Self.requestTimeout).get().balances
             guard services.now < deadline, try await readToEnd(gateway, until: deadline) else { return nil }
             var comparisons = Self.compare(balances, before, builtIn: try await payments.ledger.unreviewedTestMoney())
-            // A test ledger can get built-in top-ups at any time, so there is no stored sum.
+            // A test ledger can get built-in top-ups at any time, so their sum is not stored and must be computed.
             if payments.ledger.gatewayMode == .test, comparisons.contains(where: { $0.difference != 0 }) {
                 comparisons = Self.compare(
                     balances,
@@ -50,7 +50,7 @@ extension Reconciliation {
             && report.balances.allSatisfy { $0.difference == 0 }
     }
 
-    /// Returns the balance that the gateway has unless there is a difference.
+    /// Returns the balance that the gateway should have according to the ledger.
     func expectedBalance(in snapshot: Snapshot) async throws -> CurrencySums {
         let books = try await books(in: snapshot)
         var balance = books.clearing
@@ -84,7 +84,8 @@ extension Reconciliation {
         }
     }
 
-    /// Stops reporting a difference, and leaves its money in `suspense`. Does nothing if it is not reported.
+    /// Stops reporting a difference, and leaves its money in `suspense`. Does nothing if the difference is not
+    /// reported.
     ///
     /// - Parameter id: The ``ReconciliationReport/Difference/id`` of an unmatched charge or of a balance.
     /// - Throws: ``DomainError`` `invalid` for a transaction that is not booked; or ``TransactionError``.
@@ -122,6 +123,7 @@ extension Reconciliation {
 }
 
 extension BalanceComparison {
-    /// It includes the amount, so that a request to accept it cannot apply to a later, different amount.
+    /// The difference's id. It includes the amount, so that a request to accept one difference cannot apply to a later,
+    /// different amount.
     var differenceID: String { "balance:\(gateway.currency):\(difference)" }
 }

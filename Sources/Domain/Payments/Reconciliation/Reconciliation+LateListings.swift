@@ -3,10 +3,11 @@ internal import KVStore
 
 /// Finds transactions that the gateway listed after the cursor had passed their position.
 ///
-/// The search leaves the cursor alone, so new transactions never wait for it.
+/// The search does not move the cursor, so it never delays new transactions.
 extension Reconciliation {
     struct LateSearch {
-        /// Every scheduled run repeats it while a difference lasts, so a small account must need only one request.
+        /// The search of scheduled runs. They repeat it while a difference lasts, so it must cost a small account only
+        /// one request.
         static let recent = LateSearch(maxPages: 10, maxAge: .seconds(3 * 86_400))
         static let thorough = LateSearch(maxPages: 200, maxAge: nil)
 

@@ -3,9 +3,9 @@ internal import DomainLedger
 internal import DomainNotifications
 internal import KVStore
 
-/// Finds out whose a balance transaction is, and has its payment, refund or dispute book it.
+/// Finds the payment, refund or dispute that a balance transaction belongs to, and has that service book it.
 extension Reconciliation {
-    /// Pairs of transactions that cancel out, because the money stays at the gateway.
+    /// The types of transactions that cancel out in pairs, because the money stays at the gateway.
     private static let internalTransfers: Set = [
         "payout_minimum_balance_hold", "payout_minimum_balance_release", "reserve_hold", "reserve_release",
         "payment_network_reserve_hold", "payment_network_reserve_release", "reserved_funds", "reserve_transaction",
@@ -20,7 +20,7 @@ extension Reconciliation {
             let detail = "Payout \(id) of \(money.text(in: .english)) has failed. \(reason)"
             booking.incident = Incident(.payoutFailed, subject: id, detail, at: services.now)
         }
-        // Rehearsals often share a test account.
+        // Report a shared account only in live mode, because rehearsals often share a test account.
         if entry.kind == .charge, entry.outcome == .foreign, transaction.ledger != nil,
             payments.ledger.gatewayMode == .live
         {
@@ -29,7 +29,7 @@ extension Reconciliation {
         return booking
     }
 
-    /// An entry that cannot be booked waits, so that it does not hold up later ones.
+    /// Decides an entry's outcome. An entry that cannot be booked waits, so that it does not hold up later entries.
     ///
     /// - Parameter source: The transaction's refund or dispute as just listed, or nil to fetch it.
     func match(_ entry: BalanceEntry, source: BalanceTransaction.Source?) async throws -> BalanceBooking {
@@ -53,13 +53,13 @@ extension Reconciliation {
         }
     }
 
-    /// Books the account's own transactions, and tells the operator of those that only they can explain.
+    /// Books the account's own transactions, and raises an incident for those that only the operator can explain.
     private func matchOther(_ entry: BalanceEntry, _ source: BalanceTransaction.Source?) async -> BalanceBooking {
         guard case .other(let type) = source, let money = entry.settled else { return BalanceBooking(entry, .foreign) }
         if type == "topup" || type == "topup_reversal" { return BalanceBooking(entry, against: .bank) }
         if type == "contribution" { return BalanceBooking(entry, against: .gatewayFees) }
         if Self.internalTransfers.contains(type) { return BalanceBooking(entry, .foreign) }
-        // It concerns a charge that no Gala has made.
+        // The transaction concerns a charge that no Gala site has made.
         if entry.intent != nil, entry.payment == nil { return BalanceBooking(entry, .foreign) }
         let isBooked = type == "adjustment" && entry.intent == nil
         let detail =
@@ -87,7 +87,7 @@ extension Reconciliation {
             try await payments.recover(gateway.fetchIntent(intent, timeout: Self.requestTimeout).get())
             payment = try await payments.find(id, chargedBy: intent)
         }
-        // Until a payment has an intent, it cannot be known whether this one will be it.
+        // Until a payment has an intent, it is not known whether this intent will be attached to it.
         if let payment, payment.status == .processing, payment.intent == nil || payment.intent == intent {
             return BalanceBooking(entry, waitingFor: "Its payment is not settled yet.")
         }
@@ -118,8 +118,8 @@ extension Reconciliation {
         }
     }
 
-    /// With standalone fees, Stripe credits a whole charge, and debits a daily sum later. That sum names no charge, so
-    /// it cannot be divided among the recipients.
+    /// Raises an incident for a charge without a fee. With standalone fees, Stripe credits a whole charge, and debits a
+    /// daily sum later. That sum names no charge, so it cannot be divided among the recipients.
     private func reportMissingFee(of charge: BalanceEntry) async {
         // A percentage of a smaller amount may round to zero.
         guard charge.fee == 0, let money = charge.settled, money.amount >= 100 else { return }
@@ -151,7 +151,8 @@ extension Reconciliation {
                 fee: try await payments.isFeeBooked(ofUnmatched: intent) ? .booked : .due
             )
         }
-        // Earlier releases booked a dispute against the payment that its intent names, even if that has another intent.
+        // Earlier releases booked a dispute against the payment that its intent names, even if that payment has another
+        // intent.
         if entry.kind == .dispute, let payment, let dispute = entry.source,
             try await disputes.isBooked(movement: entry.id, ofDispute: dispute, payment)
         {

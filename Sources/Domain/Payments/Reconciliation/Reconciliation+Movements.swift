@@ -4,7 +4,8 @@ package import DomainLedger
 package import KVStore
 
 extension FeatureLevel {
-    /// The ledger begins with its first payment, and the site's charity has the gateway's payouts in its books.
+    /// The level at which the ledger begins with its first payment, and the books of the site's charity include the
+    /// gateway's payouts.
     static let accountMovements: FeatureLevel = 5
 }
 
@@ -20,32 +21,33 @@ extension Table {
 /// A change of the gateway's balance that belongs to no payment, such as a payout or an account fee.
 package struct AccountMovement: Sendable {
     package let id: TransferID
-    /// The other side: `bank`, `gatewayFees` or `suspense`.
+    /// The account on the other side of the transfer: `bank`, `gatewayFees` or `suspense`.
     package let account: LedgerAccount.Platform
-    /// Negative if the balance falls.
+    /// The change of the gateway's balance. It is negative if the balance falls.
     package let money: Money
     package let created: Instant
     /// The day on which the payout is due at the bank.
     package let arrival: CalendarDate?
-    /// Of the payout, or else of the balance transaction.
+    /// The gateway's id of the payout or, for any other movement, of the balance transaction.
     package let gatewayID: String
 }
 
 /// The capability that keeps the books of the charity that owns the gateway's account.
 package protocol AccountKeeper: Capability {
-    /// Gets each movement once, in the commit that notes this.
+    /// Books movements. Each movement is passed once, in the commit that marks its entry as passed on.
     static func book(_ movements: [AccountMovement], for charity: OrganizationID, in txn: Transaction) async throws
 
-    /// Runs after each complete reconciliation.
+    /// Called after each complete reconciliation.
     static func accountReconciled(of charity: OrganizationID, _ services: Services) async throws
 
-    /// Gets each amount once, in the commit that notes this.
+    /// Books sums. Each sum is passed once, in the commit that marks its entry as summed.
     static func add(_ sums: [AccountSum], for charity: OrganizationID, in txn: Transaction) async throws
 
-    /// Books those of the movements that are still waiting, if the site is still that charity's.
+    /// Books those of the movements that are still waiting, if the site still belongs to that charity.
     static func book(orders movements: [OrderMovement], for charity: OrganizationID, in txn: Transaction) async throws
 
-    /// Gets the gateway's balance according to the ledger, at a snapshot in which it has had all movements and sums.
+    /// Receives the gateway's balance according to the ledger. At the snapshot, the keeper has received all movements
+    /// and sums.
     static func explain(
         _ balance: CurrencySums,
         for charity: OrganizationID,
@@ -55,7 +57,8 @@ package protocol AccountKeeper: Capability {
 }
 
 extension Reconciliation {
-    /// Takes at least one step, even after the deadline. On a platform the entries wait, in case it becomes a charity's.
+    /// Passes new ``AccountMovement``s to the books of the site's charity. Takes at least one step, even after the
+    /// deadline. On a platform the entries wait, in case the site later belongs to one charity.
     ///
     /// - Returns: False if time ran out.
     func passOnMovements(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
@@ -74,7 +77,7 @@ extension Reconciliation {
             }
             var batch: [(entry: BalanceEntry, movements: [AccountMovement])] = []
             for entry in entries.map(\.record) where batch.isEmpty || services.now < deadline {
-                // Earlier releases have booked what the account did before the first payment.
+                // Skip the account's movements before the first payment, which earlier releases booked in the ledger.
                 batch.append((entry, entry.created < begin ? [] : try await movements(of: entry, gateway, snapshot)))
             }
             try await passOn(batch, to: charity)
@@ -109,7 +112,7 @@ extension Reconciliation {
         if entry.kind == .payout, let id = entry.source {
             let known = try await snapshot.record(GatewayPayout.self, at: GatewayPayoutKeys.payout(id))?.record
             arrival = known?.arrival
-            // The bank does not wait until the gateway has listed a payout's transactions.
+            // Fetch the date, because the bank may get a payout before the gateway has listed its transactions.
             if arrival == nil, known?.state == .pending {
                 arrival = try await gateway.fetchPayout(id, timeout: Self.requestTimeout).get().arrival
             }

@@ -3,7 +3,8 @@ package import DomainCore
 internal import KVStore
 
 extension FeatureLevel {
-    /// The books of the site's charity explain the gateway's whole balance, and a payout has the lines of a failed one.
+    /// The level at which the books of the site's charity explain the gateway's whole balance, and a gateway payout
+    /// includes the lines of a failed payout that it repeats.
     static let accountSums: FeatureLevel = 6
 }
 
@@ -26,18 +27,19 @@ package struct AccountSum: Sendable {
         case fee
         /// One currency's side of a converted payment.
         case conversion
-        /// Such as a reserve.
+        /// Any other change, such as a reserve.
         case other
     }
 
     package let kind: Kind
-    /// Negative if the balance falls.
+    /// The change of the gateway's balance. It is negative if the balance falls.
     package let money: Money
     package let created: Instant
 }
 
 extension Reconciliation {
-    /// Takes at least one step, even after the deadline.
+    /// Passes new ``AccountSum``s and ``OrderMovement``s, and then the gateway's balance, to the books of the site's
+    /// charity. Takes at least one step, even after the deadline.
     ///
     /// - Returns: False if time ran out, or if another run has entered new movements.
     func passOnSums(until deadline: Instant) async throws -> Bool {
@@ -113,6 +115,8 @@ extension BalanceEntry {
         return fee.signum() * Int64(min(magnitude, Int128(Money.greatestAmount)))
     }
 
+    /// Returns the sums that the entry adds to the charity's books.
+    ///
     /// - Parameter begin: The time of the ledger's first payment.
     fileprivate func sums(begin: Instant) -> [AccountSum] {
         guard let settled, let net else { return [] }
@@ -127,7 +131,7 @@ extension BalanceEntry {
         if created < begin { return [sum(.opening, net)] }
         guard outcome == .foreign else { return [] }
         switch kind {
-        // These are foreign only before the first payment, which may be in the same second.
+        // Payouts and fees are foreign only before the first payment, which may be in the same second.
         case .payout, .fee: return [sum(.opening, net)]
         case .other where intent == nil: return [sum(created == begin ? .opening : .other, net)]
         case .charge, .refund, .refundFailure, .dispute, .other:

@@ -1,20 +1,37 @@
 package import DomainCore
 internal import KVStore
 
-/// Makes the ledger agree with the gateway's list of balance transactions.
+/// Makes the ledger agree with the gateway, even if callbacks were lost or staff acted in the gateway's dashboard.
 ///
-///     read a page ─▶ have payments, refunds and disputes book their part ─▶ commit the entries ─▶ commit the cursor
+/// The gateway lists every change of its balance as a ``BalanceTransaction``. A run gives each transaction one
+/// ``BalanceEntry``, whose outcome says how the ledger treats the transaction:
+///
+///     new ──▶ waiting     it cannot be booked yet, and later runs try again
+///      └────────┴──▶ booked      it belongs to a payment of this ledger, or to the account as a whole
+///                    suspense    it was made for this ledger, but no payment matches
+///                    foreign     the ledger omits it, for example because another system made it
+///
+/// A run has these steps. It stops at ``timeLimit``, and the next run continues the work.
+///
+/// - Read the list from the stored cursor. For each page, have ``Payments``, ``Refunds`` and ``Disputes`` book their
+///   transactions, then commit the entries, and then commit the cursor.
+/// - Retry the waiting entries, and compare the gateway's balance with the ledger's `gateway-clearing` account.
+///   ``ReconciliationReport`` lists the differences for administrators.
+/// - Divide each new ``GatewayPayout`` among the events.
+/// - On the site of one charity, pass the account's movements and sums to the charity's books (``AccountKeeper``).
 ///
 /// Payments, refunds and disputes book each gateway object once, for any caller, as they do for callbacks. Everything
-/// else is posted in the commit that writes the transaction's ``BalanceEntry``. A run can therefore stop at any point,
-/// be repeated, and overlap with runs on other nodes. It only reads from the gateway.
+/// else is posted in the commit that writes the transaction's entry. A run can therefore stop at any point, be
+/// repeated, and overlap with runs on other nodes. It never moves money at the gateway.
+///
+/// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``.
 package final class Reconciliation: Sendable {
     package static let interval = Duration.seconds(300)
-    /// Between comparisons, a scheduled run that finds no new transaction costs one request. Stripe allows a small
-    /// account 10,000 reads a month.
+    /// How long a comparison without differences stays valid. Until then, a scheduled run that finds no new transaction
+    /// costs one request. Stripe allows a small account 10,000 reads a month.
     private static let idleComparisonInterval = Duration.seconds(6 * 3_600)
     static let requestTimeout = Duration.seconds(10)
-    /// A run stops at whichever limit it reaches first, and the next one is then due at once.
+    /// A run stops at the time limit or the page limit, whichever it reaches first. The next run is then due at once.
     private static let timeLimit = Duration.seconds(20)
     private static let pageLimit = 200
     /// The number of entries in one commit.
@@ -63,7 +80,8 @@ package final class Reconciliation: Sendable {
         }
         let deadline = services.now.advanced(by: Self.timeLimit)
         do {
-            // Before the first payment, the account's earlier payouts and fees would fix the ledger's mode.
+            // Book nothing before the first payment: the account's earlier payouts and fees would fix the ledger's
+            // mode.
             if mode == nil, let report = try await reportUnlessPaid(gateway, until: deadline) { return report }
             let isComplete = try await readToEnd(gateway, until: deadline)
             let isCompared = try await hasComparison(within: comparisonLifetime)
@@ -92,17 +110,17 @@ package final class Reconciliation: Sendable {
         }
     }
 
-    /// Runs if a run is due and no other node has begun it.
+    /// Starts a run if one is due and no other node has claimed it.
     ///
-    /// - Returns: Nil if there was no run.
+    /// - Returns: The report, or nil if there was no run.
     package func runIfDue() async throws -> ReconciliationReport? {
         guard isSupported, services.database.level >= .realMoney else { return nil }
-        // Creates the ledger id before the first payment needs it, so that every backup has it.
+        // Create the ledger id before the first payment needs it, so that every backup has it.
         _ = try await payments.ledger.id()
         if let mode = try await payments.ledger.storedMode() {
             guard mode == payments.ledger.gatewayMode else { return nil }
         } else {
-            // A gap may have taken the first payment.
+            // Without a mode the ledger has no payment, unless a gap in the cluster's data has lost the first one.
             guard try await services.database.snapshot().dataGaps().count > 0 else { return nil }
         }
         let isClaimed = try await updateRun { run, now in
@@ -133,10 +151,10 @@ package final class Reconciliation: Sendable {
 
     // MARK: Reading the gateway's list
 
-    /// Searches the list for a payment of a ledger that knows of none, as after a restore from before the first one.
-    /// It books nothing.
+    /// Searches the gateway's list for a payment of this ledger while the ledger knows of none, as after a restore from
+    /// before the first payment. The search books nothing.
     ///
-    /// - Returns: Nil if there is such a payment. The ledger has its mode then.
+    /// - Returns: A report, or nil if there is such a payment. In that case, the ledger's mode is now stored.
     private func reportUnlessPaid(
         _ gateway: any ExtendedGateway,
         until deadline: Instant
@@ -162,7 +180,7 @@ package final class Reconciliation: Sendable {
         switch await gateway.balanceTransactions(after: cursor, timeout: Self.requestTimeout) {
         case .success(let found): return found
         case .failure(let error) where cursor != nil && (error.kind == .notFound || error.kind == .rejected):
-            // The cursor belongs to another account. Starting again is safe, because entries are kept.
+            // The cursor belongs to another gateway account. Starting again is safe, because entries are kept.
             return try await gateway.balanceTransactions(after: nil, timeout: Self.requestTimeout).get()
         case .failure(let error): throw error
         }
@@ -183,6 +201,8 @@ package final class Reconciliation: Sendable {
         return false
     }
 
+    /// Matches and commits the transactions that have no entry yet.
+    ///
     /// - Returns: Whether all transactions have an entry now.
     func enter(_ transactions: [BalanceTransaction], until deadline: Instant) async throws -> Bool {
         if transactions.isEmpty { return true }
@@ -201,7 +221,7 @@ package final class Reconciliation: Sendable {
         return left.isEmpty
     }
 
-    /// Leaves a cursor alone that another run has moved.
+    /// Stores the new cursor, unless another run has moved the old one.
     private func moveCursor(from old: String?, to new: String) async throws {
         _ = try await services.database.transact { txn in
             var progress = try await progress(in: txn)

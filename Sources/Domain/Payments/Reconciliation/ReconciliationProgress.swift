@@ -11,7 +11,7 @@ struct ReconciliationProgress: Record, Hashable {
 
     init() {}
 
-    /// Whether one of the entries is the ledger's own. They are read oldest first.
+    /// Whether any entry is the ledger's own. Transactions are read oldest first.
     var hasBegun: Bool { totals.count > totals.foreignCount }
 
     mutating func noteBegin(_ entry: BalanceEntry) {
@@ -38,7 +38,7 @@ package struct EntryTotals: Record, Hashable {
     package private(set) var waitingCount: Int64 = 0
     private(set) var foreign = CurrencySums()
     private(set) var waiting = CurrencySums()
-    /// The net amount that the gateway converted into a currency.
+    /// For each currency, the net amount that the gateway converted into it.
     private(set) var converted = CurrencySums()
     package var unknownFields = UnknownFields()
 

@@ -1,7 +1,7 @@
 package import DomainCore
 internal import KVStore
 
-/// The state of reconciliation. It names only the gateway's ids, so it reveals no anonymous donor.
+/// The state of reconciliation. It names only the gateway's ids, so it does not reveal anonymous donors.
 package struct ReconciliationReport: Hashable, Sendable {
     /// The maximum number of listed differences of each kind.
     package static let listLimit = 500
@@ -17,7 +17,7 @@ package struct ReconciliationReport: Hashable, Sendable {
     package let comparedAt: Instant?
     package let balances: [BalanceComparison]
     package let differences: [Difference]
-    /// Whether `differences` stops at ``listLimit``. Later ones are listed once earlier ones are resolved.
+    /// Whether `differences` stops at ``listLimit``. Later differences are listed once earlier ones are resolved.
     package let hasMoreDifferences: Bool
     /// The latest gap in the cluster's data, if it has had one.
     package let gap: DataGap?
@@ -41,6 +41,7 @@ package struct ReconciliationReport: Hashable, Sendable {
     }
 }
 
+/// The results of reconciliation that a node keeps in memory.
 package actor LatestReport {
     package private(set) var report: ReconciliationReport?
     /// The totals at this node's last comparison of the balances.

@@ -1,7 +1,7 @@
 internal import DomainCore
 internal import DomainLedger
 
-/// Checks that the stored totals are those of the balance entries, and that each entry has its transfers.
+/// Checks that the stored totals are the sums of the balance entries, and that each entry has its transfers.
 struct ReconciliationRule: GlobalVerificationRule {
     private static let name = "reconciliation"
 

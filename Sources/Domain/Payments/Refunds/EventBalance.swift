@@ -5,9 +5,10 @@ internal import KVStore
 
 /// The counters that hold an event's money: one for sales, and one for gifts in each of its homes.
 ///
-/// An overdraft takes the sales counter or the gifts counter of the event's own home below zero, while later gifts
-/// arrive in any home. A floor of zero on each counter then no longer keeps the sum above zero. A transaction that
-/// relies on the sum therefore adds ``floors``: a lower bound for each counter that matters, with a total of zero.
+/// An overdraft takes the sales counter, or the gifts counter of the event's own home, below zero, while later gifts
+/// arrive in any home. A floor of zero on each counter then no longer keeps the sum from going below zero. A
+/// transaction that relies on the sum therefore requires ``floors``: a lower bound for each counter that matters. The
+/// bounds add up to the amount that must stay in the event.
 struct EventBalance: Sendable {
     private struct Counter {
         let fund: Fund
@@ -52,15 +53,15 @@ struct EventBalance: Sendable {
     /// The combined deficit of the two funds, or 0.
     var debt: Int64 { max(0, -Self.sum(counters.map(\.amount))) }
 
-    /// Returns a fund's balance without the reserve.
+    /// Returns a fund's balance minus the amounts that must stay in it.
     func unreserved(of fund: Fund) -> Int64 { amount(of: fund) - minimum(of: fund) }
 
     private func minimum(of fund: Fund) -> Int64 {
         (fund == .sales ? reserved : 0) + feeMargins[fund, default: 0] + banked[fund, default: 0]
     }
 
-    /// Returns how much can leave a fund, given that it also covers what the other fund lacks. Negative if too much has
-    /// left already.
+    /// Returns how much can leave a fund, given that it also covers the other fund's deficit. The result is negative if
+    /// too much has left already.
     func surplus(of fund: Fund) -> Int64 {
         min(unreserved(of: fund), Self.sum(Fund.allCases.map(unreserved) + [-frozen]))
     }
@@ -82,7 +83,7 @@ struct EventBalance: Sendable {
         for (counter, free) in zip(counters, free) {
             let share = min(free, uncovered)
             uncovered -= max(0, share)
-            // The other homes never go below zero.
+            // The counters of the other homes never go below zero, so they need no floor of zero.
             guard share > 0 || counter.home == ownHome else { continue }
             floors.append(CounterFloor(key: counter.key, value: counter.amount - free + share))
         }

@@ -14,9 +14,9 @@ package enum EventFunds {
         case refunded = 1
         case disputed = 2
         case paidOut = 3
-        /// Write-offs and repayments of the event's debts. They are no income, so they count as a negative outflow.
+        /// Write-offs and repayments of the event's debts. They are not income, so they count as a negative outflow.
         case debtSettled = 4
-        /// The gateway's fees. Belongs to feature level 4.
+        /// The gateway's fees. Requires feature level 4.
         case fees = 5
     }
 

@@ -7,13 +7,13 @@ struct ExternalRefund: Record, Hashable {
     let id: String
     let payment: PaymentID
     let payer: UserID
-    /// The refunds of the part that the payment's recipients still held: at most one for each of its two purposes.
+    /// The ``Refund``s for the part that the payment's recipients still held: at most one for each of its two purposes.
     let refunds: [RefundID]
-    /// The rest, which was withheld from the payer or is reclaimed from them. See ``Repayment``.
+    /// The remainder of the amount, which was withheld from the payer or is reclaimed from them. See ``Repayment``.
     let overlap: Int64
-    /// The part of `overlap` that takes back what failed external refunds have credited to the wallet.
+    /// The part of `overlap` that takes back money which failed external refunds have credited to the wallet.
     let offset: Int64
-    /// Whether the money came back to the gateway, and that is booked.
+    /// Whether the refund has failed, and the return of its money to the gateway is booked.
     var hasFailed = false
     var unknownFields = UnknownFields()
 

@@ -4,7 +4,7 @@ internal import KVStore
 
 /// Writes the transfers of one commit in which the gateway takes back or returns money of a payment.
 struct PaymentBooking {
-    /// The number of ids that the payer's side and a fee need at most.
+    /// The maximum number of transfer ids that the payer's side and a fee need.
     private static let idCount = 6
 
     var payment: Payment
@@ -43,7 +43,8 @@ struct PaymentBooking {
 
     // MARK: The payer's side
 
-    /// Covers an amount that the gateway has returned to the payer and that no event holds.
+    /// Covers an amount that the gateway has returned to the payer and that no event holds. Withheld money is used
+    /// first, and the remainder is taken from the payer's wallet.
     mutating func takeFromPayer(_ amount: Int64, _ kind: Transfer.Kind) async throws(TransactionError) {
         let withheld = min(amount, payment.withheld)
         if payment.payer.isGuest, amount > withheld { try await coverForGuest(amount - withheld) }
@@ -53,8 +54,8 @@ struct PaymentBooking {
         try overdrawWallet(amount - withheld, kind, label: .reclaimed)
     }
 
-    /// Writes off what is about to be taken beyond the payment's own liability. The rest of the guest user's account may
-    /// be owed to other people who have typed the address.
+    /// Writes off the part of an amount that exceeds the money owed to the guest for this payment. The other money in
+    /// the guest user's account may be owed to other people who have typed the same email address.
     private mutating func coverForGuest(_ amount: Int64) async throws(TransactionError) {
         let missing = max(0, amount - (try await txn.liability(for: payment)))
         if txn.level >= .guestShares, payment.reclaimed == 0 { payment.repayment.writtenOff = 0 }
@@ -80,7 +81,7 @@ struct PaymentBooking {
         try scheduleResend(after: delay)
     }
 
-    /// Has withheld money refunded, if there is any and nothing stands in the way by then.
+    /// Schedules a ``RefundResend`` if the payment has withheld money.
     mutating func scheduleResend(after delay: Duration = .zero) throws(TransactionError) {
         guard payment.withheld > 0 else { return }
         let job = RefundResend(payment, revision: nextID().rawValue)
@@ -110,7 +111,7 @@ struct PaymentBooking {
 
     // MARK: Write-offs
 
-    /// Records when money was first taken, so that only later write-offs are reversed if it returns.
+    /// Records when money was first taken back, so that only later write-offs are reversed if the money returns.
     mutating func noteTaking() async throws(TransactionError) {
         if payment.repayment.firstTaken == nil { payment.repayment.firstTaken = try await txn.now() }
     }
@@ -167,11 +168,11 @@ struct PaymentBooking {
 }
 
 extension Transaction {
-    /// Refuses the transaction unless a payment is as a plan saw it. Every refund and every change of a dispute rewrites
-    /// the payment, so this also covers the payment's disputes and the shares of its recipients.
+    /// Refuses the transaction if a payment has changed since a plan read it. Every refund and every change of a
+    /// dispute rewrites the payment, so the check also covers the payment's disputes and the shares of its recipients.
     func requireUnchanged(_ payment: Stored<Payment>) async throws(TransactionError) {
         let key = PaymentKeys.payment(payment.record.id, of: payment.record.payer)
-        // Read rather than only checked, because another job for this payment may share the transaction.
+        // Read the key instead of only checking it, because another job for this payment may share the transaction.
         guard try await get(key.bytes)?.version == payment.version else { throw .refused(.checkFailed, key: key.bytes) }
     }
 }

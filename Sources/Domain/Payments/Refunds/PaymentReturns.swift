@@ -1,14 +1,14 @@
 package import DomainCore
 package import KVStore
 
-/// What a payer has got back of a payment, by the way that it took. Amounts are in minor units.
+/// The money that a payer has got back from a payment, by destination. Amounts are in minor units.
 package struct PaymentReturns: Hashable, Sendable {
     /// Refunds that the gateway has not decided.
     package private(set) var onWayToCard: Int64 = 0
     package private(set) var toCard: Int64 = 0
-    /// Includes refunds that the card could not take.
+    /// Refunds to the wallet, including those that the card could not take.
     package private(set) var toWallet: Int64 = 0
-    /// What the payer's bank has taken back and not returned.
+    /// The amount that the payer's bank has taken back and not returned.
     package private(set) var chargedBack: Int64 = 0
     /// See ``Repayment/reclaimed``.
     package private(set) var reclaimed: Int64 = 0
@@ -40,7 +40,7 @@ package struct PaymentReturns: Hashable, Sendable {
     }
 
     private mutating func add(_ refund: Refund) {
-        // A withheld refund has not reached the payer. If it does, that is a refund of its own.
+        // A withheld refund has not reached the payer. If its money is sent later, that is a separate refund.
         if refund.isWithheld { return }
         switch (refund.target, refund.status) {
         case (.card, .processing): onWayToCard += refund.money.amount

@@ -1,9 +1,18 @@
 public import DomainCore
 
-/// Money returned to a payer.
+/// The record of money that is returned to a payer. ``Refunds`` creates and advances it.
 ///
-/// A refund to a wallet is immediate. A refund to a card goes through the gateway: the money is deducted from the
-/// events at the start and held until the gateway decides.
+///     paid by wallet or cash   succeeded at once
+///     paid by card             processing ──▶ succeeded, to the card
+///                                   └─────────────┴──▶ succeeded, to the wallet; or withheld
+///
+/// A refund never fails. If the card rejects the money, even after the gateway has reported success, the ``target``
+/// becomes the payer's wallet. A guest cannot spend from a wallet, so an admin pays the guest by bank transfer
+/// (``GuestLiabilities``). If the gateway refuses because a chargeback or another refund has already returned the
+/// money, the refund is *withheld*; see ``Repayment``.
+///
+/// The ``shares`` say which accounts fund the refund. They are debited in the first commit, and their transfers stay
+/// pending while the refund is processing. The refunds of a card payment never exceed its amount.
 public struct Refund: Record, Hashable {
     public let id: RefundID
     /// The recipient of the refund.
@@ -25,11 +34,12 @@ public struct Refund: Record, Hashable {
     let intent: String?
     /// When the first ``RefundJob`` is due.
     let firstPoll: Instant
-    /// Whether it was made at the gateway rather than in Gala.
+    /// Whether the refund was made at the gateway rather than in Gala.
     package internal(set) var isExternal = false
-    /// Whether the gateway refused it because a chargeback or another refund had returned the money. See ``Repayment``.
+    /// Whether the refund's money was kept back, because a chargeback or another refund had already repaid the payer,
+    /// or because an external refund failed for lack of funds. See ``Repayment``.
     package internal(set) var isWithheld = false
-    /// Whether it passes on withheld money. The payment and its events count only the original refund.
+    /// Whether the refund passes on withheld money. The payment and its events count only the original refund.
     package internal(set) var isResend = false
     public var unknownFields = UnknownFields()
 
@@ -190,7 +200,7 @@ public struct Refund: Record, Hashable {
         writer.flag(16, isResend ? true : nil)
     }
 
-    /// Whether the money is booked as on its way to the card, so that a failure changes something.
+    /// Whether the money is booked as going to the card, so that a failure at the gateway must still be booked.
     var awaitsCard: Bool { target == .card && !isWithheld }
 }
 

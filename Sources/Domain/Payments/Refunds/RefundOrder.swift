@@ -30,7 +30,8 @@ public struct RefundOrder: Hashable, Sendable {
     public var isAnonymous: Bool
     /// Whether the payer has a right to the money, so that an event which lacks it goes into debt.
     package var isOwed = false
-    /// If it returns what a final chargeback has left of the payment, the amount charged back when it was planned.
+    /// The amount that was charged back when the refund was planned. Set only for a refund of the money that a final
+    /// chargeback has left.
     var knownChargeback: Int64 = 0
     /// Whether the gateway has already made the refund. See ``ExternalRefund``.
     var isExternal = false

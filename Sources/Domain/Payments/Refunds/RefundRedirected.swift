@@ -2,8 +2,8 @@ internal import DomainCore
 internal import DomainNotifications
 internal import KVStore
 
-/// Notifies a payer that a refund announced for their card has gone to their wallet. A guest has none, so the admins
-/// are notified too.
+/// Notifies a payer that a refund announced for their card has gone to their wallet. A guest has no usable wallet, so
+/// the admins are notified too.
 struct RefundRedirected: Job {
     static let kind = JobKind(74, "refund-redirected")
 

@@ -2,7 +2,7 @@ internal import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Refunds what is still withheld of a payment once the chargeback or dashboard refund that blocked it is booked. See
+/// Refunds a payment's withheld money, once the chargeback or dashboard refund that blocked it is booked. See
 /// ``Repayment``.
 struct RefundResend: Job {
     static let kind = JobKind(72, "refund-resend")
@@ -31,12 +31,14 @@ struct RefundResend: Job {
         writer.number(3, revision)
     }
 
-    /// The wait after the gateway has refused a refund: none the first time, then from 5 seconds up to about a day.
+    /// Returns the wait after the gateway has refused a refund: none the first time, then from 5 seconds up to about a
+    /// day.
     static func delay(after resends: UInt64) -> Duration {
         resends == 0 ? .zero : .seconds(5 << (2 * Int(min(resends - 1, 7))))
     }
 
-    /// Leaves time to book a later refund by which staff have already repeated an unfunded one.
+    /// The wait after a refund has failed for lack of funds. Staff may already have repeated that refund in the
+    /// dashboard, and the wait leaves time to book theirs first.
     static let unfundedDelay = Duration.seconds(60)
 
     static func handler() -> JobHandler {
@@ -51,7 +53,8 @@ struct RefundResend: Job {
         }
     }
 
-    /// Returns where the withheld money can go now. If nil, the booking that changes this schedules the job again.
+    /// Returns where the withheld money can go now, or nil if it must wait. The booking that ends the wait schedules
+    /// the job again.
     private static func target(of payment: Payment, _ snapshot: Snapshot) async throws -> Refund.Target? {
         guard payment.withheld > 0 else { return nil }
         let disputes = try await snapshot.disputes(of: payment)

@@ -4,10 +4,10 @@ internal import DomainEvents
 internal import KVStore
 
 extension Refunds {
-    /// Logs a refund for each organization that funds it. Buyers who give their own tickets back are not logged.
+    /// Logs a refund for each organization that funds it. Nothing is logged if buyers return their own tickets.
     func recordActivity(of order: RefundOrder, _ id: RefundID, by user: UserID, in txn: Transaction) async throws {
         guard services.database.level >= .realMoney else { return }
-        // One entry for each organization, because a refund may have a hundred shares.
+        // Write one entry for each organization, not for each share, because a refund may have a hundred shares.
         var entries: [(event: Event, isGift: Bool, amount: Int64, hasOneEvent: Bool)] = []
         for share in order.shares {
             guard let event = try await txn.event(share.event) else {

@@ -8,7 +8,7 @@ extension Refunds {
     /// Brings the ledger up to date with a refund of a successful payment.
     ///
     /// A refund that this cluster has no record of is booked as soon as it exists, because the gateway deducts even a
-    /// pending one. It is split over what the recipients still hold, and can put them into debt.
+    /// pending refund. Its amount is split over the money that the recipients still hold, and can put them into debt.
     ///
     /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
     package func book(_ found: GatewayRefund, of payment: Payment) async throws {
@@ -26,7 +26,7 @@ extension Refunds {
         try await failExternal(id, found.isUnfunded ? .unfunded : RefundReport(found), of: payment)
     }
 
-    /// Returns whether the ledger has a refund and, if it has failed, also its failure.
+    /// Returns whether the ledger has booked a refund and, if the refund has failed, also its failure.
     package func isBooked(_ found: GatewayRefund, of payment: Payment) async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         let hasFailed = if case .failed = found.status { true } else { false }
@@ -53,7 +53,8 @@ extension Refunds {
         }
     }
 
-    /// Books the failed refunds that precede a refund, which may repeat one of them. Callbacks arrive in any order.
+    /// Books the failed refunds that precede a refund, because it may repeat one of them and callbacks arrive in any
+    /// order.
     func bookFailures(before found: GatewayRefund, of payment: Payment, at gateway: any ExtendedGateway) async throws {
         guard gateway.isFullFeatured, let intent = found.intent else { return }
         switch await gateway.refunds(ofIntent: intent, timeout: .seconds(5)) {
@@ -65,7 +66,8 @@ extension Refunds {
         }
     }
 
-    /// Returns what failed external refunds have credited to the wallet and later ones have not taken back.
+    /// Returns the amount that failed external refunds have credited to the wallet, and later refunds have not taken
+    /// back.
     private func walletCredit(of payment: Payment, _ snapshot: Snapshot) async throws -> Int64 {
         // Every refund of a top-up comes out of the wallet anyway.
         guard payment.purpose.kind != .topUp else { return 0 }
@@ -89,9 +91,9 @@ extension Refunds {
         guard try await external(id, of: known, in: snapshot) == nil else { return nil }
         let stored = try await snapshot.existingPayment(known.id, of: known.payer)
         let payment = stored.record
-        // Withheld money was refunded by the events already, and only waited for this.
+        // The events have already paid for withheld money, so it covers this refund first.
         let rest = amount - min(amount, payment.withheld)
-        // Staff repeat a refund that has failed, but the events have already paid for it.
+        // If staff repeat a refund that has failed, the events have already paid for it, so the wallet pays.
         let offset = min(rest, try await walletCredit(of: payment, snapshot))
         let limit = rest - offset
         let planned =

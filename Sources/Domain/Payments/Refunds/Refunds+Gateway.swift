@@ -4,7 +4,8 @@ internal import DomainNotifications
 internal import KVStore
 
 extension FeatureLevel {
-    /// Repeating a refund that has failed for lack of funds. A node of an earlier level would also credit the wallet.
+    /// The level that repeats a refund which has failed for lack of funds. A node of an earlier level would also credit
+    /// the wallet.
     fileprivate static let repeatedRefunds: FeatureLevel = 4
 }
 
@@ -39,10 +40,8 @@ enum RefundReport: Hashable {
     }
 }
 
-/// Card refunds. The gateway decides the outcome, and may revise it once if the refund fails later.
-///
-///     processing ──▶ succeeded, to the card ──▶ succeeded, to the wallet │ withheld (see ``Repayment``)
-///          └────────────────────────────────────────▲
+/// Sends card refunds to the gateway, and books its decisions. The gateway may revise a success once, if the refund
+/// fails later. ``Refund`` shows the states.
 extension Refunds {
     /// Requests a refund from the gateway, or fetches its status.
     ///
@@ -51,7 +50,7 @@ extension Refunds {
         let gateway: any ExtendedGateway
         do { gateway = try await payments.matchingGateway() } catch { return .pending(error.reason) }
         guard let intent = refund.intent else { return .failed }
-        // Without the ledger id, which an upgrade adds: a retry must repeat the request exactly. The intent has it.
+        // Omit the ledger id: an upgrade adds it, and a retry must repeat the request exactly. The intent has the id.
         var order = CardRefund(refund: refund.id, intent: intent, money: refund.money)
         order.repeatsUnfunded = refund.status == .processing && services.database.level >= .repeatedRefunds
         let response = await payments.observed(gateway.createRefund(order, isRepeated: isRepeated, timeout: timeout))
@@ -64,7 +63,8 @@ extension Refunds {
         return isBookable(report) ? report : .pending(DomainError.upgradeNotFinished.detail)
     }
 
-    /// Withheld money belongs to feature level 3. Until then such a refund waits, rather than paying twice.
+    /// Returns whether a report can be booked. Withholding money requires feature level 3. Below that level, a refund
+    /// that the payer has already received waits, so that it is not paid twice.
     private func isBookable(_ report: RefundReport) -> Bool {
         report != .alreadyRepaid || services.database.level >= .realMoney
     }
@@ -126,7 +126,7 @@ extension Refunds {
     }
 
     /// Returns the writes that keep a refund's money for the chargeback or refund that has overtaken it, or nil if the
-    /// wallet is the right place for it.
+    /// money should go to the wallet.
     private func prepareWithholding(_ refund: Refund, _ report: RefundReport) async throws -> JobChanges? {
         // The refund of a top-up came out of the wallet, which also bears its chargeback.
         guard report == .alreadyRepaid || report == .unfunded, let payment = refund.payment,
@@ -177,7 +177,7 @@ extension Refunds {
         if let own = try await ownRefund(found, in: services.database.snapshot()) {
             return try await update(own, from: found)
         }
-        // Reconciliation books it after an upgrade.
+        // Below feature level 3, leave the refund to reconciliation, which books it after the upgrade.
         guard services.database.level >= .realMoney, let intent = found.intent else { return }
         switch await gateway.intent(intent, patience: .seconds(5)) {
         case .done(let charge):

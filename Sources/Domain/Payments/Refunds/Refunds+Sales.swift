@@ -2,10 +2,10 @@ package import DomainCore
 package import DomainLedger
 package import KVStore
 
-/// A purpose whose money goes to accounts other than events', and which books the reversals itself.
+/// A purpose whose money goes to accounts that belong to no event, and which books the reversals itself.
 ///
-/// Its share of a payment is whatever has not been refunded. Its accounts may go below zero, so a reversal cannot fail
-/// for lack of funds.
+/// The seller's share of a payment is the unrefunded amount. The seller's accounts may go below zero, so a reversal
+/// cannot fail for lack of funds.
 package protocol SellerPurpose: PaymentPurpose {
     /// Records a refund that was made at the gateway.
     ///
@@ -24,7 +24,7 @@ package struct SaleRefund: Sendable {
     let payer: UserID
     let purpose: Payment.Purpose
     let money: Money
-    /// Nil if a wallet or cash paid.
+    /// The card payment, or nil if the sale was paid from a wallet or in cash.
     let payment: PaymentID?
     let isCash: Bool
     let reason: String?

@@ -4,7 +4,9 @@ internal import DomainEvents
 internal import DomainLedger
 public import KVStore
 
-/// Issues refunds. The calling capability adds its own writes to the same commit:
+/// Issues refunds, and books the refunds that the gateway reports. ``Refund`` shows the states.
+///
+/// The calling capability adds its own writes to the refund's first commit:
 ///
 ///     try await refunds.give(order, once: key) { refund, txn in
 ///         // Checks that the amount is refundable and records the refund. A `DomainError` refuses the request.
@@ -12,8 +14,19 @@ public import KVStore
 ///         // Builds the response. It sees the writes of the same commit.
 ///     }
 ///
-/// The first commit deducts the money from the events, which completes a refund to a wallet. A refund to a card is held
-/// until the gateway decides: the request waits a few seconds for that, then a job takes over.
+/// The first commit deducts the money from the events, which completes a refund to a wallet. A refund to a card goes
+/// on:
+///
+///     commit 1   the refund is processing; its transfers are held; a `RefundJob` is scheduled
+///     gateway    makes the refund, once however often it is requested
+///     commit 2   the transfers are posted; the refund has succeeded; the request is concluded
+///
+/// The request waits a few seconds for the gateway's decision, and then ``RefundJob`` takes over. ``Withdrawal`` finds
+/// the money in the events' accounts before commit 1. An event that lacks the money refuses the refund, unless the
+/// payer has a right to it or only the event's fees are missing. The event then goes into debt.
+///
+/// A refund that staff make in the gateway's dashboard is an ``ExternalRefund``. A callback or ``Reconciliation`` books
+/// it afterwards.
 public struct Refunds: Sendable {
     package static let maxAttempts = 3
     /// The minimum delay before a job first polls a new refund.
@@ -172,7 +185,9 @@ public struct Refunds: Sendable {
         }
     }
 
-    /// - Parameter allowsChargeback: Whether the refund may proceed although this amount is charged back.
+    /// Adds an amount to a payment's refunds, and returns the payment.
+    ///
+    /// - Parameter allowsChargeback: Whether the refund may proceed although the given amount is charged back.
     func addRefund(
         _ amount: Int64,
         to id: PaymentID,

@@ -3,18 +3,18 @@ internal import DomainCore
 /// The difference between what the gateway has returned to a payer and what the events have paid for it.
 ///
 /// A refund, a refund in the gateway's dashboard and a chargeback can overlap, and are reported in any order. Each is
-/// booked when it is known, and the overlap ends up here:
+/// booked when it is known, and this record keeps the overlap:
 ///
 ///     a refund is refused, because the payer has the money     clearing ──▶ wallet (up to `reclaimed`), then suspense
 ///     the gateway has returned what no event holds any more    suspense (up to `withheld`), then wallet ──▶ clearing
 ///
-/// **Invariant.** At most one of the two amounts is not zero, so the order of the reports does not matter.
+/// **Invariant.** At least one of `withheld` and `reclaimed` is zero, so the order of the reports does not matter.
 struct Repayment: Record, Hashable {
-    /// Refunded by events, but not yet to the payer. It waits in `suspense`.
+    /// The amount that events have refunded, but that has not reached the payer. It waits in `suspense`.
     var withheld: Int64 = 0
-    /// Received twice by the payer, and taken from their wallet.
+    /// The amount that the payer received twice, and that was therefore taken from their wallet.
     var reclaimed: Int64 = 0
-    /// The number of times that withheld money was sent to the card again.
+    /// The number of times that withheld money was refunded again.
     var resends: UInt64 = 0
     /// When a chargeback or a refund in the dashboard first took money.
     var firstTaken: Instant?

@@ -4,8 +4,8 @@ package import KVStore
 extension Snapshot {
     /// Returns whether the payer has yet to receive some of a refund's money, which the events no longer have.
     ///
-    /// That is so while the gateway has not decided, while the money is withheld or sent again, and until an admin has
-    /// paid a guest whose card could not take it. Only the last two cases read further records.
+    /// A refund is owed while the gateway has not decided, while the money is withheld or being sent again, and until
+    /// an admin has paid a guest whose card could not take it. Only the last two cases need further reads.
     package func isOwed(_ refund: Refund) async throws(TransactionError) -> Bool {
         if refund.status == .processing { return true }
         let isInGuestAccount = refund.target == .wallet && refund.payer.isGuest

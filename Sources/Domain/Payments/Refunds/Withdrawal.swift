@@ -5,7 +5,8 @@ internal import KVStore
 
 /// A planned withdrawal from events' accounts, computed before the transaction that performs it.
 ///
-/// If another transaction withdraws the money first, this one is refused with `bound-reached`. Plan again and retry.
+/// If another transaction withdraws the money first, the store refuses the planned transaction with `bound-reached`.
+/// The caller must then plan again and retry.
 struct Withdrawal {
     private struct Plan {
         let share: RefundOrder.Share
@@ -17,8 +18,9 @@ struct Withdrawal {
         var isNewDebtor = false
     }
 
+    /// How the fees that an event bears limit a withdrawal.
     enum FeeRule {
-        /// Money whose fee is not deducted yet must stay, as must ``BankedFunds``.
+        /// Money whose fee is not deducted yet must stay in the event, as must ``BankedFunds``.
         case keepsReserves
         /// An event may go into debt by up to the fees that it has borne.
         case mayOweFees
@@ -74,7 +76,7 @@ struct Withdrawal {
         for index in plans.indices { plans[index].ids = plans[index].portions.map { _ in ids.removeFirst() } }
     }
 
-    /// A payer who has a right to the refund gets it whatever the event holds.
+    /// Plans the withdrawal for a refund. If the payer has a right to the refund, the event may go into debt.
     init?(for order: RefundOrder, _ services: Services) async throws {
         let isChecked = order.payment != nil && !order.isForWallet && !order.isOwed
         try await self.init(
@@ -143,13 +145,13 @@ struct Withdrawal {
             share: share,
             portions: [CauseAccount.Portion(amount: share.amount, home: Home(of: share.event))],
             overdraws: true,
-            // The refunds of a cancelled event would otherwise all conflict on this key.
+            // List the debtor only once, or the refunds of a cancelled event would all conflict on this key.
             isNewDebtor: try await snapshot.get(listing.bytes) == nil
         )
     }
 
-    /// Returns the transfers of the share at `index`, for the caller to post or hold in `txn`, and adds the conditions
-    /// and consequences of the withdrawal to it.
+    /// Returns the transfers of the share at `index`, for the caller to post or hold. Also adds the withdrawal's
+    /// conditions to `txn` and, for an overdraft, lists the debtor and schedules a check of the payouts.
     ///
     /// - Parameter receiver: Returns the account to credit for a transfer id.
     func transfers(
@@ -192,7 +194,7 @@ struct Withdrawal {
         }
     }
 
-    /// Returns the shares that come from one fund. They must be committed together with the others.
+    /// Returns the part of the withdrawal that comes from one fund. All parts must be committed together.
     func part(from fund: Fund) -> Withdrawal {
         var part = self
         part.plans.removeAll { $0.share.purse != fund }
@@ -202,11 +204,11 @@ struct Withdrawal {
     /// Returns the transfer ids of the share at `index`.
     func ids(of index: Int) -> [TransferID] { plans[index].ids }
 
-    /// Returns whether the share at `index` exceeds what its event has.
+    /// Returns whether the share at `index` exceeds its event's balance.
     func overdraws(_ index: Int) -> Bool { plans[index].overdraws }
 }
 
 extension Transaction {
-    /// Call this in every transaction with a transfer that may overdraw.
+    /// Adds an account to the list of debtors. Call this in every transaction with a transfer that may overdraw.
     func listDebtor(_ account: DebtAccount) { put(account, at: DebtKeys.debtor(account)) }
 }

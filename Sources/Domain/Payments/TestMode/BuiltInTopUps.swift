@@ -2,9 +2,10 @@ package import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// Finds the top-ups that the built-in gateway made. No money was received for them.
+/// Finds the top-ups that the built-in gateway made. No real money was received for them.
 ///
-/// They have no index, so this reads the history of `gateway-clearing`, which also has every card payment.
+/// These top-ups have no index, so the search reads the history of `gateway-clearing`, which also has every card
+/// payment.
 package struct BuiltInTopUps: Sendable {
     /// The maximum number of scans for one page.
     private static let scanLimit = 2 * Home.count
@@ -13,7 +14,8 @@ package struct BuiltInTopUps: Sendable {
 
     package init(_ services: Services) { self.services = services }
 
-    /// Lists those that succeeded, in no particular order. A page may be short or empty and still have a next page.
+    /// Lists the built-in top-ups that succeeded, in no particular order. A page may be short or empty and still have a
+    /// next page.
     package func list(_ request: PageRequest) async throws -> Page<TopUp> {
         let snapshot = try await services.database.snapshot()
         // A cursor is a home's number, followed by a position in its history.
@@ -38,7 +40,7 @@ package struct BuiltInTopUps: Sendable {
         return Page(items: items, places: places, next: home < Home.count ? [UInt8(home)] + (after ?? []) : nil)
     }
 
-    /// Sums those that succeeded.
+    /// Counts and sums the built-in top-ups that succeeded.
     func total() async throws -> (count: Int64, sums: CurrencySums) {
         var (count, sums) = (Int64(0), CurrencySums())
         var topUps = ListCursor { try await list($0) }
@@ -50,7 +52,7 @@ package struct BuiltInTopUps: Sendable {
         return (count, sums)
     }
 
-    /// Returns whether one is still processing.
+    /// Returns whether a built-in top-up is still processing.
     func hasUnsettled() async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         for home in Home.all {

@@ -4,8 +4,8 @@ internal import KVStore
 
 /// The money that the built-in gateway put into a live ledger under an earlier release.
 ///
-/// A live ledger refuses the built-in gateway, so the sum is computed once. It cannot be taken back, because it has
-/// been mixed with real money; an administrator accepts it or writes it off.
+/// A live ledger refuses the built-in gateway, so the sum is computed once. The money cannot be taken back, because it
+/// has been mixed with real money. An administrator accepts it or writes it off.
 package struct EarlierTestMoney: Record, Hashable {
     static let key = DomainKey(.ledgerIdentity, in: Bucket(0)).appending("test-money")
 
@@ -21,9 +21,9 @@ package struct EarlierTestMoney: Record, Hashable {
 
     /// The raw values are persisted.
     package enum Decision: UInt64, CaseIterable, Sendable {
-        /// The platform has received the money in another way, so it is booked to `bank`.
+        /// The platform has received the money in another way, so the money is booked to `bank`.
         case accept = 1
-        /// The platform bears the loss, so it is booked to `dispute-loss`.
+        /// The platform bears the loss, so the money is booked to `dispute-loss`.
         case writeOff = 2
 
         package var name: String { self == .accept ? "accept" : "write-off" }
@@ -66,7 +66,8 @@ extension LedgerIdentity {
     /// Returns the sums that no administrator has accepted or written off. Call it outside a transaction.
     package func unreviewedTestMoney() async throws -> [Money] { try await earlierTestMoney()?.unreviewed.all ?? [] }
 
-    /// Returns nil unless the ledger is live. The first call reads the whole history of `gateway-clearing`.
+    /// Returns the earlier test money, or nil unless the ledger is live. The first call reads the whole history of
+    /// `gateway-clearing`.
     package func earlierTestMoney() async throws -> EarlierTestMoney? {
         guard services.database.level >= .realMoney, try await storedMode() == .live else { return nil }
         let key = EarlierTestMoney.key
@@ -97,7 +98,7 @@ extension LedgerIdentity {
                 "This is not a live ledger with top-ups of the built-in gateway."
             )
         }
-        // One commit for each currency, and for each part of a sum that exceeds one transfer.
+        // Make one commit for each currency, and for each part of a sum that exceeds one transfer.
         while true {
             let id = TransferID(try await services.ids.mint(at: [Home(0)])[0])
             let record = try await services.database.transact { txn in

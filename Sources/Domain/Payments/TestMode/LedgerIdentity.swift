@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainLedger
 internal import KVStore
 
-/// The two facts that tie the stored books to a payment gateway: the ledger id and the mode.
+/// The two values that tie the stored books to a payment gateway: the ledger id, and the mode (test or live).
 ///
 /// Both are domain data, so a backup keeps them. Each is written once and never changes, so nodes cache them for good.
 /// The mode cannot change because the ledger does not distinguish test money from real money.
@@ -12,7 +12,7 @@ package final class LedgerIdentity: Sendable {
     static let key = DomainKey(.ledgerIdentity, in: Bucket(0)).appending("identity")
 
     let services: Services
-    /// The mode of this node's gateway. The built-in gateway's is `test`.
+    /// The mode of this node's gateway. The built-in gateway's mode is `test`.
     package let gatewayMode: GatewayMode
     package let hasGateway: Bool
     private let secrets: (any SecretMaker)?
@@ -23,7 +23,8 @@ package final class LedgerIdentity: Sendable {
         self.services = services
         self.secrets = secrets
         hasGateway = gateway != nil
-        // Every Stripe key names its mode, so any other key is a sandbox's. A library user's own gateway counts as live.
+        // Every Stripe key names its mode, so a key without a mode belongs to a sandbox. A library user's own gateway
+        // counts as live.
         gatewayMode = gateway.map { $0.extended.mode ?? ($0.extended.isFullFeatured ? .test : .live) } ?? .test
     }
 
@@ -47,9 +48,10 @@ package final class LedgerIdentity: Sendable {
 
     // MARK: Mode
 
-    /// Whether the money in this ledger is test money. Until a mode is stored, this node's gateway decides.
+    /// Whether the money in this ledger is test money.
     ///
-    /// Never fails: if the store cannot be read and no mode is cached, the gateway decides as well.
+    /// Reading this never fails. If no mode is stored yet, or none is cached and the store cannot be read, the mode of
+    /// this node's gateway applies.
     package var isTestMode: Bool {
         get async {
             ((try? await storedMode()) ?? gatewayMode) == .test
@@ -79,8 +81,8 @@ package final class LedgerIdentity: Sendable {
         )
     }
 
-    /// Gives data of an earlier release the mode of this node's gateway. A ledger that has never received money keeps
-    /// the choice open.
+    /// Stores the mode of this node's gateway for a ledger that an earlier release has written. A ledger that has never
+    /// received money stays without a mode.
     ///
     /// - Returns: The stored mode, if there is one now.
     @discardableResult
@@ -112,7 +114,7 @@ package final class LedgerIdentity: Sendable {
         return found
     }
 
-    /// Creates the record and sets its mode, as far as no other node has done so.
+    /// Creates the record and sets its mode, unless another node has already done so.
     private func store(_ mode: GatewayMode?) async throws -> LedgerIdentityRecord {
         if let found = try await read(), mode == nil || found.mode != nil { return found }
         let id =
@@ -146,7 +148,7 @@ package final class LedgerIdentity: Sendable {
 
 struct LedgerIdentityRecord: Record, Hashable {
     let id: String
-    /// Nil until the first payment.
+    /// The ledger's mode, or nil until the first payment.
     var mode: GatewayMode?
     var unknownFields = UnknownFields()
 

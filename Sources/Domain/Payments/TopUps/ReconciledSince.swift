@@ -6,7 +6,7 @@ public import DomainCore
 ///                        └ the oldest one seen, or an id minted `looks` scans ago
 ///
 /// An id is minted shortly before its top-up begins, and ids increase with time. A top-up whose id was minted many
-/// scans ago has therefore either begun or never will, and a scan has seen it if it is still processing.
+/// scans ago has therefore either begun or never will. If it is still processing, a scan has seen it.
 public struct ReconciledSince: Sendable {
     /// The number of complete scans by which the bound lags. At five seconds per scan this is ten minutes, more than
     /// ten times the maximum duration of a request.

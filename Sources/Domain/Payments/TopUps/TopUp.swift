@@ -81,6 +81,7 @@ public struct TopUp: Record, Hashable {
     }
 }
 
+/// The keys of a user's top-ups, and of the counters of ``TopUpLimits``.
 enum WalletKeys {
     static func topUp(_ id: TransferID, of user: UserID) -> DomainKey {
         DomainKey(.topUps, in: Bucket(of: user)).appending(user).appendingNewestFirst(id)

@@ -5,10 +5,10 @@ internal import DomainLedger
 package struct TopUpSettlementTask: MaintenanceTask {
     /// A scan of all processing top-ups. It may span several rounds.
     private struct Scan {
-        /// An id minted before the scan began: its upper bound.
+        /// An id minted before the scan began, which is the scan's upper bound.
         let id: TransferID
         var cursor: TopUps.Place?
-        /// The number of top-ups that are still processing. `oldest` is the first unsettled one.
+        /// The number of top-ups that are still processing. `oldest` is the oldest unsettled top-up.
         var waiting = 0
         var oldest: TransferID?
     }
@@ -45,7 +45,8 @@ package struct TopUpSettlementTask: MaintenanceTask {
         }
     }
 
-    /// Only the lease holder reports processing top-ups and knows which ones a scan can skip.
+    /// Resets the scan on a node without the lease. Only the lease holder reports processing top-ups, and knows which
+    /// top-ups a scan can skip.
     package mutating func standBy(_ counts: inout MaintenanceCounts) {
         counts.topUpsProcessing = 0
         (unfinished, since) = (nil, ReconciledSince())

@@ -82,7 +82,7 @@ extension TopUps {
                 until.map { LedgerKeys.hold(at: clearing, $0).bytes } ?? holds.upper
             )
         }
-        // Nearly always no top-up is processing, which one round trip shows. After an error, the homes are read singly.
+        // Usually no top-up is processing, which one round trip shows. After an error, the homes are read one by one.
         if place == nil {
             let ranges = Home.all.map(bounds).filter { $0.lexicographicallyPrecedes($1) }.map { KeyRange($0, $1) }
             let pages = try? await snapshot.scan(ranges, limit: 1)

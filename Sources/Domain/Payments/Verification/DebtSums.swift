@@ -6,9 +6,9 @@ internal import KVStore
 ///
 /// - Every wallet and event below zero is in the list of debtors.
 /// - Each settlement has its transfers, and no more is reversible than was written off.
-/// - What a payment counts as withheld or reclaimed is the sum of its transfers.
+/// - A payment's withheld and reclaimed amounts equal the sums of their transfers.
 ///
-/// These records are rare, so the sums are kept until the end.
+/// These records are rare, so the sums are kept until the end of the scan.
 struct DebtSums: GlobalVerificationRule {
     private var withheld: [PaymentID: Int128] = [:]
     private var reclaimed: [PaymentID: Int128] = [:]

@@ -41,7 +41,7 @@ enum PaymentRecord {
 
     // MARK: Cross-record expectations
 
-    /// Refunds, payouts and unmatched charges have their transfers, and disputes their payments.
+    /// Expects that refunds, payouts and unmatched charges have their transfers, and that disputes have their payments.
     var expectations: [Expectation] {
         switch self {
         case .unmatched(let unmatched):
@@ -106,7 +106,7 @@ enum PaymentRecord {
         return Expectation("payment", PaymentKeys.payer(of: id), label) { (_: PayerOf) in true }
     }
 
-    /// Checks that a transfer made for a payment, a refund or a payout refers to it.
+    /// Checks that a transfer made for a payment, a refund or a payout refers to an existing record.
     static func references(_ item: ScannedEntry) throws -> [Expectation] {
         guard item.table == .transfers else { return [] }
         let transfer: Transfer = try item.record()

@@ -2,7 +2,8 @@ internal import DomainCore
 
 /// Sums refunds, disputes and payouts, and compares the sums with the counters of payments and events.
 ///
-/// Refunds are stored with their payers and counters with their events, so per-event sums are kept until the end.
+/// Refunds are stored with their payers, and counters with their events, so the sums for each event are kept until the
+/// end of the scan.
 struct PaymentSums: GlobalVerificationRule {
     private struct Spent: Hashable, Comparable {
         let event: EventID
