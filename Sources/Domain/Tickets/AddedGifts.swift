@@ -9,7 +9,7 @@ internal import KVStore
 /// Gifts that buyers add to a purchase of tickets.
 ///
 /// The gift is a donation with its own receipt and refunds. It is either a part of the payment for the places (see
-/// `Reservations+Gifts.swift`), or a second payment from the same wallet or card, which cannot fail the purchase:
+/// ``Reservation/includesGift``), or a second payment from the same wallet or card, which cannot fail the purchase:
 ///
 ///     purchase paid ──▶ donation begun ──▶ donation decided ──▶ the gateway deletes the card
 package struct AddedGifts: Sendable {
@@ -27,13 +27,13 @@ package struct AddedGifts: Sendable {
         notifier = Notifier(settings: notifications)
     }
 
-    /// Sets the gift that is made when held places are paid for. Idempotent.
+    /// Sets the gift that Gala makes when the buyer pays for the held places. The call is idempotent.
     ///
     /// - Parameters:
     ///   - amount: Minor units, or nil for no gift.
-    ///   - inSamePayment: Whether one payment is for the places and the gift.
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `upgrade-not-finished`, and those of a payment
-    ///   for places that are no longer held; or ``TransactionError``.
+    ///   - inSamePayment: Whether one payment covers both the places and the gift.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `upgrade-not-finished`, and the errors of a
+    ///   payment for places that are no longer held; or ``TransactionError``.
     package func set(
         _ amount: Int64?,
         inSamePayment: Bool,
@@ -142,7 +142,8 @@ package struct AddedGifts: Sendable {
         return try await finish(job, card, failed: gift, run)
     }
 
-    /// Returns nil if the balance is too low. If it drops before the commit, the commit is refused and the job retried.
+    /// Plans the gift from the buyer's wallet, or returns nil if the balance is too low. If the balance drops before
+    /// the commit, the commit is refused and the job is retried.
     private func fromWallet(_ gift: Gift, _ job: AddedGiftStep, _ run: JobRun) async throws -> JobChanges? {
         let balance = try await run.snapshot.balance(of: .wallet(gift.donor), gift.currency)
         guard balance >= gift.total.amount else { return nil }
@@ -154,7 +155,7 @@ package struct AddedGifts: Sendable {
         }
     }
 
-    /// Returns nil if the card cannot be charged.
+    /// Plans the charge of the gift to the saved card, or returns nil if the card cannot be charged.
     private func from(_ card: KeptCard?, _ gift: Gift, _ job: AddedGiftStep, _ run: JobRun) async throws -> JobChanges?
     {
         guard let card, donations.payments?.gateway?.fault(in: gift.total) == nil else { return nil }
@@ -181,7 +182,7 @@ package struct AddedGifts: Sendable {
         try await txn.save(reservation, replacing: old)
     }
 
-    /// Has the card deleted, and tells the buyer if their gift was not made.
+    /// Schedules the deletion of the saved card, and notifies the buyer if their gift was not made.
     private func finish(
         _ job: AddedGiftStep,
         _ card: KeptCard?,
@@ -219,12 +220,12 @@ package struct AddedGifts: Sendable {
     }
 }
 
-/// Begins the gift that was added to a purchase, or waits for the gateway's decision on it.
+/// Begins the gift that was added to a purchase, or waits for the gateway's decision on the gift.
 struct AddedGiftStep: Job {
     static let kind = JobKind(154, "added-gift")
     let reservation: ReservationID
     let holder: UserID
-    /// The card payment of the places, or nil if the wallet paid.
+    /// The card payment for the places, or nil if the wallet paid.
     let payment: PaymentID?
     private(set) var revision: UInt64 = 0
     var subject: UInt64 { payment?.rawValue ?? reservation.rawValue }
@@ -284,7 +285,8 @@ struct PurchaseCardDeletion: Job {
 }
 
 extension Reservation {
-    /// Schedules a gift that is a second payment, in the transaction that takes the money for the places.
+    /// Schedules the job for a gift that is a second payment. The caller is the transaction that takes the money for
+    /// the places.
     func scheduleAddedGift(paidBy payment: Payment?, at now: Instant, in txn: Transaction) throws(TransactionError) {
         guard addedGift != nil && !includesGift || payment?.keepsCard == true else { return }
         try txn.schedule(AddedGiftStep(self, paidBy: payment?.id), at: Home(of: holder), due: now)
@@ -323,6 +325,6 @@ extension Notices {
 }
 
 extension Reservation {
-    /// Returns the price of the places plus a gift in minor units.
+    /// Returns the price of the places plus `gift`, which is in minor units.
     package func total(withGift gift: Int64?) -> Money { Money(total.amount + (gift ?? 0), currency) }
 }

@@ -69,7 +69,7 @@ extension Snapshot {
 
 /// All counters of an event's places.
 struct PlaceCounts {
-    /// Keyed by ticket type id, or 0 for the event.
+    /// The counters, keyed by the id of their ticket type, or by 0 for the event.
     private var counts: [UInt64: [UInt8: Int64]] = [:]
 
     init(of event: EventID, _ view: some RecordView) async throws(TransactionError) {
@@ -132,7 +132,8 @@ extension Availability {
 extension Availability.Places {
     /// Derives the held places from the other counts. See ``PlaceCount``.
     ///
-    /// - Parameter unit: The places that count as one. A unit of which any place is sold counts as sold.
+    /// - Parameter unit: The number of places that count as one unit, such as a table. A unit of which any place is
+    ///   sold counts as sold.
     fileprivate init(
         size: Int64?,
         blocked: Int64,

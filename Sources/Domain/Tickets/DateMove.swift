@@ -1,11 +1,11 @@
 internal import DomainCore
 internal import DomainEvents
 
-/// What the dates of a ticket type or a promo code were before their event was moved.
+/// The dates that a ticket type or a promo code had before its event was moved.
 ///
-/// ``EventShift`` cannot be reversed: it limits dates that would fall in the past, and leaves those that have passed.
-/// A change of the event's dates within a day of the last one is therefore a correction. It starts again from the
-/// original dates, with the result that it would have had in place of the first change.
+/// ``EventShift`` cannot be reversed: it adjusts dates that would fall in the past, and does not move dates that have
+/// passed. A change of the event's dates within a day of the last change therefore counts as a correction. A correction
+/// starts again from the original dates, and has the same result as if it had been the first change.
 struct DateMove: Record, Hashable {
     /// The dates of a ticket type or a promo code.
     struct Dates: Hashable {
@@ -57,8 +57,9 @@ struct DateMove: Record, Hashable {
         writer.instant(8, lastChanged)
     }
 
-    /// Returns this move for a correction at `now`, or nil if it is too old or `current` is no longer its result.
-    /// An organizer may have edited the dates since, or a node of an earlier release may have moved the event.
+    /// Returns this move, prepared for a correction at `now`. Returns nil if the move is too old, or if `current` is no
+    /// longer its result: an organizer may have edited the dates since, or a node of an earlier release may have moved
+    /// the event.
     func resumed(with current: Dates, of event: EventDetails, at now: Instant) -> DateMove? {
         guard now < lastChanged.advanced(by: Self.correctionPeriod), dates(for: event) == current else { return nil }
         var move = self
@@ -66,7 +67,7 @@ struct DateMove: Record, Hashable {
         return move
     }
 
-    /// Returns the dates that belong to the new dates of the event.
+    /// Returns the dates that the ticket type or promo code gets for the new dates of `event`.
     func dates(for event: EventDetails) -> Dates {
         var before = event
         before.starts = eventStarts

@@ -3,7 +3,8 @@ public import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Ticket scanning at an event's entrances. Restricted to staff: the members of the event's organization, or its owner.
+/// Scans tickets at an event's entrances. Only staff may do so: the members of the event's organization, or the event's
+/// owner if it has no organization.
 public struct Doors: Sendable {
     /// The maximum number of attempts for a scan if the ticket changes concurrently.
     private static let maxAttempts = 8
@@ -36,7 +37,7 @@ public struct Doors: Sendable {
     private func code(of scan: Scan, by user: UserID) async throws -> (TicketCode, [UInt8])? {
         if let (code, signature) = TicketCode.read(scan.code) { return (code, signature) }
         guard let id = scan.event, let short = ShortTicketCode(scan.code) else { return nil }
-        // Others must not learn whether a guess is right.
+        // Only staff may use short codes. Other users must not learn whether a guessed code is right.
         let snapshot = try await services.database.snapshot()
         guard let event = try await snapshot.event(id),
             try await context.isStaff(user, event, in: snapshot)
@@ -90,7 +91,7 @@ public struct Doors: Sendable {
                 ticket.use = Ticket.Use(gate: scan.gate, at: now)
                 try await txn.save(ticket, replacing: stored.record)
                 try TicketCounts.addUse(of: ticket, in: txn)
-                // The job of an admission that was undone may be waiting under the same key.
+                // The job of an earlier admission that was undone may still be scheduled under the same key.
                 let (job, due) = (TicketCheckedIn(checkIn), services.now)
                 txn.cancel(job, at: Home(of: code.event), due: due)
                 try txn.schedule(job, at: Home(of: code.event), due: due)

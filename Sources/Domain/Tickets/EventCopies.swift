@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainEvents
 internal import KVStore
 
-/// Prepares next year's event from this year's.
+/// Copies an event, so that organizers can prepare next year's event from this year's.
 package struct EventCopies: Sendable {
     let context: TicketContext
     let events: Events
@@ -13,7 +13,7 @@ package struct EventCopies: Sendable {
     /// Creates a draft with an event's details, story, ticket types, questions and tables.
     ///
     /// - Parameter starts: The new start. The end, and the dates of the ticket types, move with it by the rules of
-    ///   ``EventShift``. If either event has no start, they are removed.
+    ///   ``EventShift``. If either event has no start, the copy has none of these dates.
     /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer; `invalid`; `upgrade-not-finished`.
     package func copy(
         _ sourceID: EventID,
@@ -74,7 +74,8 @@ package struct EventCopies: Sendable {
 }
 
 extension TicketQuestions {
-    /// Returns the questions for an event whose ticket types have other ids, without the removed ones.
+    /// Returns the questions for a copy of the event, whose ticket types have other ids. Removed questions are left
+    /// out.
     fileprivate func copy(for types: [TicketTypeID: TicketTypeID], at level: FeatureLevel) throws -> TicketQuestions {
         let copies = questions.map { question in
             var copy = question

@@ -6,11 +6,12 @@ internal import DomainEvents
 ///
 /// | old date | new date |
 /// | --- | --- |
-/// | before the event's first day | as many days before it, at the same time on the local clock |
-/// | from that day on | as long before or after the start |
-/// | from the event's end on | as long after the end |
+/// | before the event's first day | as many days before the new first day, at the same time on the local clock |
+/// | from that day on | as long before or after the new start |
+/// | from the event's end on | as long after the new end |
 ///
-/// A deadline at 23:59 therefore stays at 23:59 across daylight saving, and if the event begins half an hour later.
+/// A deadline at 23:59 therefore stays at 23:59 across a change of daylight saving time, and also if the event begins
+/// half an hour later.
 struct EventShift {
     private let old: Dates
     private let new: Dates
@@ -53,14 +54,15 @@ struct EventShift {
 
     // MARK: Events that are on sale
 
-    /// Returns the new beginning of a sale or a promo code. One that has begun is not interrupted.
+    /// Returns the new start of a sale or a promo code. A sale or code that has already started is not interrupted.
     func opening(_ time: Instant, at now: Instant) -> Instant {
         guard now < time, follows(time, at: now) else { return time }
         return max(shifted(time), now)
     }
 
-    /// Returns the new end of a sale, a promo code or returns. A move does not end any of them at once: a deadline that
-    /// would fall in the past keeps its date, but does not outlast the event's start or, after that, its end.
+    /// Returns the new end of a sale, of a promo code or of the period for returns. A move never ends one of them at
+    /// once: a deadline that would fall in the past keeps its old date. That date is limited to the event's new start
+    /// or, if the event has started, to its end.
     func deadline(_ time: Instant, at now: Instant) -> Instant {
         guard follows(time, at: now) else { return time }
         let moved = shifted(time)
@@ -68,10 +70,12 @@ struct EventShift {
         return min(time, now < new.starts ? new.starts : new.overAt)
     }
 
-    /// A date that has passed stays, so that an early price does not return. Dates on the event's own days follow even
-    /// then, because an event may be postponed at the last moment.
+    /// Returns whether a date moves with the event.
     ///
-    /// An event that is moved into the past may have a mistyped year, so that move changes no date.
+    /// A date that has passed does not move, so that an early price does not return. A date on one of the event's own
+    /// days moves even if it has passed, because an event may be postponed at the last moment.
+    ///
+    /// An event that is moved into the past may have a mistyped year, so such a move changes no date.
     private func follows(_ time: Instant, at now: Instant) -> Bool {
         guard now < new.overAt else { return false }
         let isOnEventDay = old.firstDay <= old.zone.date(at: time) && time <= old.overAt

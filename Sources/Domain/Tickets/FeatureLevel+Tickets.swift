@@ -1,12 +1,13 @@
 package import KVStore
 
 extension FeatureLevel {
-    /// The level from which dates move with their event. An earlier node would keep the deadline of a corrected move.
+    /// The level from which the dates of ticket types and promo codes move with their event. A node of an earlier
+    /// release would keep the deadline of a move that was corrected.
     package static let movedDates: FeatureLevel = 8
-    /// The level from which tickets can end with a stated amount. An earlier node would count the money that is kept as
-    /// a gift on the receipt.
+    /// The level from which a refund can name both tickets and an amount. On the receipt, a node of an earlier release
+    /// would count the money that the organizer keeps as a gift.
     package static let ticketsWithAmount: FeatureLevel = 8
-    /// The level from which a dispute of a part of the price leaves the tickets valid. An earlier node resumes an
-    /// event's cancellation after a lost dispute only if it finds suspended tickets.
+    /// The level from which a dispute of a part of the price leaves the tickets valid. After a lost dispute, a node of
+    /// an earlier release resumes an event's cancellation only if it finds suspended tickets.
     package static let partialDisputes: FeatureLevel = 8
 }

@@ -1,12 +1,13 @@
 internal import DomainCore
 internal import KVStore
 
-/// A snapshot of an event's sales record and ticket types.
+/// What an event has on sale: a snapshot of its ``TicketSales`` record and its ticket types. This type is unrelated to
+/// the offer of places to a waitlist entry.
 struct Offer: Sendable {
     let sales: TicketSales
     /// The version of ``sales``. The whole snapshot is valid for as long as this version is current.
     let version: Timestamp
-    /// In order of creation.
+    /// The ticket types, in order of creation.
     let types: [TicketType]
 
     func type(_ id: TicketTypeID) -> TicketType? { types.first { $0.id == id } }

@@ -5,15 +5,15 @@ package import KVStore
 package struct PendingPlaces: Sendable {
     /// The reservations that are held or being paid, newest first.
     package let holds: [Reservation]
-    /// The entries that are still in the queue, or whose offer is among the holds, newest first.
+    /// The user's waitlist entries that are still in the queue, or whose offer is among ``holds``, newest first.
     package let entries: [WaitlistEntry]
     /// The timestamp of the last change to any of the user's reservations at the event, including those that have ended.
     package let changedAt: Timestamp
 
-    /// Which of the user's reservations are read. They have no index by event.
+    /// Selects which of the user's reservations are read. A user's reservations have no index by event.
     package enum Scope: Sendable {
         case all
-        /// Only those that the event's waitlist has offered.
+        /// Only the reservations that the event's waitlist has offered to the user.
         case waitlist
     }
 
@@ -36,7 +36,8 @@ package struct PendingPlaces: Sendable {
         changedAt = reservations.map(\.version).max() ?? .zero
     }
 
-    /// Returns whether the user chose a hold themselves and has not begun to pay, so that another choice may replace it.
+    /// Returns whether another choice of places may replace `hold`. That requires that the user chose the hold
+    /// themselves and has not begun to pay.
     package func isChangeable(_ hold: Reservation) -> Bool {
         hold.status == .held && hold.staffOrder == nil && !entries.contains { $0.reservation == hold.id }
     }

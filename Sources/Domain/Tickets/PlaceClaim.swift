@@ -22,7 +22,7 @@ struct PlaceClaim: Sendable {
 }
 
 extension Reservation {
-    /// Returns the claims of the reservation's hold.
+    /// Returns the changes to counters that hold the reservation's places.
     ///
     /// - Parameter code: The promo code applied, if any.
     func claims(_ offer: Offer, _ code: PromoCode?) -> [PlaceClaim] {

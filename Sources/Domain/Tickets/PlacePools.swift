@@ -2,13 +2,36 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// The places that can be offered to an event's waitlist: returned places and free ones.
+/// Counts the places that one round of ``PlacesReturned`` can offer to an event's waitlist.
+///
+/// A place is the admission of one person. The event and each of its ticket types have a pool of places, and a hold
+/// takes its places from both pools. The counters of ``PlaceCount`` and the type's settings divide each pool:
+///
+///     size = blocked + free + returned + held + sold
+///
+///     free ── reserve ──▶ held ── pay ──▶ sold
+///     returned ── offer to the waitlist ──▶ held
+///     held, sold ── hold ends, or unused ticket ends ──▶ free, or returned if the event has a waitlist
+///     returned ── no waiting entry can use them ──▶ free
+///
+/// *Blocked* places are withheld from sale, and staff can issue them. *Returned* places are set aside for the waitlist,
+/// so new buyers cannot reserve them. *Held* places have no counter, because they are the remainder. A pool without a
+/// limit has the size ``TicketSales/unlimited``.
+///
+/// No place is sold twice, because the transaction that writes a hold also subtracts its places from `free` or
+/// `returned`, with a floor of zero. The store checks the floor at commit and refuses the whole transaction if a
+/// counter would become negative. Buyers therefore take no lock (see ``PlaceClaim``). A payment only converts places
+/// that are already held, and a late payment for an expired hold must claim its places again. ``TicketSums`` verifies
+/// the counters against the reservations and tickets.
+///
+/// A `PlacePools` value reads the counters once, and tracks the offers of a round in memory. ``settle(isLast:in:)``
+/// then changes the counters in the transaction that writes those offers. Returned places are used before free ones.
 struct PlacePools {
     let sales: TicketSales
     let types: [TicketTypeID: TicketType]
     private var ofEvent: Pool
     private var ofTypes: [TicketTypeID: Pool]
-    /// The shares that have been read, by client.
+    /// The ``ClientShare`` of each client that has been read so far.
     private var shares: [UInt64: ClientShare] = [:]
 
     private struct Pool {
@@ -27,7 +50,7 @@ struct PlacePools {
         case fits
         /// Enough places are available, and the sale starts at this time.
         case fitsLater(Instant)
-        /// The entry must keep waiting, for places or for its client's share of them.
+        /// The entry must keep waiting, because too few places are left or its client already holds its share of them.
         case mustWait
         /// The sale has ended, so the entry can never be served.
         case saleEnded
@@ -44,6 +67,8 @@ struct PlacePools {
         ofTypes = types.mapValues { pool($0.id) }
     }
 
+    /// Returns whether an entry can be offered its places at `now`.
+    ///
     /// - Parameter view: The view from which the pools were read.
     mutating func eligibility(
         of queued: QueuedEntry,
@@ -60,7 +85,8 @@ struct PlacePools {
         let share = try await share(of: client, view)
         let limit = type.details.placesLimitPerUser
         let ceiling = share.ceiling(of: type.id, limitPerUser: limit, free: pool.left, freeOfEvent: ofEvent.left)
-        // An entry above a lowered limit per user does not wait, so that the round ends it.
+        // If the limit per user was lowered below the entry's quantity, the entry must not wait forever. It is judged
+        // by the limit here, and the round then ends it.
         return share[type.id] + min(places(for: queued), limit) <= ceiling ? .fits : .mustWait
     }
 
@@ -86,7 +112,8 @@ struct PlacePools {
         if let client = queued.client { shares[client]?[queued.type] += places }
     }
 
-    /// Keeps places from newcomers until the entry can be offered them. An earlier page's may be gone by now.
+    /// Withholds places from new buyers until they can be offered to the entry. It keeps only what is left, because the
+    /// places for an entry on an earlier page of the queue may be gone by now.
     mutating func keep(_ queued: QueuedEntry) {
         let quantity = min(places(for: queued), ofEvent.left, ofTypes[queued.type]?.left ?? 0)
         ofEvent.kept += quantity
@@ -95,7 +122,8 @@ struct PlacePools {
 
     /// Deducts the offered places from the counters.
     ///
-    /// - Parameter isLast: Whether no remaining entry fits. The other returned places then go on sale.
+    /// - Parameter isLast: Whether no remaining entry can be served. The returned places that were neither offered nor
+    ///   kept then go on sale.
     func settle(isLast: Bool, in txn: Transaction) throws(TransactionError) {
         try settle(ofEvent, nil, isLast, txn)
         for (type, pool) in ofTypes.sorted(by: { $0.key < $1.key }) { try settle(pool, type, isLast, txn) }

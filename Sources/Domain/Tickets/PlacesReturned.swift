@@ -2,16 +2,16 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Offers returned or added places to the waitlist in order of joining, and puts the rest on sale. The job is stored in
-/// the event's home.
+/// Offers returned or added places to the waitlist in order of joining, and puts the remaining places on sale. The job
+/// is stored in the event's home.
 ///
 ///     returned + free ──▶ held for each entry whose whole quantity fits ──▶ the rest is free
 ///
-/// All decisions are based on reads within the transaction, because several of these jobs may share one and each must
-/// see the writes of the previous ones.
+/// All decisions are based on reads within the transaction, because several of these jobs may share one transaction,
+/// and each job must see the writes of the previous jobs.
 struct PlacesReturned: Job {
     static let kind = JobKind(39, "places-returned")
-    /// The maximum number of offers per commit. The rest follow in later commits.
+    /// The maximum number of offers per commit. Further offers follow in later commits.
     private static let offersLimit = 20
     /// The maximum number of entries examined per commit.
     private static let entriesLimit = 1_000
@@ -56,8 +56,9 @@ struct PlacesReturned: Job {
                 under: TicketKeys.queue(of: job.event),
                 job.page
             )
-            // Mint a reservation id for each candidate now, because ids cannot be minted inside a transaction.
-            // Kept places count as in the round, so that the first candidate is served and every round makes progress.
+            // Mint a reservation id for each candidate now, because ids cannot be minted inside a transaction. Kept
+            // places are counted here as `OfferRound` counts them, so that the first candidate is served and every
+            // round makes progress.
             for queued in job.kept { pools.keep(queued) }
             var users: [QueuedEntry] = []
             for queued in queue.items.map(\.record) where users.count < offersLimit {
@@ -104,6 +105,8 @@ private struct OfferRound {
         self.txn = txn
     }
 
+    /// Offers places to the entries of one page, and ends the entries that can never be served.
+    ///
     /// - Parameters:
     ///   - job: Selects the page.
     ///   - maxDequeued: The maximum number of entries to remove from the queue, by an offer or by ending them.
@@ -146,7 +149,8 @@ private struct OfferRound {
         return next
     }
 
-    /// Sets places aside for an entry, and schedules the round that offers them.
+    /// Sets places aside for an entry whose sale has not started, and schedules the round that offers them. Returns
+    /// false below feature level 3, where no places are kept.
     private mutating func keep(for queued: QueuedEntry, until starts: Instant) throws(TransactionError) -> Bool {
         guard reservations.services.database.level >= .realMoney else { return false }
         pools.keep(queued)
@@ -201,20 +205,23 @@ private struct OfferRound {
         try reservation.assign(to: queued.client, in: txn)
         try txn.add(reservation.places, to: owned)
         try await reservations.write(reservation, in: txn)
-        // A guest who must confirm free places gets the email that asks for it instead.
+        // A guest who must confirm free places gets the confirmation email instead of this notification.
         if !reservation.needsConfirmation {
             try txn.schedule(PlacesOffered(reservation), at: Home(of: queued.user), due: now)
         }
         try await txn.dequeue(entry(queued), offering: id)
     }
 
+    /// Returns the time at which an offer expires.
+    ///
     /// An offer takes at most half of the time until the event begins or the sale ends, so that the next entry gets a
-    /// turn. It lasts at least as long as an ordinary hold, which is all that it gets once the event has begun.
+    /// turn. That half is raised to the length of an ordinary hold if it is shorter, as it is once the event has begun.
+    /// No offer outlasts the sale or ``TicketSettings/offerSeconds``.
     private func endOfOffer(for event: EventDetails, saleEnds: Instant?) -> Instant {
         let settings = reservations.context.settings
         let usual = now.advanced(by: .seconds(settings.offerSeconds))
         let saleEnds = saleEnds ?? .latest
-        // A place at a festival or an exhibition is still of use after the start.
+        // The start is not a deadline for an event that runs on, such as a festival or an exhibition.
         let runsOn = event.isRunning(at: now) && !event.isOver(at: usual)
         let deadline = runsOn ? saleEnds : min(saleEnds, event.starts ?? .latest)
         let turn = max(deadline.duration(since: now) / 2, .seconds(settings.holdSeconds))

@@ -39,7 +39,8 @@ public struct PromoCode: Record, Hashable {
         }
     }
 
-    /// Returns a code as keys and reservations spell it. Typed codes are compared by ``Swift/String/searchable``.
+    /// Returns a code in the spelling that keys and reservations use. A code that a user types is compared by
+    /// ``Swift/String/searchable``.
     static func keyText(_ code: String) -> String { code.lowercased() }
 
     var key: DomainKey { TicketKeys.promoCode(Self.keyText(code), of: event) }

@@ -3,7 +3,8 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Changes apply to later reservations. Held and sold places keep their discount, and still count towards the limits.
+/// Changing and ending promo codes. A change applies to later reservations. Held and sold places keep their discount,
+/// and still count towards the code's limits.
 extension PromoCodes {
     /// Replaces the terms of the code with the same text. Restricted to the event's organizers.
     ///
@@ -25,7 +26,7 @@ extension PromoCodes {
         }
     }
 
-    /// Ends a code now, unless it has ended. Restricted to the event's organizers.
+    /// Ends a code now, unless it has already ended. Restricted to the event's organizers.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer; or ``TransactionError``.
     package func end(
@@ -44,7 +45,10 @@ extension PromoCodes {
         }
     }
 
-    /// - Parameter known: Provides the usage. Reading its counters in the transaction would conflict with every sale.
+    /// Applies a change to a stored code, and records the change in the activity log.
+    ///
+    /// - Parameter known: The code with its usage, read earlier. Reading the usage counters in the transaction would
+    ///   conflict with every sale.
     private func update(
         _ known: Used,
         _ action: ActivityAction,

@@ -4,8 +4,8 @@ internal import DomainEvents
 internal import DomainPayments
 internal import KVStore
 
-/// Manages promo codes. A reservation does not check the version of its code, so one that is concurrent with a change
-/// may get the earlier terms.
+/// Manages promo codes. A reservation does not check the version of its code, so a reservation that is made during a
+/// change may get the earlier terms.
 public struct PromoCodes: Sendable {
     let context: TicketContext
     let requests: Requests
@@ -81,8 +81,8 @@ public struct PromoCodes: Sendable {
         return found?.applies(toAnyOf: draft.items.map(\.type), at: now) ?? false
     }
 
-    /// Returns for how many of a draft's places its code still has uses and budget, counting the smallest discounts
-    /// first.
+    /// Returns the number of a draft's places that its promo code can still discount, given the uses and the budget
+    /// that are left. The smallest discounts are counted first.
     ///
     /// - Parameter replaced: The hold that the draft replaces. Its uses of the code are available again.
     package func coveredPlaces(in draft: ReservationDraft, replacing replaced: Reservation?) async throws -> Int {
@@ -110,7 +110,7 @@ public struct PromoCodes: Sendable {
         return covered
     }
 
-    /// Returns the error for a draft that asks for more than its code has left.
+    /// Returns the error for a draft that needs more uses or budget than its promo code has left.
     func refusal(of draft: ReservationDraft, replacing replaced: Reservation?) async throws -> DomainError {
         let covered = try await coveredPlaces(in: draft, replacing: replaced)
         guard covered > 0 else { return .promoExhausted }

@@ -7,10 +7,11 @@ internal import Synchronization  // impure: a briefly held lock, so that a sale 
 final class RecentHolds: Sendable {
     /// The maximum number of entries per generation.
     static let capacity = 5_000
-    /// How long a hold must still last to be served. Closer to its end, an estimate of cluster time is not good enough.
+    /// The time that a hold must have left to be served from the cache. Closer to the hold's end, the node's estimate
+    /// of cluster time is not accurate enough.
     static let margin = Duration.seconds(60)
 
-    /// Never iterated.
+    /// The cache's two generations. The dictionaries are never iterated, so their order does not matter.
     private struct Generations {
         var current: [ReservationID: Stored<Reservation>] = [:]
         var previous: [ReservationID: Stored<Reservation>] = [:]
@@ -27,7 +28,7 @@ final class RecentHolds: Sendable {
         }
     }
 
-    /// Removes a hold, and returns it if it is the user's and not about to end.
+    /// Removes a hold from the cache. Returns the hold if it belongs to `user` and is not about to end.
     func take(_ id: ReservationID, of user: UserID, at now: Instant) -> Stored<Reservation>? {
         let stored = generations.withLock { $0.current.removeValue(forKey: id) ?? $0.previous.removeValue(forKey: id) }
         guard let stored, stored.record.holder == user, now.advanced(by: Self.margin) < stored.record.holdEnds else {

@@ -7,7 +7,7 @@ extension RecordView {
         try await record(at: TicketKeys.reservation(id, of: user))?.record
     }
 
-    /// Looks up the reservation's holder first.
+    /// Returns a reservation by its id alone, which takes an extra read to look up the holder.
     package func findReservation(_ id: ReservationID) async throws(TransactionError) -> Reservation? {
         guard let holder = try await record(ReservationHolder.self, at: TicketKeys.holder(of: id)) else { return nil }
         return try await reservation(id, of: holder.record.user)
@@ -43,7 +43,8 @@ extension RecordView {
 }
 
 extension Snapshot {
-    /// Adds the key that tells whether an event has ticket types to the next round trip.
+    /// Adds the event's ``TicketSales`` record, which shows whether it has ticket types, to the snapshot's next round
+    /// trip.
     package func expectTicketSales(of event: EventID) { expect([TicketKeys.sales(of: event)]) }
 
     /// Returns the distinct reservations of a page of tickets. Throws if one is missing.
@@ -54,7 +55,7 @@ extension Snapshot {
         return try await records(at: keys).map(\.record)
     }
 
-    /// Returns ticket types in the order of their ids. Throws if one is missing.
+    /// Returns ticket types in the order of `ids`. Throws if one is missing.
     package func ticketTypes(_ ids: [TicketTypeID], of event: EventID) async throws(TransactionError) -> [TicketType] {
         try await records(at: ids.map { TicketKeys.type($0, of: event) }).map(\.record)
     }

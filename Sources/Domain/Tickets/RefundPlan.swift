@@ -3,7 +3,8 @@ internal import DomainEvents
 internal import DomainPayments
 internal import KVStore
 
-/// The ticket changes of a refund, written in the commit that moves the money.
+/// The changes that a refund makes to a reservation and its tickets. They are written in the commit that moves the
+/// money.
 ///
 /// The tickets become invalid. The places of unused tickets go back on sale or to the waitlist.
 struct RefundPlan: Sendable {
@@ -18,10 +19,10 @@ struct RefundPlan: Sendable {
     private var isExternal = false
     /// See ``RefundOrder/isOwed``.
     var isOwed = false
-    /// The chargeback that the amount allows for.
+    /// The sale's chargeback that was taken into account when ``amount`` was planned.
     private(set) var chargeback = SaleChargeback.nothing
 
-    /// The reservation has changed, so the amount to refund differs from the planned withdrawal.
+    /// Thrown if the reservation has changed, so that the amount to refund is no longer the planned amount.
     struct Outdated: Error {}
 
     /// Plans a refund of tickets, of money, or of both.
@@ -60,7 +61,7 @@ struct RefundPlan: Sendable {
         isByBank = true
     }
 
-    /// Plans the record of a refund that the gateway has already made.
+    /// Plans the recording of a refund that the gateway has already made.
     init(refundedExternally reservation: Stored<Reservation>, ending tickets: [Stored<Ticket>], amount: Int64) {
         self.reservation = reservation
         self.tickets = tickets
@@ -78,7 +79,7 @@ struct RefundPlan: Sendable {
     func write(as id: RefundID, at now: Instant, in txn: Transaction) async throws -> Reservation.Refund {
         var after = reservation.record
         let key = TicketKeys.reservation(after.id, of: after.holder)
-        // Read rather than only checked, because another refund of this reservation may share the transaction.
+        // The reservation is read rather than only checked, because another of its refunds may share the transaction.
         guard try await txn.record(Reservation.self, at: key)?.version == reservation.version else {
             throw TransactionError.refused(.checkFailed, key: key.bytes)
         }

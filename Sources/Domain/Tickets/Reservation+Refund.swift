@@ -15,8 +15,8 @@ extension Reservation {
         public internal(set) var reason: String?
         /// Whether this records a final chargeback. The bank took the money through the gateway, so the amount is 0.
         public let isByBank: Bool
-        /// The sale's chargeback at the time, if the tickets ended with less than their price. A later chargeback does
-        /// not repay them. Belongs to feature level 8.
+        /// The amount that was charged back at the time of this refund. It is set only if the tickets ended for less
+        /// than their price, so that a later chargeback is not counted as their repayment. Belongs to feature level 8.
         var knownChargeback: Int64?
         public var unknownFields = UnknownFields()
 
@@ -57,6 +57,7 @@ extension Reservation {
         }
     }
 
-    /// The maximum number of refunds per reservation, not counting those that end its last tickets or return the rest.
+    /// The maximum number of refunds per reservation. A refund that ends the last tickets or returns the remaining
+    /// money is always allowed, and so is one that the gateway has already made.
     static let refundsLimit = 200
 }

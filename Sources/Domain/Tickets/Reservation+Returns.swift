@@ -4,7 +4,7 @@ package import DomainPayments
 package import KVStore
 
 extension Snapshot {
-    /// Returns what the buyer has got back of a reservation.
+    /// Returns the money that has gone back to the buyer of a reservation.
     package func returns(of reservation: Reservation) async throws(TransactionError) -> PaymentReturns {
         try await PaymentReturns(
             of: .init(.reservation, reservation.id),
@@ -15,7 +15,7 @@ extension Snapshot {
         )
     }
 
-    /// Returns the refunds of money of some reservations, in order.
+    /// Returns the refund records of the given reservations, in order. A refund that moved no money has no such record.
     package func refunds(of reservations: [Reservation]) async throws(TransactionError) -> [Refund] {
         let ids = reservations.flatMap { reservation in
             reservation.refunds.filter { $0.amount > 0 }.map { (id: $0.id, payer: reservation.holder) }
@@ -23,7 +23,7 @@ extension Snapshot {
         return try await refunds(ids).map(\.record)
     }
 
-    /// Returns what the event still has of the gift that a buyer added, or nil if that is nothing.
+    /// Returns the part of a buyer's added gift that was neither refunded nor disputed, or nil if nothing is left.
     package func keptGift(of reservation: Reservation) async throws(TransactionError) -> Money? {
         guard let id = reservation.addedDonation, let gift = try await donation(id, of: reservation.holder)?.record,
             gift.status == .succeeded
@@ -32,7 +32,7 @@ extension Snapshot {
         return kept > 0 ? Money(kept, gift.currency) : nil
     }
 
-    /// Returns what an event has refunded or lost of each of its reservations.
+    /// Returns, for each of an event's reservations, the money that was refunded or charged back.
     package func returns(
         of reservations: [Reservation],
         at event: EventID

@@ -2,7 +2,29 @@ public import DomainCore
 package import DomainDonations
 package import DomainPayments
 
-/// Places that a user holds temporarily and may then buy. Stored in the user's history.
+/// A user's claim to places at one event: first a temporary hold, and after payment the record of the sale.
+///
+///     held ── pay from the wallet, or free ──▶ paid ── last ticket ends ──▶ refunded
+///     held ── begin card payment ──▶ processing ── success ──▶ paid
+///     processing ── decline ──▶ held
+///     held ──▶ released          held, processing ──▶ expired, cancelled
+///     expired ── late success of the card payment ──▶ paid
+///
+/// **Hold.** One transaction writes the reservation, takes its places, and counts them towards the limits of the holder
+/// and the promo code. The items keep the prices and terms of that time. The timer ``HoldExpiry`` ends the hold, and
+/// the transaction that ends a hold gives back everything that it took.
+///
+/// **Payment.** A wallet payment moves the money and issues the tickets in one transaction. A card payment extends the
+/// hold and writes a pending transfer, and ``ReservationPurpose`` later applies the gateway's decision. If a card
+/// payment succeeds after the hold has expired, it buys the places if they are still free, and is refunded otherwise.
+///
+/// **Refund.** Each ``Reservation/Refund`` ends tickets, returns money, or does both, in one transaction (see
+/// ``RefundPlan``). The status stays `paid` until the last ticket has ended, however much money has gone back. When an
+/// event is cancelled, its holds become `cancelled` and its paid reservations are refunded.
+///
+/// A reservation that was paid has exactly one ``Ticket`` per place, and its refunds never exceed ``total``. The status
+/// `paid` means that the tickets were issued: a ``StaffOrder`` has that status even while its invoice is unpaid. The
+/// record is stored with its holder, so that the reservations of a busy event are spread over the cluster.
 public struct Reservation: Record, Hashable {
     public let id: ReservationID
     public let event: EventID
@@ -24,9 +46,10 @@ public struct Reservation: Record, Hashable {
     public internal(set) var sale: TransferID?
     /// The latest card payment, or nil if there was none or the wallet paid afterwards.
     public internal(set) var payment: PaymentID?
-    /// Set if ``payment`` has bought the places without a card.
+    /// The gateway's payment method, if ``payment`` has bought the places with a method other than a card.
     package internal(set) var gatewayMethod: GatewayMethod?
-    /// The time of the card's charge, if its day may differ from the one on which ``sale`` was posted.
+    /// The time of the card's charge. It is set only if the charge may fall on another day than the posting of
+    /// ``sale``.
     package internal(set) var charged: Instant?
     /// The extended end of the hold while a card payment is processing.
     var paymentEnds: Instant?
@@ -36,25 +59,29 @@ public struct Reservation: Record, Hashable {
     public internal(set) var promoCode: String?
     /// Whether an organizer gave the places away. They do not count towards the per-user limit.
     public internal(set) var isComplimentary = false
-    /// Set if the holder is a guest user, until they are erased.
+    /// The guest's visit and name. It is set if the holder is a guest user (a buyer without an account), until that
+    /// user is erased.
     package var guest: GuestMark?
-    /// A digest of the client's network, while a guest's places wait for a confirmation or a payment.
+    /// A digest of the client's network, while a guest's places wait for a confirmation or a payment. See
+    /// ``ClientShare``.
     var client: UInt64?
     /// The refunds, oldest first.
     public internal(set) var refunds: [Refund] = []
-    /// One for each place, or none. The sale moves them into the tickets. Belongs to feature level 3.
+    /// One attendee for each place, or none at all. The sale moves the attendees into the tickets. Belongs to feature
+    /// level 3.
     var attendees: [TicketAttendee] = []
-    /// The minor units that the buyer gives besides the total. See ``AddedGifts``.
+    /// The gift that the buyer adds to ``total``, in minor units. See ``AddedGifts``.
     package internal(set) var addedGift: Int64?
     /// The donation that pays ``addedGift``, once it has begun.
     package internal(set) var addedDonation: DonationID?
-    /// Whether one payment is for the places and ``addedGift``. Belongs to feature level 4.
+    /// Whether one payment covers both the places and ``addedGift``. Belongs to feature level 4.
     var includesGift = false
-    /// At most one, for ``addedGift``. Stored inline, it would enlarge every copy of a reservation.
+    /// The tax details for ``addedGift``. The array has at most one element: an optional would be stored inline, and
+    /// would enlarge every copy of a reservation.
     var giftTaxDetails: [TaxDetails] = []
-    /// Set if staff made the reservation for a guest. Belongs to feature level 4.
+    /// The details of the order, if staff made the reservation for a guest. Belongs to feature level 4.
     package internal(set) var staffOrder: StaffOrder?
-    /// Set if the buyer is to get an invoice. Belongs to feature level 5.
+    /// The recipient of the invoice, if the buyer is to get one. Belongs to feature level 5.
     package internal(set) var billing: BillingDetails?
     public var unknownFields = UnknownFields()
 
@@ -182,7 +209,7 @@ public struct Reservation: Record, Hashable {
     /// The sum of all discounts.
     var discount: Int64 { items.reduce(0) { $0 + $1.quantity * $1.discount } }
 
-    /// The number of discounted places.
+    /// The number of discounted places. A table counts as one.
     var discountedPlaces: Int64 { items.reduce(0) { $0 + ($1.discount > 0 ? $1.quantity : 0) } }
 
     /// The number of places per ticket type.

@@ -17,7 +17,7 @@ public struct ReservationDraft: Hashable, Sendable {
     /// The requested places of one ticket type.
     public struct Item: Hashable, Sendable {
         public var type: TicketTypeID
-        /// In tables, if the type admits several guests.
+        /// The number of places, or of tables if the type admits several guests.
         public var quantity: Int64
 
         public init(type: TicketTypeID, quantity: Int64) {
@@ -64,7 +64,8 @@ public struct ReservationDraft: Hashable, Sendable {
 }
 
 extension [Reservation.Item] {
-    /// A draft's own check cannot know how many guests its types admit.
+    /// Throws if the items have too many places in total. ``ReservationDraft`` cannot check this itself, because it
+    /// does not know how many guests each ticket type admits.
     func requirePlacesLimit() throws(DomainError) {
         guard reduce(0, { $0 + $1.places }) > ReservationDraft.placesLimit else { return }
         throw .invalid("/items", "out-of-range", "must be at most \(ReservationDraft.placesLimit) places in total")

@@ -3,8 +3,8 @@ internal import DomainEvents
 package import DomainPayments
 package import KVStore
 
-/// The state of a reservation's tickets follows from all chargebacks of its payment, so the order in which the gateway
-/// reports them does not matter.
+/// Applies chargebacks to a reservation's tickets. The state of the tickets follows from all chargebacks of the
+/// payment, so the order in which the gateway reports them does not matter.
 ///
 ///     some of the price is left                    valid; after a loss, the organizers decide which tickets end
 ///     nothing is left, and a dispute is open       suspended
@@ -17,7 +17,8 @@ extension ReservationPurpose: OwingPurpose {
         try await followChargebacks(of: payment, after: nil)
     }
 
-    /// Returns writes that must follow those of the dispute in the same transaction.
+    /// Returns the writes that update the tickets. They must run after the dispute's own writes, in the same
+    /// transaction.
     ///
     /// - Parameter update: What that transaction does to a dispute, or nil if it only changes amounts.
     func followChargebacks(of payment: Payment, after update: DisputeUpdate?) async throws -> JobChanges {
@@ -73,7 +74,7 @@ extension Transaction {
 }
 
 extension Reservation {
-    /// If the event was cancelled, has the payer refunded what a dispute has left or returned.
+    /// If the event was cancelled, schedules the refund of the money that a dispute has left or given back.
     fileprivate func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
         guard try await txn.ticketSales(of: event).status == .cancelled else { return }
         let job = ReservationCancelled(ReservationHolder(self), at: event)
@@ -84,7 +85,7 @@ extension Reservation {
 }
 
 extension Ticket {
-    /// The ticket must have been read in `txn`.
+    /// Suspends the ticket or ends its suspension. The ticket must have been read in `txn`.
     fileprivate func setSuspended(_ isSuspended: Bool, in txn: Transaction) async throws(TransactionError) {
         guard isSuspended != (status == .suspended) else { return }
         var ticket = self

@@ -3,8 +3,9 @@ package import DomainPayments
 package import KVStore
 
 extension ReservationPurpose: RefundablePurpose {
-    /// The gateway does not know which tickets a refund is for. They stay valid until nothing of the price is left, and
-    /// the organizers are asked to decide. If a part is also charged back, ``chargebackReduced(_:)`` follows.
+    /// Records a refund that was made in the gateway's dashboard. The gateway does not know which tickets a refund is
+    /// for. The tickets therefore stay valid until nothing of the price is left, and the organizers are asked to
+    /// decide. If a part of the price is also charged back, ``chargebackReduced(_:)`` is called afterwards.
     package func refundedExternally(
         _ order: inout RefundOrder
     ) async throws -> @Sendable (Refund, Transaction) async throws -> Void {

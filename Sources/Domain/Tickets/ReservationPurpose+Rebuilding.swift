@@ -5,7 +5,8 @@ package import DomainPayments
 package import KVStore
 
 extension Reservation {
-    /// Returns the ``CardOrder/details`` of a payment: the places and their prices, without names or answers.
+    /// Returns the memo that the gateway stores with a payment, as ``CardOrder/details``. It has the places and their
+    /// prices, without names or answers.
     func memoDetails(including donation: Donation?) -> [UInt8] {
         var plain = Reservation(id: id, of: holder, to: event, items, currency, made: made, expires: expires)
         plain.promoCode = promoCode
@@ -13,7 +14,8 @@ extension Reservation {
         return plain.encoded
     }
 
-    /// A gift that is a second payment is dropped: if it was charged, it is rebuilt by itself.
+    /// Sets the gift that is paid together with the places. A gift that is a second payment is dropped: if that gift
+    /// was charged, it is rebuilt from its own charge.
     fileprivate mutating func setIncludedGift(_ donation: Donation?) {
         (addedGift, addedDonation, includesGift) = (donation?.total.amount, donation?.id, donation != nil)
     }
@@ -26,8 +28,9 @@ extension Reservation {
     }
 }
 
-/// A lost purchase is rebuilt as one whose payment arrives after its hold has ended, so settlement takes the places
-/// again. Its tickets get new ids, and are mailed again.
+/// Rebuilds a purchase that the gateway has charged but the store has lost. The purchase is treated like one whose
+/// payment arrives after its hold has ended, so settlement takes the places again. The tickets get new ids, and are
+/// emailed again.
 extension ReservationPurpose: RebuildablePurpose {
     package func rebuild(_ lost: LostCharge, _ snapshot: Snapshot) async throws -> RebuiltPurchase {
         let sold = try lost.details(Reservation.self)
@@ -54,7 +57,8 @@ extension ReservationPurpose: RebuildablePurpose {
         }
     }
 
-    /// Returns the reservation to pay for: a held one, or an expired one whose places are free.
+    /// Returns the reservation that the lost charge pays for: a held one, an expired one whose places are still free,
+    /// or an unpaid staff order.
     private func payable(
         _ sold: Reservation,
         _ stored: Reservation?,
@@ -71,7 +75,8 @@ extension ReservationPurpose: RebuildablePurpose {
             try reservation.requireNoPendingPayment()
             return reservation
         }
-        // First, because an order that staff have recorded as paid offline has other prices.
+        // This check must precede the comparison of the items, because an order that staff have recorded as paid
+        // offline has other prices.
         if reservation.isSold { throw sold.obstacle("they were paid for again") }
         guard reservation.items == sold.items, reservation.event == sold.event else {
             throw RebuildObstacle.damagedMemo
@@ -113,7 +118,8 @@ extension Reservation {
         RebuildObstacle("It paid for tickets to event \(event), but \(reason).", event: event)
     }
 
-    /// Returns the reservation of a memo as if its hold had ended. A promo code that is lost still gives its discount.
+    /// Returns the reservation that a memo describes, as if its hold had expired. The discount stays even if the store
+    /// has lost the promo code.
     fileprivate func expired(for holder: UserID, _ snapshot: Snapshot) async throws -> Reservation {
         var reservation = Reservation(id: id, of: holder, to: event, items, currency, made: made, expires: expires)
         if let promoCode, try await snapshot.promoCode(promoCode, of: event) != nil {

@@ -104,8 +104,8 @@ public struct ReservationPurpose: PaymentPurpose {
 
     // MARK: Disputes
 
-    /// Suspends the tickets during a dispute that leaves nothing of their price. If it is lost, they are cancelled and
-    /// unused places are freed. While some of the price is left, they are valid.
+    /// Suspends the tickets during a dispute that leaves nothing of their price. If the dispute is lost, the tickets
+    /// are cancelled and unused places are freed. While some of the price is left, the tickets stay valid.
     public func disputed(
         _ payment: Payment,
         _ news: DisputeUpdate

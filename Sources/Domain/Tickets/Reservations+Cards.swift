@@ -28,7 +28,8 @@ extension Reservations {
         try await pay(id, by: .token(source, returnURL: returnURL), once: key, answer: answer)
     }
 
-    /// Pays for held places from a token or on the gateway's hosted page, which is closed when the hold ends.
+    /// Pays for held places with a card's token or on the gateway's hosted page. That page is closed when the hold
+    /// ends.
     package func pay(
         _ id: ReservationID,
         by source: CardSource,
@@ -82,7 +83,8 @@ extension Reservations {
             if held.acceptsCard { return try await held.beginPaymentOfUnpaid(payment, as: sale, in: txn) }
             try held.requireAnswers(for: offer.sales)
             offer.check(in: txn)
-            // The gift has changed since the order was made. Nothing is recorded, so a retry charges the new total.
+            // The gift has changed since the card order was prepared. Nothing is recorded, so a retry charges the new
+            // total.
             guard held.includedGift == found.includedGift else { throw TransactionError.overloaded }
             try await hold(held, with: donation, paidBy: payment, as: sale, in: txn)
         } explaining: { reason, refused in
@@ -119,10 +121,10 @@ extension Reservations {
         return tickets.followed(byGift: gift, total: reservation.total(withGift: amount))
     }
 
-    /// Closes the gateway's page of a reservation that its holder wants to release. Nothing else is cancelled: a charge
-    /// that the holder has asked for runs to its end.
+    /// Closes the gateway's hosted page for a reservation that is about to be released or paid offline. No other
+    /// payment is cancelled: a charge that the holder has requested runs to its end.
     ///
-    /// Organizers can close the page of a staff order, whose hold is too long to wait for.
+    /// Organizers can also close the page of a staff order, because its hold lasts too long to wait for its end.
     func closeCheckout(of id: ReservationID, by user: UserID) async throws {
         let found = try await find(id, for: user, in: services.database.snapshot()).record
         let pending = found.status == .processing ? found.payment : found.staffOrder?.pendingPayment

@@ -63,7 +63,7 @@ extension Reservations {
         }
     }
 
-    /// Returns an id for each place of a draft that ``take(_:in:)`` accepts.
+    /// Mints a ticket id for each place of a draft. There are enough ids for any draft that ``take(_:in:)`` accepts.
     func mintTickets(for draft: ReservationDraft) async throws -> [TicketID] {
         let offer = try await Offers.read(draft.event, services.database.snapshot())
         let places = draft.items.reduce(0) { $0 + $1.quantity * (offer?.type($1.type)?.details.admits ?? 1) }
@@ -103,6 +103,6 @@ extension Reservations {
 }
 
 extension FeatureLevel {
-    /// ``TicketType/usedBlocked``.
+    /// The level from which ``TicketType/usedBlocked`` is counted.
     fileprivate static let usedBlockedTickets: FeatureLevel = 6
 }

@@ -4,7 +4,7 @@ internal import KVStore
 
 /// Ending unpaid holds.
 extension Reservations {
-    /// Releases held places. Idempotent.
+    /// Releases held places. The call is idempotent.
     ///
     /// - Parameter user: The holder, or an organizer of the event.
     /// - Throws: ``DomainError``: `not-found`, `already-paid`, `payment-in-progress`; or ``TransactionError``.
@@ -18,7 +18,8 @@ extension Reservations {
         }
     }
 
-    /// Releases a hold in the transaction that makes its successor. The places that both have do not go to the waitlist.
+    /// Releases a hold in the transaction that writes the hold that replaces it. The places that both holds need do not
+    /// go to the waitlist.
     ///
     /// - Throws: ``DomainError``: `not-found`, `hold-expired`, `already-paid`, `payment-in-progress`; or a store error.
     func release(_ replaced: Reservation, for successor: Reservation, in txn: Transaction) async throws {
@@ -106,8 +107,8 @@ struct HoldExpiry: Job {
         JobHandler.commit(HoldExpiry.self) { job, run in
             let key = TicketKeys.reservation(job.reservation, of: job.holder)
             return { txn in
-                // Read in the transaction, which may be shared with the job that ends this hold because the event was
-                // cancelled.
+                // Read the hold in the transaction, because the job that ends the holds of a cancelled event may share
+                // that transaction.
                 guard let held = try await txn.record(Reservation.self, at: key)?.record, held.isHeld,
                     held.revision == job.revision
                 else { return }

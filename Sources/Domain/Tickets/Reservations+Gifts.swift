@@ -5,12 +5,12 @@ internal import DomainPayments
 internal import KVStore
 
 extension Reservation {
-    /// The added gift in minor units, if one payment is for it and the places.
+    /// The added gift in minor units, if one payment covers both the gift and the places.
     package var includedGift: Int64? { includesGift ? addedGift : nil }
 
     package var taxDetailsOfGift: TaxDetails? { giftTaxDetails.first }
 
-    /// The amount of the payment for the places.
+    /// The amount that the payment for the places charges, including ``includedGift``.
     package var charge: Money { total(withGift: includedGift) }
 
     func gift(of amount: Int64) -> Gift {
@@ -20,14 +20,14 @@ extension Reservation {
         return gift
     }
 
-    /// Forgets the transfer and the donation of a card payment that has bought nothing.
+    /// Removes the links to the transfer and the donation of a card payment that has bought nothing.
     mutating func voidSale() {
         sale = nil
         if includesGift { addedDonation = nil }
     }
 }
 
-/// Gifts that are paid together with places: both are made, or neither.
+/// Gifts that are paid together with places. The purchase and the gift both succeed, or both fail.
 extension Reservations {
     /// Returns the donation for the reservation's next payment, or nil if that includes no gift.
     func includedDonation(of held: Reservation) async throws -> Donation? {

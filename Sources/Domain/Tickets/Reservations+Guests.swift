@@ -3,13 +3,15 @@ internal import DomainEvents
 package import DomainNotifications
 package import KVStore
 
-/// The rules for the reservations of guests, whose address anybody can type.
+/// The rules for reservations by guests, who have no account. Anybody can type a guest's email address.
 ///
-/// - **Free places** are only held until the mailbox's owner opens the link that is sent to it.
-/// - **The limit per user** counts the places of one visit. For a caller who has proved the address, it also counts the
-///   other places taken with such proof. A stranger's holds thus block nobody, and a refusal tells them nothing.
+/// - **Free places** are only held, and not issued, until the address's owner opens the link that is emailed to them.
+/// - **The limit per user** counts the places of one visit. For a caller who has confirmed the address, it also counts
+///   the other places that were taken with a confirmed address. A stranger's holds therefore block nobody, and a
+///   refusal reveals nothing to the stranger.
 extension Reservations {
-    /// Long enough for a mail that a receiving server has deferred once.
+    /// The minimum hold of a guest's free places, in seconds. It is long enough for a confirmation email that the
+    /// receiving mail server has deferred once.
     private static let confirmationHold: Int64 = 1_800
 
     /// Returns the default duration of a hold, in seconds.
@@ -18,6 +20,8 @@ extension Reservations {
         return guest != nil && items.allSatisfy { $0.toPay == 0 } ? max(usual, Self.confirmationHold) : usual
     }
 
+    /// Checks a guest's reservation against the limit per user. It does nothing for a user with an account.
+    ///
     /// - Throws: `limit-reached`, or a store error.
     func requireGuestLimit(
         _ reservation: Reservation,
@@ -39,7 +43,8 @@ extension Reservations {
         }
     }
 
-    /// Checks that a guest may have held places issued without a card payment.
+    /// Checks that a guest's held places may be issued without a card payment: they must be free, and the address must
+    /// be confirmed.
     ///
     /// - Throws: `invalid`, `address-not-confirmed`, `limit-reached`, or a store error.
     func admitWithoutCard(_ reservation: Reservation, _ guest: GuestMark?, _ offer: Offer) async throws {
@@ -61,7 +66,7 @@ extension Reservation {
     /// Whether these are a guest's free places, which are issued once the address is confirmed.
     package var needsConfirmation: Bool { total.amount == 0 && guest?.isConfirmed == false }
 
-    /// Returns the prefix of a user's reservations.
+    /// Returns the key prefix of a user's reservations.
     @Sendable package static func keys(of user: UserID) -> DomainKey { TicketKeys.reservations(of: user) }
 }
 
@@ -89,7 +94,7 @@ extension RecordView {
     }
 }
 
-/// Asks a guest to confirm their free places.
+/// Emails a guest the link with which they confirm their free places.
 package struct FreePlacesHeld: Job {
     package static let kind = JobKind(99, "free-places-held")
 
@@ -120,7 +125,7 @@ package struct FreePlacesHeld: Job {
             guard let held = try await run.snapshot.record(Reservation.self, at: key)?.record, held.status == .held,
                 let event = try await run.snapshot.event(held.event)
             else { return { _ in } }
-            // Without the typed name, so that a stranger cannot put words into the mail.
+            // The email omits the name that was typed, so that a stranger cannot put their own text into it.
             let message = Notifier.Message(
                 user: held.holder,
                 notice: Notices.confirmTickets,

@@ -21,6 +21,8 @@ extension Reservations {
         try await pay(id, fromWallet: hasSource, as: nil, once: key, answer: answer)
     }
 
+    /// Pays for held places from the wallet, or issues the free places of a guest.
+    ///
     /// - Parameter guest: The caller's visit, if they are a guest.
     package func pay(
         _ id: ReservationID,
@@ -75,9 +77,10 @@ extension Reservations {
         return try runResult.concluded()
     }
 
-    /// Returns a reservation and the time at which to judge its hold.
+    /// Returns a reservation, and the time against which the end of its hold is checked.
     ///
-    /// A refusal checks no version, so a cached record is used only if nothing in it stands in the way of a payment.
+    /// A refused request commits no version check, so it would not notice a stale record. A cached record is therefore
+    /// used only if nothing in it could cause a refusal.
     private func payable(_ id: ReservationID, of user: UserID) async throws -> (Stored<Reservation>, Instant) {
         let now = try await context.now()
         if let recent = context.recentHolds.take(id, of: user, at: now),
@@ -97,13 +100,15 @@ extension Reservations {
         guard let offer = try await context.offers.offer(of: reservation.event, insteadOf: stale) else {
             throw TransactionError.unreadable("places of event \(reservation.event) are held, and it sells none")
         }
-        // A refusal checks no version, so it must not rest on questions from the cache.
+        // A refused request commits no version check, so cached questions must not cause a refusal. Read them again.
         if stale == nil, !reservation.hasAnswers(for: offer.sales) {
             return try await self.offer(of: reservation, insteadOf: offer.version)
         }
         return offer
     }
 
+    /// Moves the money from the wallet, marks the reservation as paid and writes its tickets.
+    ///
     /// - Parameter ids: One id for the transfer, followed by one per ticket.
     private func sell(
         _ held: Reservation,

@@ -73,7 +73,7 @@ extension TicketContext {
     /// Returns tickets as visible to a user. Reads the sales records from the snapshot, because cached offers may be
     /// stale.
     ///
-    /// - Parameter user: Nil to show each ticket as to its holder.
+    /// - Parameter user: The viewer, or nil to show each ticket as its holder sees it.
     func tickets(
         _ ids: [(TicketID, EventID)],
         for user: UserID?,

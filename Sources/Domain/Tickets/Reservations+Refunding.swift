@@ -119,7 +119,8 @@ extension Reservations {
         switch try await self.plan(draft, known.id, for: key.caller) {
         case .success(let found): plan = found
         case .failure(let error):
-            // An earlier attempt of the request may have begun the refund. If so, it is resumed instead of failing.
+            // An earlier attempt of the request may have begun the refund. If so, that refund is resumed instead of
+            // reporting the error.
             return try await context.refunds.give(order([], paidBy: nil), once: key) { _, _ in
                 throw error
             } answer: { refund, txn in
@@ -176,6 +177,8 @@ extension Reservations {
         return try runResult.concluded()
     }
 
+    /// Plans a refund from the current state of the reservation.
+    ///
     /// - Returns: The plan, or the reason for refusing. The reason is not thrown, because a replayed request must get
     ///   its recorded outcome instead.
     private func plan(
@@ -209,14 +212,15 @@ extension Reservations {
                 throw .notRefundable("These tickets are paid to the organizer directly. Contact the organizer.")
             }
             if !isOrganizer { try Self.check(ending.map(\.record), of: held.holder, offer, at: now) }
-            // Until the bank decides, no money can go back, and nobody knows how much a ticket's holder is due.
+            // Until the bank decides a dispute, no money can be refunded, and the amount due for a ticket is unknown.
             let isFree = draft.amount.map { $0 == 0 } ?? ending.allSatisfy { $0.record.price.amount == 0 }
             if balance.chargeback.isOpen, !isFree { throw .disputed }
             if !isOrganizer, !isFree, balance.isAdvanceAmbiguous {
                 throw .notRefundable("A part of this purchase has already been refunded. Contact the organizer.")
             }
             var plan = try RefundPlan(reservation, balance, ending: ending, amount: draft.amount, reason: draft.reason)
-            // A deadline that was extended after a payout would otherwise let organizer and buyer both have the money.
+            // A refund is owed even after a payout only under the terms of the original sale. Otherwise an organizer
+            // could extend the deadline after a payout, and both the organizer and the buyer would have the money.
             plan.isOwed =
                 !isOrganizer
                 && ending.filter { $0.record.price.amount > 0 }.allSatisfy {
@@ -273,7 +277,8 @@ extension Reservations {
 }
 
 extension Reservation {
-    /// A table is refunded as a whole. Below feature level 6, so is an order that is unpaid or was paid offline.
+    /// Throws if a refund ends only some of a table's tickets. Below feature level 6, the same rule applies to a whole
+    /// order that is unpaid or was paid offline.
     fileprivate func requireWhole(_ ending: [Ticket], of all: [Ticket], at level: FeatureLevel) throws(DomainError) {
         guard !ending.isEmpty else { return }
         let (ids, groups) = (Set(ending.map(\.id)), Set(ending.compactMap(\.group)))
@@ -288,7 +293,7 @@ extension Reservation {
     fileprivate func requireRefundable(by draft: RefundDraft) throws(DomainError) {
         switch status {
         case .paid: return
-        // Its tickets have ended without all of their price.
+        // All tickets have ended, but a part of their price has not been refunded.
         case .refunded where draft.amount != nil && refunded.amount < total.amount: return
         case .refunded: throw .fullyRefunded
         case .held, .processing, .expired, .released, .cancelled:

@@ -33,10 +33,12 @@ public struct Reservations: Sendable {
         try await reserve(draft, as: nil, once: key, answer: answer)
     }
 
+    /// Holds all requested places or none, optionally for a guest or as a replacement of an earlier hold.
+    ///
     /// - Parameters:
     ///   - guest: The caller's visit, if they are a guest.
     ///   - replaced: A hold of the caller at the same event. The same commit releases it, so a refusal leaves it
-    ///     unchanged. The new hold ends no later, so that changing a hold does not extend it.
+    ///     unchanged. The new hold ends no later than the replaced one, so that changing a hold does not extend it.
     package func reserve(
         _ draft: ReservationDraft,
         as guest: GuestMark?,
@@ -68,7 +70,8 @@ public struct Reservations: Sendable {
             plan = try await self.plan(draft, id, for: user, guest, replacing: replaced, insteadOf: version)
             return version == (try? plan.get().offer.version) ? refusal : nil
         }
-        // After a second plan, the commit may still be that of the first, whose outcome was unknown.
+        // Cache the hold only if there was a single plan. After a second plan, the commit that succeeded may still be
+        // that of the first plan, whose outcome was unknown.
         if !runResult.isReplay, runResult.subject != nil, isFirstPlan, case .success(let plan) = plan {
             context.recentHolds.insert(Stored(plan.reservation, version: runResult.at))
         }
@@ -79,7 +82,7 @@ public struct Reservations: Sendable {
     private struct Plan {
         let offer: Offer
         let reservation: Reservation
-        /// Empty unless the total price is zero.
+        /// The tickets that are issued at once. Empty unless the total price is zero.
         let tickets: [Ticket]
         let promoCode: PromoCode?
         var clientClaims: [PlaceClaim] = []
@@ -93,6 +96,8 @@ public struct Reservations: Sendable {
         }
     }
 
+    /// Prices a draft and prepares everything that its commit writes.
+    ///
     /// - Parameter stale: The version of an offer known to be out of date.
     /// - Returns: The plan, or the reason for refusing. The reason is not thrown, because a replayed request must get
     ///   its recorded outcome instead.
@@ -131,7 +136,8 @@ public struct Reservations: Sendable {
                 let limit = "must cost at most \(Money.greatestAmount) minor units in total"
                 throw DomainError.invalid("/items", "out-of-range", limit)
             }
-            // Free places are held as well while the organizer's questions are answered.
+            // Free places are issued at once, unless a guest must confirm them or the organizer has questions. In those
+            // cases they are held like places with a price.
             guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true
             else {
                 let claims = counts.claimForClient(&reservation, replacing: replaced, level: services.database.level)
@@ -293,12 +299,12 @@ extension Reservation {
             try txn.add(item.places, to: TicketKeys.places(.sold, of: event, item.type).bytes)
         }
         for var ticket in tickets {
-            // The estimate of the time may lag.
+            // The node's estimate of the time may be earlier than the reservation's creation.
             if services.database.level >= .realMoney { ticket.countedAt = max(now, made) }
             try TicketCounts.add(1, for: ticket, in: txn)
             try await txn.insert(ticket)
         }
-        // An earlier release may run ``TicketsBought``, and issues no receipt there.
+        // A node of an earlier release may run ``TicketsBought``, and would not issue the receipt in that job.
         if txn.level < .invoices, hasStatedValue { try scheduleReceipt(at: now, in: txn) }
         try await txn.scheduleListing(ofSold: self, at: now)
         try txn.schedule(TicketsBought(self, issuer: issuer), at: Home(of: holder), due: now)

@@ -2,7 +2,8 @@ package import DomainCore
 package import DomainPayments
 package import KVStore
 
-/// The money that has gone back of a reservation, compared with the tickets that have ended. Amounts are in minor units.
+/// Compares the money that has gone back to a reservation's buyer with the price of the tickets that have ended.
+/// Amounts are in minor units.
 ///
 /// Ending a ticket and returning money are separate choices, so either can be ahead of the other:
 ///
@@ -11,13 +12,14 @@ package import KVStore
 /// - A refund of money only, a refund in the gateway's dashboard and a chargeback name no ticket. That money is an
 ///   ``advance`` on the tickets that end next, so that their price is not returned twice.
 ///
-/// The gateway's refunds and chargebacks end the tickets only if ``left`` is 0. Otherwise the organizers decide.
+/// A refund in the gateway's dashboard and a chargeback end the tickets only if ``left`` is 0. Otherwise the organizers
+/// decide.
 package struct SaleBalance: Sendable {
     package let chargeback: SaleChargeback
     private let total: Int64
     private var returned: Int64
     private let priceOfEndedTickets: Int64
-    /// The part of that price which the organizers have kept.
+    /// The part of the ended tickets' price that the organizers have kept.
     private let kept: Int64
 
     init(_ reservation: Reservation, _ chargeback: SaleChargeback) {
@@ -28,13 +30,14 @@ package struct SaleBalance: Sendable {
         kept = reservation.keptPrices(chargedBack: chargeback.amount).values.reduce(0, +)
     }
 
-    /// What can still be refunded.
+    /// The amount that can still be refunded.
     package var left: Int64 { total - returned }
 
-    /// What has gone back, and was not for a ticket that has ended.
+    /// The money that has gone back to the buyer, and was not for a ticket that has ended.
     package var advance: Int64 { max(0, returned - (priceOfEndedTickets - kept)) }
 
-    /// Whether the advance may have been meant to repay a price that was kept. Only an organizer knows.
+    /// Whether the advance may have been meant to repay a price that the organizers kept earlier. Only an organizer can
+    /// decide that.
     var isAdvanceAmbiguous: Bool { advance > 0 && kept > 0 }
 
     /// Returns the refund for tickets that end without a stated amount.
@@ -52,16 +55,18 @@ package struct SaleBalance: Sendable {
 }
 
 extension Reservation {
-    /// Returns what some of its tickets have cost by card or from a wallet.
+    /// Returns the amount that was paid for the given tickets by card or from a wallet.
     func onlinePrice(of ids: [TicketID]) -> Int64 {
         let chosen = Set(ids)
         return zip(tickets, items.flatMap(\.pricesOfPlaces)).reduce(0) { $0 + (chosen.contains($1.0) ? $1.1 : 0) }
     }
 
-    /// Returns what the organizers have kept of ended tickets, for each refund that has kept something. The sum is the
-    /// most by which the price of the ended tickets has ever exceeded the money that had gone back.
+    /// Returns the part of the ended tickets' price that the organizers have kept, for each refund that has kept
+    /// something. The sum is the largest amount by which the price of the ended tickets has ever exceeded the money
+    /// that had gone back.
     ///
-    /// - Parameter chargedBack: What the bank holds now. A chargeback that it has reversed has repaid no ticket.
+    /// - Parameter chargedBack: The amount that is charged back now. A chargeback that the bank has reversed has repaid
+    ///   no ticket.
     func keptPrices(chargedBack: Int64) -> [RefundID: Int64] {
         var unrefunded: Int64 = 0
         var total: Int64 = 0
@@ -76,7 +81,8 @@ extension Reservation {
         return kept
     }
 
-    /// Forgets reversed chargebacks, so that a later one is not taken for them.
+    /// Lowers each refund's known chargeback to `amount` after a reversal, so that a later chargeback is not mistaken
+    /// for the reversed one.
     mutating func limitKnownChargebacks(to amount: Int64) {
         for index in refunds.indices {
             refunds[index].knownChargeback = refunds[index].knownChargeback.map { min($0, amount) }

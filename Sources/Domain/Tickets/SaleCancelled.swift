@@ -3,13 +3,13 @@ internal import DomainEvents
 internal import DomainPayments
 internal import KVStore
 
-/// Ends every reservation of a cancelled event, refunding the paid ones.
+/// Ends every reservation of a cancelled event, and refunds the paid ones.
 typealias SaleCancelled = FanOut<ReservationCancelled>
 
 /// Ends one reservation of a cancelled event. The job is stored in the holder's home.
 struct ReservationCancelled: FanOutPart {
     static let kind = JobKind(37, "reservation-cancelled")
-    /// Schedules a job for each reservation of a cancelled event.
+    /// The kind of the job that schedules this job for each reservation of a cancelled event.
     static let fanOut = JobKind(36, "sale-cancelled")
     let reservation: ReservationID
     let holder: UserID
@@ -77,7 +77,7 @@ extension TicketContext {
         // This job is scheduled again when the dispute ends.
         if awaitsBank { return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) } }
         let left = balance.left
-        // Tickets may have ended without all of their price.
+        // A reservation whose tickets have all ended may still have money to refund.
         guard reservation.status == .paid || left > 0 && services.database.level >= .realMoney else { return { _ in } }
         let ending = tickets.filter { $0.record.status == .valid || $0.record.status == .used }
         let plan = try RefundPlan(stored, balance, ending: ending, amount: left)

@@ -2,7 +2,8 @@ package import DomainCore
 package import KVStore
 
 extension Snapshot {
-    /// Returns any number of reservations, in order.
+    /// Returns the reservations in the order of `ids`, with nil for each one that does not exist. There is no limit on
+    /// the number of ids.
     package func reservations(
         withIDs ids: [(id: ReservationID, holder: UserID)]
     ) async throws(TransactionError) -> [Reservation?] {

@@ -1,6 +1,23 @@
 public import DomainCore
 
-/// Admission to an event for one person.
+/// The admission of one person to an event. A ``Reservation`` issues one ticket per place when it is paid.
+///
+/// A ticket involves up to three people. The *buyer* made the reservation and receives any refund. The *holder* sees
+/// the ticket's code and may transfer it. The *guest* is the person who attends, and is named in ``attendee``.
+///
+///     valid ── scan ──▶ used ── staff undo the admission ──▶ valid
+///     valid, used ◀── dispute of the whole remaining price ──▶ suspended
+///     valid, used, suspended ──▶ refunded, cancelled
+///
+/// A ticket has *ended* when it is `refunded` or `cancelled`. Both states are final, and the ticket is then listed in a
+/// refund of its reservation. Ending a ticket frees its place, unless the ticket was used. Tickets are never deleted.
+///
+/// A ticket admits once. The transaction that records a scan checks the ticket's version, so only one of several
+/// concurrent scans succeeds (see ``Doors``). A transfer or a replacement of the guest increments ``revision``, which
+/// makes all earlier codes invalid (see ``TicketCode``).
+///
+/// Cancelling an event changes only its ``TicketSales`` record at first. Scans and readers treat the tickets as
+/// cancelled from then on, and the job ``ReservationCancelled`` updates each stored ticket later.
 public struct Ticket: Record, Hashable {
     public let id: TicketID
     public let event: EventID
@@ -26,25 +43,30 @@ public struct Ticket: Record, Hashable {
     package internal(set) var attendee: TicketAttendee?
     /// Whether the ticket is in the index of ``ShortTicketCode``. Belongs to feature level 3.
     var hasShortCode = false
-    /// Whether the holder got the ticket by their mail address. Belongs to feature level 3.
+    /// Whether the ticket was passed on to its holder by their email address. Belongs to feature level 3.
     var isPassedByMail = false
-    /// When the holder accepted a ticket that they did not buy. Belongs to feature level 4.
+    /// The time at which the holder accepted a ticket that they did not buy. Belongs to feature level 4.
     var acceptedAt: Instant?
-    /// The first of the tickets that were sold together as one table. Belongs to feature level 4.
+    /// The id of the first of the tickets that were sold together as one table, or nil for a single place. Belongs to
+    /// feature level 4.
     package let group: TicketID?
     /// The table at which the guest is seated. Belongs to feature level 4.
     package internal(set) var tableNumber: Int64?
-    /// Counts the people who had the place before its guest. A correction keeps it. Belongs to feature level 5.
+    /// The number of people who had the place before its current guest. Correcting a guest's details does not change
+    /// it. Belongs to feature level 5.
     package internal(set) var guestNumber: UInt64 = 0
-    /// What staff have noted about the guest. Belongs to feature level 5.
+    /// The staff's note about the guest. Belongs to feature level 5.
     package internal(set) var note: String?
-    /// Set while a guest whom the host has named holds the ticket. Belongs to feature level 5.
+    /// What the table's host entered about the guest, while that guest holds the ticket. Belongs to feature level 5.
     package internal(set) var hostEntry: HostEntry?
-    /// Whether the buyer, who holds the ticket, is also its guest; nil if nobody has said. Belongs to feature level 5.
+    /// Whether the buyer, who holds the ticket, is also its guest, or nil if nobody has stated that. Belongs to feature
+    /// level 5.
     var isBuyersOwn: Bool?
-    /// The guest's own or shared paddle; nil for their party's. Belongs to feature level 5, like ``promiser``.
+    /// The number of the guest's own or shared ``Paddle``, or nil if the guest uses their party's paddle. Belongs to
+    /// feature level 5, like ``promiser``.
     var paddle: Int64?
-    /// Set once the guest has promised something, or has agreed to be named.
+    /// The guest's ``Promiser``. It is set once the guest has made a promise at a paddle raise, or has agreed to be
+    /// named.
     var promiser: PromiserID?
     public var unknownFields = UnknownFields()
 
@@ -57,7 +79,7 @@ public struct Ticket: Record, Hashable {
         case refunded = 3
         /// The event was cancelled, or the payment was charged back.
         case cancelled = 4
-        /// The payment is disputed.
+        /// A dispute is open, and leaves nothing of the price.
         case suspended = 5
 
         /// The name used in the API.
@@ -101,8 +123,8 @@ public struct Ticket: Record, Hashable {
         termsRevision = item.termsRevision
     }
 
-    /// Whether it is a place at a table that the buyer has not handed out yet. They may name and pass it on, whatever the
-    /// terms of its type.
+    /// Whether the ticket is a place at a table that its buyer, the host, has not handed out yet. The host may name its
+    /// guest and pass it on, whatever the terms of its type.
     package var isWithHost: Bool { group != nil && holder == buyer }
 
     /// Whether the ticket occupies a place. A used ticket keeps its place even if it is refunded.

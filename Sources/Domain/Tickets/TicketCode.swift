@@ -4,7 +4,8 @@ internal import DomainCore
 ///
 ///     version: 1 byte, 1 │ event: 8 │ ticket: 8 │ revision: 2 │ Ed25519 signature of the bytes before: 64
 ///
-/// The text form is base64url without padding. A ticket's code changes only when it is transferred.
+/// The text form is base64url without padding. A ticket's code changes only when the ticket gets another holder or
+/// guest.
 struct TicketCode: Hashable {
     private static let version: UInt8 = 1
     private static let signedBytes = 19

@@ -77,7 +77,7 @@ final class TicketContext: Sendable {
         let code = ticket.holder == user ? TicketCode(ticket) : nil
         var ticket = ticket
         if ticket.buyer == user, ticket.holder != user { ticket.attendee = nil }
-        // The stored status is updated later, when the ticket is refunded.
+        // The stored status changes only later, when a job refunds the ticket of the cancelled event.
         if sales.status == .cancelled, ticket.status != .refunded { ticket.status = .cancelled }
         return VisibleTicket(
             ticket: ticket,

@@ -62,7 +62,8 @@ public struct TicketHolders: Sendable {
         try await give(id, toUser: username, once: key) { ticket, _ in answer(ticket) }
     }
 
-    /// Does the same, and tells `answer` whether the caller has acted for the organization.
+    /// Transfers a ticket to another user, like ``give(_:to:once:answer:)``. It also reports to `answer` whether the
+    /// caller has acted for the organization.
     package func give(
         _ id: TicketID,
         toUser username: Username,
@@ -91,7 +92,8 @@ public struct TicketHolders: Sendable {
         return ticket
     }
 
-    /// Transfers a ticket to the guest user of a mail address. The result does not reveal whether the address is known.
+    /// Transfers a ticket to the guest user of an email address. The result does not reveal whether the address is
+    /// known.
     ///
     /// - Parameter name: The new name on the ticket.
     /// - Returns: The outcome. Refusals: `not-transferable`.
@@ -112,7 +114,7 @@ public struct TicketHolders: Sendable {
             var ticket = try await transferred(stored.record, to: receiver, in: txn)
             let response = answer(VisibleTicket(ticket: ticket, code: nil), stored.record.isKeptByOrganization)
             (ticket.attendee, ticket.isPassedByMail) = (name.map { TicketAttendee(name: $0) }, true)
-            // A host answers the questions for the guest whom they name.
+            // Keep the answers that a table's host has given for the guest whom they name.
             if stored.record.isWithHost, name != nil, stored.record.attendee?.name == name {
                 ticket.attendee = stored.record.attendee
             }
@@ -133,7 +135,8 @@ public struct TicketHolders: Sendable {
         try faults.finish()
     }
 
-    /// Organizers act for the organization, which keeps the tickets of guests without an address.
+    /// Throws `not-found` unless the user holds the ticket. Organizers count as the holder of a ticket that their
+    /// organization keeps for a guest without an email address.
     private func requireHolder(_ user: UserID, of ticket: Ticket, in txn: Transaction) async throws {
         if ticket.holder == user { return }
         guard ticket.isKeptByOrganization else { throw DomainError.notFound }

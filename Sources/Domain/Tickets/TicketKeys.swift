@@ -108,13 +108,14 @@ package enum TicketKeys {
         DomainKey(.waitlistQueue, in: Bucket(of: event)).appending(event)
     }
 
-    /// Anybody can type a guest's address, so each visit has a key of its own.
+    /// Returns the key that lets a user wait only once for a ticket type. Anybody can type a guest's address, so each
+    /// of a guest's visits has its own key.
     static func waiting(_ user: UserID, as guest: GuestMark?, for type: TicketTypeID) -> DomainKey {
         let key = DomainKey(.waiting, in: Bucket(of: user)).appending(user).appending(type)
         return guest.map { key.appending($0.visit) } ?? key
     }
 
-    /// Returns the prefix of all scans, or of those that need review.
+    /// Returns the key prefix of all scans of an event, or of the scans that need review.
     static func checkIns(at event: EventID, isFlagged: Bool = false) -> DomainKey {
         DomainKey(isFlagged ? .flaggedCheckIns : .checkIns, in: Bucket(of: event)).appending(event)
     }

@@ -6,10 +6,10 @@ internal import KVStore
 extension Notice {
     private static let toWallet = "wallet"
     private static let noMoney = "no-money"
-    /// The variant for a buyer whose money the organizer has, and must return.
+    /// The variant for a buyer who paid the organizer directly, so that any refund must come from the organizer.
     static let paidOffline = "paid-offline"
 
-    /// Adds the texts for a ticket refund that goes to the wallet, one without money, and one of an offline payment.
+    /// Adds the texts for three kinds of ticket refund: to the wallet, without money, and of an offline payment.
     var withRefundVariants: Notice {
         adding(
             variant: Self.toWallet,
@@ -82,7 +82,7 @@ extension Notice {
         )
     }
 
-    /// Adds the same cases for a cancelled event.
+    /// Adds the texts for the same three kinds of refund, for a cancelled event.
     var withCancellationVariants: Notice {
         adding(
             variant: Self.toWallet,

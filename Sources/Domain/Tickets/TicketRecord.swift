@@ -107,7 +107,8 @@ enum TicketRecord {
         }
     }
 
-    /// A code for all ticket types may precede the first one, and so the event's ``TicketSales``.
+    /// Returns the expectations that a code's event and ticket types exist. The event's ``TicketSales`` need not exist,
+    /// because a code for all ticket types may be created before the first type.
     private static func expectations(of code: PromoCode) -> [Expectation] {
         let label = "of promo code \(code.code)"
         let event = Expectation("promo-code", EventKeys.event(code.event), "the event \(label)") { (_: Event) in true }
@@ -119,7 +120,7 @@ enum TicketRecord {
         return [event] + types
     }
 
-    /// The event of a waiting entry has a waitlist. After an offer, its reservation exists.
+    /// Returns the expectation that the event of a waiting entry has a waitlist, or that an offered reservation exists.
     private static func expectations(of entry: WaitlistEntry) -> [Expectation] {
         guard let reservation = entry.reservation else {
             if entry.hasEnded { return [] }
@@ -189,7 +190,8 @@ enum TicketRecord {
         ]
     }
 
-    /// Returns the expectation that a sale's reservation matches the transfer. A voided sale is no longer linked to it.
+    /// Returns the expectation that a sale's reservation matches the transfer. A voided sale is no longer linked to its
+    /// reservation.
     private static func reservation(of transfer: Transfer, _ user: UserID) -> Expectation {
         let id = ReservationID(transfer.reference)
         let key = TicketKeys.reservation(id, of: user)

@@ -3,10 +3,10 @@ internal import DomainEvents
 package import KVStore
 
 extension Transaction {
-    /// Returns when an event's sales end, unless a ticket type has its own end.
+    /// Returns the time at which an event's sales end, for the ticket types that have no end of their own.
     ///
-    /// Earlier releases store only an explicit end, and verify that. The end that follows from a start is therefore
-    /// stored only once the cluster is upgraded.
+    /// Earlier releases store only an event's explicit end, and their verification rejects any other value. An end that
+    /// is derived from the event's start is therefore stored only once the cluster is upgraded.
     func endOfSales(of event: Event) async throws(TransactionError) -> Instant? {
         guard event.details.ends == nil, event.details.starts != nil else { return event.details.ends }
         return try await maintains(Event.indexBackfill) ? event.details.overAt : nil
@@ -14,7 +14,8 @@ extension Transaction {
 }
 
 extension Database {
-    /// Gives the sales of an event from an earlier release the end that follows from its start. It is safe to repeat.
+    /// Stores the derived end of sales for an event that an earlier release created with a start and no end. It is safe
+    /// to repeat.
     package func backfillEndOfSales(of id: EventID) async throws {
         _ = try await transact { txn in
             let key = TicketKeys.sales(of: id)

@@ -14,7 +14,7 @@ struct TicketSales: Record, Hashable {
     var status: Event.Status
     /// The event's capacity, or nil if unlimited.
     var capacity: Int64?
-    /// When the event is over.
+    /// The time at which the event is over, which is the default end of its sales.
     var ends: Instant?
     /// The number of ticket types.
     var typeCount: UInt64 = 0
@@ -26,11 +26,12 @@ struct TicketSales: Record, Hashable {
     var hasWaitlist = false
     /// Whether the event is hidden. It then accepts no new reservations.
     var isHidden: Bool
-    /// Belongs to feature level 3.
+    /// The organizer's questions for each ticket. Belongs to feature level 3.
     var questions: TicketQuestions?
     /// The due time of the latest ``EventMoved``. Belongs to feature level 3.
     var moveAnnouncedAt: Instant?
-    /// Whether the holders must be told of a move once the event is shown again. Belongs to feature level 4.
+    /// Whether the announcement of a move was withheld while an admin hid the event. The holders are notified once the
+    /// event is shown again. Belongs to feature level 4.
     var isMoveWithheld = false
     var unknownFields = UnknownFields()
 

@@ -1,10 +1,10 @@
 internal import DomainCore
 internal import KVStore
 
-/// Sums held and sold places and compares the sums with the counters.
+/// The verification rule that sums held and sold places, and compares the sums with the counters.
 ///
 /// Reservations are stored with their users and counters with their events, so the sums per type and event are kept
-/// until the end. Per-user sums are kept only until the end of the user's bucket.
+/// until the end of the scan. Per-user sums are kept only until the end of the user's bucket.
 struct TicketSums: GlobalVerificationRule {
     private struct Places {
         var size = TicketSales.unlimited
@@ -17,7 +17,8 @@ struct TicketSums: GlobalVerificationRule {
 
         subscript(_ count: PlaceCount) -> Int64 { counters[count.rawValue] ?? 0 }
 
-        /// Only the side that has seen the event's own bucket has a size, counters and a waitlist.
+        /// Merges the sums of two parts of the scan. Only the part that has seen the event's own bucket has a size,
+        /// counters and a waitlist.
         func adding(_ other: Places) -> Places {
             var sum = self
             if other.size != TicketSales.unlimited { sum.size = other.size }

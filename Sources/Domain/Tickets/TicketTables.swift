@@ -27,7 +27,7 @@ extension Table {
     static let seatedTickets = Table.extended(6)
     static let paddles = Table.extended(7)
     static let paddlesOfParties = Table.extended(8)
-    /// Its rows are the commitments capability's. Paddles only check whether a party has one.
+    /// The rows of this table belong to the commitments capability. ``Paddles`` only checks whether a party has a row.
     package static let commitments = Table.extended(9)
     static let promisers = Table.extended(112)
     static let promisersOfUsers = Table.extended(113)

@@ -16,7 +16,7 @@ package struct TicketTerms: Record, Hashable {
     /// The deadline for the buyer to return the ticket, or nil if only organizers can refund.
     package private(set) var refundableUntil: Instant?
     package private(set) var isTransferable: Bool
-    /// Whether these terms cover several revisions, so that a ticket may have been sold with fewer rights.
+    /// Whether these terms were merged from several revisions, so that a ticket may have been sold with fewer rights.
     fileprivate var isMerged = false
     /// Whether a move of the event replaced these terms, and not an edit of the type.
     fileprivate var isReplacedByMove = false
@@ -56,7 +56,7 @@ package struct TicketTerms: Record, Hashable {
 }
 
 extension TicketType {
-    /// What changed the details of a type.
+    /// The cause of a change to a ticket type's details.
     enum Change {
         case edit
         case move
@@ -97,7 +97,8 @@ extension TicketType {
         (earlierTerms + [terms(since: termsRevision)]).contains { $0.isRefundable(at: now) }
     }
 
-    /// Keeps the terms of `old` for the tickets reserved so far, if the current details reduce them or move the deadline.
+    /// Keeps the terms of `old` for the tickets that were reserved so far, if the current details reduce those terms or
+    /// move the deadline for returns.
     mutating func keepTerms(of old: TicketTypeDetails, after change: Change) {
         var earlier = TicketTerms(old, revision: termsRevision)
         earlier.isReplacedByMove = change == .move

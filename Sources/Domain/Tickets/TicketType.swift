@@ -13,7 +13,8 @@ public struct TicketType: Record, Hashable {
     public internal(set) var details: TicketTypeDetails
     /// The terms that earlier tickets keep, oldest first. See ``TicketTerms``.
     var earlierTerms: [TicketTerms] = []
-    /// The blocked tickets that staff have issued since organizers last set their number. Going live blocks them again.
+    /// The number of blocked tickets that staff have issued since organizers last changed the blocked number. When a
+    /// rehearsal goes live, these tickets are blocked again.
     var usedBlocked: Int64 = 0
     /// The last move of the event, kept so that it can be corrected.
     var lastMove: DateMove?
@@ -71,7 +72,7 @@ public struct TicketTypeDetails: Record, Hashable {
     public var name: String
     /// The price in minor units of the event's currency, or 0 for free tickets.
     public var price: Int64
-    /// The number of places, or nil if limited only by the event's capacity.
+    /// The number of places (or of tables, see ``admits``), or nil if limited only by the event's capacity.
     public var quantity: Int64?
     /// The number of those places withheld from sale.
     public var blocked: Int64 = 0
@@ -85,10 +86,11 @@ public struct TicketTypeDetails: Record, Hashable {
     public var refundableUntil: Instant?
     /// Whether a ticket may be transferred to another user.
     public var isTransferable = true
-    /// The value of what a ticket buys, in minor units. The rest of its price is a gift. Needs feature level 4.
+    /// The value of what a ticket buys, such as a meal, in minor units. The remainder of its price is a gift. Needs
+    /// feature level 4.
     package var valueReceived: Int64?
-    /// The number of guests per unit, such as 10 for a table. The price, the value, the quantity, the blocked part and the
-    /// limit per user are in such units. It never changes, and needs feature level 4 unless it is 1.
+    /// The number of guests per unit, such as 10 for a table. The price, the value, the quantity, the blocked part and
+    /// the limit per user are in such units. The number never changes. A number other than 1 needs feature level 4.
     package var admits: Int64 = 1
     public var unknownFields = UnknownFields()
 
@@ -98,7 +100,8 @@ public struct TicketTypeDetails: Record, Hashable {
     public static let greatestPlacesPerUser: Int64 = 100
     package static let admitsRange: ClosedRange<Int64> = 1...50
 
-    /// The counters of a type are in places, because a refunded table may leave some of its places used.
+    /// The quantity in places. A type's counters count places rather than tables, because some places of a refunded
+    /// table may have been used.
     var sizeInPlaces: Int64 { quantity.map { $0 * admits } ?? TicketSales.unlimited }
     var blockedPlaces: Int64 { blocked * admits }
     var placesLimitPerUser: Int64 { placesPerUser * admits }

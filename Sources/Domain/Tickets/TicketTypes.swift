@@ -148,7 +148,7 @@ public struct TicketTypes: Sendable {
 extension Transaction {
     /// Inserts new ticket types of one event, and their places.
     ///
-    /// - Parameter isFirst: Whether the event had no types, and so no count of its free places.
+    /// - Parameter isFirst: Whether the event had no types, and therefore no counter of free places.
     func putOnSale(_ types: [TicketType], of sales: TicketSales, isFirst: Bool) throws(TransactionError) {
         let blocked = types.reduce(0) { $0 + $1.details.blockedPlaces }
         let capacity = isFirst ? sales.capacity ?? TicketSales.unlimited : 0

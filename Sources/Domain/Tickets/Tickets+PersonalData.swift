@@ -16,7 +16,7 @@ extension TicketsCapability: PersonalDataProvider {
                 "guestName": .init(entry.isWaiting ? entry.guest?.name : nil), "createdAt": .init(entry.made),
             ]
         },
-        // Leaving and releasing take their own commits, and offer the places to others.
+        // Leaving a waitlist and releasing a hold run in their own commits, and offer the places to other users.
         .each("waitlist", under: TicketKeys.waitlist(of:)) { (stored: Stored<WaitlistEntry>, context) in
             guard stored.record.isWaiting else { return }
             try await context.registry[Tickets.self].waitlist.leave(stored.record.id, by: context.user)
@@ -68,7 +68,7 @@ extension TicketsCapability: PersonalDataProvider {
         .each("promisers", under: Promiser.keys(of:), Promiser.erase),
         .eachPersonalEvent("promisers-without-address", Promiser.eraseUnreachable),
         .step("ticket-transfers", eraseNameInTransfers),
-        // After the names have left the account, the reservations and the tickets.
+        // This step must run after the names were removed from the account, the reservations and the tickets.
         .step("ticket-listings") { context in
             let database = context.registry[Tickets.self].reservations.services.database
             guard try await database.transact({ try await $0.maintains(TicketListing.backfill) }).value else {
@@ -138,15 +138,16 @@ extension TicketsCapability: PersonalDataProvider {
             "gate": ExportValue(ticket.use?.gate), "attendee": exported(ticket.attendee),
             "table": ExportValue(ticket.tableNumber),
             "acceptedAt": ExportValue(ticket.acceptedAt),
-            // A host holds the tickets of other people, and chooses their addresses.
+            // Omit the note on a place at a host's table. The note may be about another person, because a host holds
+            // other people's tickets and chooses their addresses.
             "note": ExportValue(ticket.isWithHost || ticket.hostEntry != nil ? nil : ticket.note),
         ]
     }
 
     // MARK: Transfers
 
-    /// Both parties to a transfer are notified with both user names. The user's own notifications therefore lead to the
-    /// inboxes that quote them.
+    /// Removes the erased user's name from other users' notifications about transfers. Both parties to a transfer are
+    /// notified with both user names, so the user's own notifications lead to the inboxes that quote the name.
     ///
     /// The cursor is the id of the user's notification, followed by the cursor in the other party's inbox.
     @Sendable private static func eraseNameInTransfers(_ context: inout ErasureContext) async throws -> [UInt8]? {
@@ -201,7 +202,7 @@ extension Ticket {
 }
 
 extension TicketTransferred {
-    /// Returns the job's writes so that they cannot leave an erased party's name behind.
+    /// Returns the job's writes, guarded so that they cannot leave the name of an erased party in a notification.
     ///
     /// - Parameter notify: Writes the notification, with the names in `snapshot`.
     func respectingErasures(_ notify: @escaping JobChanges, _ snapshot: Snapshot) async throws -> JobChanges {
@@ -213,7 +214,8 @@ extension TicketTransferred {
                 try await notify(txn)
             }
         }
-        // The erasure had no notification that leads to the other party, whose job ran shortly before.
+        // The recipient was erased before this job ran, so the erasure found no notification that leads to the other
+        // party. The other party's job ran shortly before, so remove the name from its notification here.
         let latest = try await snapshot.notifications(of: other).collect(limit: 1) {
             $0.record.isAboutTransfer && $0.record.subject.id == ticket.rawValue
         }

@@ -5,7 +5,8 @@ public import DomainNotifications
 public import DomainPayments
 internal import KVStore
 
-/// The ticketing capability: the services that the API calls, and the handlers for their jobs.
+/// The ticketing services that the API calls, and the handlers for their jobs. See ``TicketsCapability`` for an
+/// overview.
 public struct Tickets: Sendable {
     public let types: TicketTypes
     public let reservations: Reservations

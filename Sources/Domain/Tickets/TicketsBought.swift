@@ -5,7 +5,7 @@ internal import KVStore
 
 /// Notifies the holder and the organizers' webhooks of a purchase or free registration.
 ///
-/// The same commit issues the receipt, so that the mail finds it.
+/// The same commit issues the receipt, so that the receipt exists when the email is sent.
 struct TicketsBought: Job {
     static let kind = JobKind(33, "tickets-bought")
     let reservation: ReservationID
@@ -33,7 +33,8 @@ struct TicketsBought: Job {
         writer.id(3, issuer)
     }
 
-    /// A batch shares its reads, so their number does not grow with the number of purchases.
+    /// Returns the handler. The jobs of a batch share their reads, so the number of round trips does not grow with the
+    /// number of purchases.
     static func handler(_ notifier: Notifier, _ observers: [any SaleObserver.Type]) -> JobHandler {
         JobHandler.together(TicketsBought.self) { jobs, group in
             let snapshot = group.snapshot.remembering()
@@ -121,7 +122,7 @@ private struct Purchase: Sendable {
 extension Reservation {
     func receiptCause(of amount: Int64) -> MailCause { .payment(of: amount, byCard: payment != nil) }
 
-    /// Connects the mail of complimentary tickets with that of their cancellation.
+    /// Links the email that delivers complimentary tickets to the email about their cancellation.
     var mailTracking: MailTracking? { isComplimentary ? MailTracking(id) : nil }
 
     /// The keys of the items' ticket types.

@@ -4,7 +4,7 @@ extension TicketsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         let sales = CarriedTable("ticket-sales") { row, live in
             var sales: TicketSales = try row.record()
-            // With the old key, a scanner that is offline would admit the rehearsal's tickets.
+            // Replace the signing key. With the old key, an offline scanner would admit the rehearsal's tickets.
             (sales.secret, sales.publicKey) = live.newSigningKey()
             (sales.hasWaitlist, sales.moveAnnouncedAt, sales.isMoveWithheld) = (false, nil, false)
             live.put(sales, from: row)
@@ -32,7 +32,8 @@ extension TicketsCapability: CarryOverProvider {
 }
 
 extension CarriedRows {
-    /// Blocks as many as still fit, because the type or the event may have become smaller since.
+    /// Blocks the places again that staff issued from the block during the rehearsal. It blocks only as many as still
+    /// fit, because the type or the event may have become smaller since.
     fileprivate mutating func blockUsedPlaces(of rehearsed: TicketType, from row: ScannedEntry) {
         var type = rehearsed
         let (ofEvent, ofType) = (

@@ -6,7 +6,33 @@ package import DomainNotifications
 package import DomainPayments
 package import KVStore
 
-/// Ticket types, reservations, promo codes, the waitlist and check-in.
+/// Sells places at events, issues tickets for them, and admits their holders at the door.
+///
+/// - A *place* is the admission of one person. ``PlacePools`` explains how places are counted.
+/// - A ``TicketType`` sets a price, a quantity and ``TicketTerms``. A type that admits several guests is a *table*, and
+///   its buyer is the table's *host*. A ``PromoCode`` lowers the price.
+/// - A ``Reservation`` holds places for a user, and records the sale once they are paid. It then has one ``Ticket`` per
+///   place. A ``CheckIn`` records one scan of a ticket.
+/// - A ``StaffOrder`` is the part of a reservation that staff made for a guest. Money that the organization receives
+///   directly is an ``OfflineSale``, and is not in the ledger. A ``Sale`` is a reservation with all of its money.
+/// - The ``Waitlist`` queues users for places that become available again.
+/// - The ``GuestList`` shows staff who attends, and ``Seating`` gives the guests tables and paddles. A *guest user*, in
+///   contrast to a guest at the event, stands for an email address without an account.
+///
+///     ticket type ── reserve ──▶ hold ── pay ──▶ tickets ── scan ──▶ check-in
+///                                 ▲
+///     waitlist ────── offer ──────┘
+///
+/// No place is sold twice, and no ticket admits twice. Every reservation checks the version of the event's
+/// ``TicketSales`` record at commit, so it never gets a stale price.
+///
+/// One transaction holds places. Another posts the money and writes the tickets, and a refund ends tickets in the
+/// transaction that takes the money back from the event. Jobs do the rest: they expire holds (``HoldExpiry``), serve
+/// the waitlist (``PlacesReturned``), refund a cancelled event (``SaleCancelled``), update the search index
+/// (``TicketListing``), and send notifications, receipts and webhooks (such as ``TicketsBought``).
+///
+/// Records are stored with their event or with their user (see ``TicketKeys``). The *home* of an event or user is the
+/// shard of keys that holds its records and jobs.
 package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let observers = registry.capabilities.compactMap { $0 as? any SaleObserver.Type }

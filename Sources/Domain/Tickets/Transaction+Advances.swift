@@ -5,7 +5,8 @@ internal import DomainNotifications
 internal import KVStore
 
 extension FeatureLevel {
-    /// The level from which managers are notified of an advance. An earlier node would show them the buyer's text.
+    /// The level from which managers are notified of a ``SaleBalance/advance``. A node of an earlier release would show
+    /// the managers the text that is meant for the buyer.
     fileprivate static let advanceNotices: FeatureLevel = 8
 }
 
@@ -14,7 +15,7 @@ extension Transaction {
     ///
     /// - Parameters:
     ///   - advance: See ``SaleBalance/advance``.
-    ///   - revision: A new id, which tells this notification from others.
+    ///   - revision: A new id, which distinguishes this notification from others.
     func reportAdvance(_ advance: Int64, of reservation: Reservation, revision: RefundID, at now: Instant) async throws
     {
         guard advance > 0, reservation.status == .paid, level >= .advanceNotices,
@@ -39,7 +40,8 @@ extension Notice {
     /// The variant of a refund's notification for the event's managers.
     static let toOrganizer = "organizer"
 
-    /// The text names no buyer, because an erasure would not find the name in the managers' inboxes.
+    /// Adds the text for the event's managers. The text names no buyer, because an erasure would not find the name in
+    /// the managers' inboxes.
     var withOrganizerVariant: Notice {
         adding(
             variant: Self.toOrganizer,

@@ -8,8 +8,8 @@ extension Transaction {
 
     /// Moves the dates of an event's ticket types and promo codes with the event, by the rules of ``DateMove``.
     ///
-    /// What a buyer was promised stays: sold tickets keep the deadline for returns that they were sold with, and
-    /// holds, offers and orders keep their time to pay.
+    /// Buyers keep their rights: sold tickets keep the deadline for returns that they were sold with, and holds, offers
+    /// and orders keep their time to pay.
     func moveTicketDates(with event: Event, from old: EventDetails, at now: Instant) async throws(TransactionError) {
         let new = event.details
         guard level >= .movedDates, old.starts != new.starts || old.ends != new.ends,
@@ -22,11 +22,11 @@ extension Transaction {
             type.keepTerms(of: stored.details, after: .move)
             put(type, at: TicketKeys.type(type.id, of: event.id))
         }
-        // Nodes cache the types by the version of this record.
+        // Rewrite the sales record, because nodes cache the ticket types by its version.
         put(offer.sales, at: TicketKeys.sales(of: event.id))
         if offer.sales.hasWaitlist, !new.isOver(at: now) {
-            // Places may be kept for a sale that now begins earlier. For an event that is over, the job would end the
-            // waitlist before the organizer can correct a mistyped year.
+            // Run the waitlist's job, because places may be kept for a sale that now begins earlier. The job is skipped
+            // for an event that is over: it would end the waitlist before the organizer can correct a mistyped year.
             let job = PlacesReturned(event.id, cause: event.id.rawValue)
             cancel(job, at: Home(of: event.id), due: now)
             try schedule(job, at: Home(of: event.id), due: now)
@@ -64,7 +64,7 @@ extension PromoCode {
     func moved(from old: EventDetails, to new: EventDetails, at now: Instant) -> PromoCode? {
         let current = DateMove.Dates(starts: starts, ends: ends)
         let resumed = lastMove?.resumed(with: current, of: old, at: now)
-        // An organizer may have ended a code by hand, so only a correction revives one.
+        // An organizer may have ended a code on purpose, so only the correction of a move revives an ended code.
         let hasComingDate = (ends ?? starts).map { now < $0 } ?? false
         guard resumed != nil || hasComingDate else { return nil }
         let move = resumed ?? DateMove(of: current, from: old, at: now)

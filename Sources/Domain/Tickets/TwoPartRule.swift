@@ -2,9 +2,11 @@ internal import DomainCore
 internal import DomainDonations
 internal import DomainPayments
 
-/// Checks that a payment for tickets and a gift has made both or neither, and that their refunds add up to its own.
+/// Checks that one payment for tickets and a gift has resulted in both or in neither, and that the refunds of the two
+/// parts add up to the payment's refunds.
 struct TwoPartRule: VerificationRule {
-    /// A reservation's payments precede it in its holder's bucket.
+    /// The payments with a gift, by reservation id. The scan reaches a reservation's payments before the reservation,
+    /// in its holder's bucket.
     private var payments: [UInt64: [Payment]] = [:]
 
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {

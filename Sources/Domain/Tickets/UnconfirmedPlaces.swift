@@ -3,15 +3,17 @@ internal import DomainPayments
 internal import KVStore
 
 extension FeatureLevel {
-    /// The counts of the free places that each client holds for unconfirmed addresses.
+    /// The level from which Gala counts the free places that each client holds for unconfirmed addresses.
     static let unconfirmedPlaces: FeatureLevel = 4
-    /// The same counts for places with a price.
+    /// The level from which those counts also include places with a price.
     static let unpaidHolds: FeatureLevel = 5
 }
 
-/// Visits and addresses cost nothing, so one client could hold all places of an event. It gets at most half of those
-/// that are left, whether it reserves them or the waitlist offers them. Confirmed and paid places no longer count, so a
-/// hall behind one address can still take them all.
+/// Limits the places that one client, identified by its network, may hold for guests with unconfirmed addresses.
+///
+/// Visits and addresses cost nothing, so without a limit one client could hold all places of an event. A client gets at
+/// most half of the places that are left, whether it reserves them or the waitlist offers them. Confirmed and paid
+/// places no longer count, so a crowd that shares one network address can still buy all places.
 struct ClientShare {
     private var held: [TicketTypeID: Int64]
 
@@ -28,7 +30,7 @@ struct ClientShare {
 
     /// Returns a digest of the request's network. Clients whose addresses are unknown count as one.
     static func requestingClient(at event: EventID) -> UInt64 {
-        // 16 bits of FNV-1a identify nobody, and bound the rows.
+        // A digest of 16 bits of FNV-1a identifies nobody, and limits the number of counter rows.
         let name = "\(event) \(CardTesting.clientNetwork ?? "")"
         return UInt64(name.utf8.reduce(UInt32(0x811C_9DC5)) { ($0 ^ UInt32($1)) &* 0x0100_0193 } & 0xFFFF)
     }
@@ -38,9 +40,10 @@ struct ClientShare {
         set { held[type] = newValue }
     }
 
-    /// Returns the most places of a type that the client may hold. One full order, of `limitPerUser`, is always allowed.
+    /// Returns the maximum number of places of a type that the client may hold. One full order of `limitPerUser` places
+    /// is always allowed.
     func ceiling(of type: TicketTypeID, limitPerUser: Int64, free: Int64, freeOfEvent: Int64) -> Int64 {
-        // The client's concurrent holds do not change these sums.
+        // The sums of free and held places below do not change when the client makes concurrent holds.
         let heldOfEvent = held.values.reduce(0, +)
         let ofType = max((free + self[type]) / 2, limitPerUser)
         let ofEvent = max((freeOfEvent + heldOfEvent) / 2, limitPerUser) - (heldOfEvent - self[type])
@@ -60,7 +63,7 @@ struct HoldCounts {
     /// Whether the guest user would have more places than one person may, over all visits.
     private(set) var exceedsLimitPerUser = false
 
-    /// Reads the counters of a guest's new hold in one round trip, and nothing for an account's.
+    /// Reads the counters for a guest's new hold in one round trip. It reads nothing for a user with an account.
     init(for hold: Reservation, _ offer: Offer, _ database: Database) async throws {
         self.offer = offer
         let event = hold.event
@@ -77,7 +80,8 @@ struct HoldCounts {
         }
     }
 
-    /// Assigns a new hold to the request's client, and returns the claims that count it.
+    /// Assigns a new hold to the request's client, and returns the claims that count the hold towards the client's
+    /// share.
     func claimForClient(
         _ hold: inout Reservation,
         replacing replaced: Reservation?,
@@ -99,7 +103,8 @@ struct HoldCounts {
                 freeOfEvent: freeOfEvent
             )
             let added = item.places - (replaced?.placesByType[item.type] ?? 0)
-            // A hold may always shrink. Without enough places, the refusal is `sold-out`.
+            // A replacement with fewer places is always allowed. If too few places are free, the share is not applied,
+            // so that the refusal is `sold-out`.
             let isLimited = added > 0 && added <= min(free, freeOfEvent)
             return PlaceClaim(key: key, delta: item.places, ceiling: isLimited ? limit : nil)
         }
@@ -113,13 +118,15 @@ struct HoldCounts {
 }
 
 extension Reservation {
-    /// Counts an offer to the waitlist for the client that has joined it, if there is one.
+    /// Counts the places of a waitlist offer towards the share of the client that joined the waitlist, if the entry has
+    /// a client.
     mutating func assign(to client: UInt64?, in txn: Transaction) throws(TransactionError) {
         self.client = client
         for (key, item) in clientCounters { try txn.add(item.places, to: key.bytes) }
     }
 
-    /// Stops counting a hold that is paid or confirmed. Entries of the waitlist may have waited for the client's share.
+    /// Removes a hold that was paid or confirmed from its client's share. It also schedules the waitlist's job, because
+    /// entries may have been waiting for that share.
     mutating func releaseClient(
         buyingFrom sales: TicketSales,
         at now: Instant,
@@ -131,7 +138,7 @@ extension Reservation {
         try releaseClient(in: txn)
     }
 
-    /// Stops counting a hold.
+    /// Removes a hold from its client's share.
     mutating func releaseClient(in txn: Transaction) throws(TransactionError) {
         for (key, item) in clientCounters { try txn.add(-item.places, to: key.bytes) }
         client = nil
@@ -151,7 +158,7 @@ extension DomainError {
     )
 }
 
-/// Checks that the counters equal the holds.
+/// Checks that each client's counters equal the places of its holds.
 struct UnconfirmedPlaceSums: GlobalVerificationRule {
     private var differences: [DomainKey: Int64] = [:]
 

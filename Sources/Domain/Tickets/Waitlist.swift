@@ -3,14 +3,29 @@ internal import DomainEvents
 internal import KVStore
 
 extension FeatureLevel {
-    /// The entries of guests. An older node would make the offer without the guest's visit, and not erase their name.
+    /// The level from which guests can join a waitlist. A node of an earlier release would make the offer without the
+    /// guest's visit, and would not erase the guest's name.
     fileprivate static let waitingGuests: FeatureLevel = 8
 }
 
-/// Manages the waitlists of sold-out events.
+/// Queues users for a ticket type that has too few free places, and lets them leave the queue.
 ///
-/// While an event has a waitlist, released places are counted as `returned`. ``PlacesReturned`` offers them in order of
-/// joining before they go on sale.
+/// A ``WaitlistEntry`` is one user's request for a quantity of one ticket type. A user, or one visit of a guest, can
+/// have one waiting entry per type. Each event has one queue of ``QueuedEntry`` rows for all its types, in order of
+/// joining. An *offer* is an ordinary held ``Reservation`` that Gala makes for the user, usually with a longer hold.
+///
+///     waiting ── places are available ──▶ offered ── user pays ──▶ accepted
+///        │                                   │
+///        └── user leaves, sale ends ──▶ ended ◀── user leaves, offer expires
+///
+/// The transaction that adds the first entry sets ``TicketSales/hasWaitlist``. From then on, places that are released
+/// or added are counted as `returned` instead of `free`, so that new buyers cannot take them ahead of the queue. The
+/// transaction that releases or adds places also schedules the job ``PlacesReturned``.
+///
+/// That job goes through the queue in order. An entry gets its whole quantity or nothing, and an entry that does not
+/// fit keeps its position while later, smaller entries are served. One transaction writes an offer, takes its places
+/// and removes the entry from the queue, so an entry gets at most one offer. The job puts the places that no entry can
+/// use on sale, and closes the waitlist when the queue is empty.
 public struct Waitlist: Sendable {
     private let context: TicketContext
     private let requests: Requests
@@ -50,6 +65,8 @@ public struct Waitlist: Sendable {
         try await join(event, for: type, quantity: quantity, once: key, by: user, as: nil, answer: answer)
     }
 
+    /// Joins the waitlist for a ticket type, with an account or as a guest.
+    ///
     /// - Parameter guest: The caller's visit, if they are a guest. The entry and its offer belong to that visit.
     /// - Throws: Also `upgrade-not-finished` for a guest, unless ``admitsGuests``.
     package func join(
@@ -110,7 +127,7 @@ public struct Waitlist: Sendable {
         guard quantity * type.details.admits <= ReservationDraft.placesLimit else { throw .limitReached }
     }
 
-    /// Leaves the waitlist. Any offered places go to the next entry. Idempotent.
+    /// Leaves the waitlist. Any offered places go to the next entry. The call is idempotent.
     ///
     /// - Throws: ``DomainError``: `not-found`, also for another user's entry, or `payment-in-progress` while the offer
     ///   is being paid; or ``TransactionError``.

@@ -7,7 +7,7 @@ public struct WaitlistEntry: Record, Hashable {
     public let user: UserID
     public let event: EventID
     public let type: TicketTypeID
-    /// The number of places wanted. No partial offers are made.
+    /// The number of places wanted, or of tables if the type admits several guests. No partial offers are made.
     public let quantity: Int64
     /// The time of joining.
     public let made: Instant
@@ -15,8 +15,8 @@ public struct WaitlistEntry: Record, Hashable {
     public internal(set) var reservation: ReservationID?
     /// Whether the entry ended without an offer, for example because the user left or the sale ended.
     public internal(set) var hasEnded = false
-    /// Set if the user is a guest user. Once the entry has left the queue, it keeps only the visit and not the name.
-    /// Belongs to feature level 8.
+    /// The guest's visit and name, if the user is a guest user. Once the entry has left the queue, only the visit is
+    /// kept. Belongs to feature level 8.
     package internal(set) var guest: GuestMark?
     /// A digest of an unconfirmed guest's network, while the entry waits. See ``ClientShare``. Belongs to feature level 8.
     var client: UInt64?
@@ -49,6 +49,8 @@ public struct WaitlistEntry: Record, Hashable {
 
     var isWaiting: Bool { reservation == nil && !hasEnded }
 
+    /// Derives the entry's status from its offer.
+    ///
     /// - Parameter reservation: The status of the offered reservation, or nil if there has been no offer.
     func status(_ reservation: Reservation.Status?) -> Status {
         switch reservation {

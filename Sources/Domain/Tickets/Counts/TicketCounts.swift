@@ -2,13 +2,14 @@ package import DomainCore
 package import DomainEvents
 package import KVStore
 
-/// How many of an event's tickets were sold when, and how many were used.
+/// Counts an event's sold tickets, in total and by time of sale, and its used tickets.
 ///
-/// The commit that sells, uses or ends a ticket also changes the counters, if the ticket has ``Ticket/countedAt``.
-/// Tickets of earlier releases get that field, and are added, in one commit of the backfill. The counters are therefore
-/// complete exactly when their total equals the places sold. Until then readers count the tickets themselves.
+/// The commit that sells, uses or ends a ticket also changes the counters, if the ticket has ``Ticket/countedAt``. For
+/// a ticket of an earlier release, a backfill sets that field and adds the ticket to the counters in one commit. The
+/// counters are therefore complete exactly when their total equals the number of sold places. Until then, readers count
+/// the missing tickets themselves.
 package struct TicketCounts: Hashable, Sendable {
-    /// The tickets that take a place.
+    /// The number of tickets that occupy a place.
     package let sold: Int64
     package let used: Int64
     /// The places that can be reserved, or nil if they are unlimited.
@@ -21,7 +22,7 @@ package struct TicketCounts: Hashable, Sendable {
         (sold, used, available, isComplete) = (0, 0, event.details.capacity, true)
     }
 
-    /// Reads the counts of several events. Those that sell no tickets share one round trip.
+    /// Reads the counts of several events. The events that sell no tickets need only one round trip together.
     package static func read(of events: [Event], in snapshot: Snapshot) async throws -> [TicketCounts] {
         var counts: [TicketCounts] = []
         for (event, sales) in zip(events, try await snapshot.entries(at: events.map { TicketKeys.sales(of: $0.id) })) {
@@ -82,7 +83,7 @@ package struct TicketCounts: Hashable, Sendable {
         DomainKey(.ticketCounts, in: Bucket(of: event)).appending(event).appending(byte: count.rawValue)
     }
 
-    /// Counts a ticket that begins (1) or ceases (-1) to take a place.
+    /// Updates the counters for a ticket that begins (`delta` is 1) or ceases (`delta` is -1) to occupy a place.
     static func add(_ delta: Int64, for ticket: Ticket, in txn: Transaction) throws(TransactionError) {
         guard let time = ticket.countedAt else { return }
         try txn.add(delta, to: key(.sold, ticket.event).bytes)
@@ -93,7 +94,7 @@ package struct TicketCounts: Hashable, Sendable {
         if ticket.countedAt != nil { try txn.add(delta, to: key(.used, ticket.event).bytes) }
     }
 
-    /// Counts those tickets that are from earlier releases. It is safe to repeat, and needs feature level 3.
+    /// Adds the tickets that earlier releases sold to the counters. It is safe to repeat, and needs feature level 3.
     package static func backfill(
         _ tickets: [Stored<Ticket>],
         from snapshot: Snapshot,
@@ -122,7 +123,7 @@ package struct TicketCounts: Hashable, Sendable {
         _ snapshot: Snapshot
     ) async throws -> [(ticket: Stored<Ticket>, soldAt: Instant)] {
         let tickets = tickets.filter { $0.record.countedAt == nil && $0.record.takesPlace }
-        // Only the sale writes a ticket's index entry.
+        // Only the sale writes a ticket's index entry, so the entry's version is the time of sale.
         let entries: [Stored<TicketIndexEntry>] = try await snapshot.records(
             at: tickets.map { TicketKeys.event(of: $0.record.id) }
         )

@@ -2,24 +2,26 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// A ``ScanResult``, with what that released enum cannot say.
+/// A ``ScanResult`` with further details, which that enum cannot get because it is released.
 package struct DoorVerdict: Hashable, Sendable {
     package let result: ScanResult
-    /// Whether the result is `unknown` although the ticket is genuine. Only the event's staff are told.
+    /// Whether the result is `unknown` although the ticket is genuine, because it was sold after the backup from which
+    /// the store was restored. Only the event's staff see this.
     package fileprivate(set) var isSoldAfterBackup = false
 
     package init(_ result: ScanResult) { self.result = result }
 }
 
 extension Doors {
-    /// Like ``scan(_:by:)``, but tells a ticket that the store has lost from a forged one.
+    /// Scans a ticket like ``scan(_:by:)``, but distinguishes a ticket that the store has lost from a forged one.
     package func verdict(on scan: Scan, by user: UserID) async throws -> DoorVerdict {
         var verdict = DoorVerdict(try await self.scan(scan, by: user))
         if verdict.result == .unknown { verdict.isSoldAfterBackup = try await isSoldAfterBackup(scan, by: user) }
         return verdict
     }
 
-    /// Only this site has the event's key, and it never deletes a ticket.
+    /// Returns whether a code has a valid signature but no ticket. Such a ticket was lost in a restore, because only
+    /// this site has the event's key, and the site never deletes a ticket.
     private func isSoldAfterBackup(_ scan: Scan, by user: UserID) async throws -> Bool {
         guard let (code, signature) = TicketCode.read(scan.code), scan.event ?? code.event == code.event else {
             return false

@@ -2,7 +2,7 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Admission without a code, and its correction.
+/// Admitting a guest without a code, and undoing an admission.
 extension Doors {
     /// Throws `not-found` unless the user is staff of the event.
     package func requireStaff(_ user: UserID, of event: EventID) async throws {
@@ -22,9 +22,10 @@ extension Doors {
         return try await scan(Scan(code: code, gate: gate, nonce: nonce), by: user)
     }
 
-    /// Makes a used ticket valid again. Its scan stays in the list, marked as undone. Idempotent.
+    /// Makes a used ticket valid again. Its scan stays in the list, marked as undone. The call is idempotent.
     ///
-    /// - Parameter usedAt: The time of the admission to undo, so that a late retry leaves a newer one alone. Nil for any.
+    /// - Parameter usedAt: The time of the admission to undo, so that a late retry does not undo a newer admission. If
+    ///   nil, any admission is undone.
     /// - Throws: ``DomainError``: `not-found`, also if the user is not staff, or `upgrade-not-finished`.
     package func undoAdmission(_ id: TicketID, usedAt: Instant?, by user: UserID) async throws {
         let database = context.services.database

@@ -5,8 +5,9 @@ internal import KVStore
 ///
 ///     locator: 20 bits of a hash of the ticket's id │ proof: the first 20 bits of the signature in its full code
 ///
-/// The locator is indexed at the sale, which needs no key. Tickets may share it. The proof cannot be derived without
-/// the event's key and changes when the ticket is passed on, so a guess is right once in a million.
+/// The sale indexes the ticket by its locator, which needs no signing key. Several tickets may have the same locator.
+/// The proof cannot be derived without the event's key and changes when the ticket is passed on, so a guess is right
+/// once in a million.
 package struct ShortTicketCode: Hashable, Sendable, CustomStringConvertible {
     private static let digits = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
 
@@ -37,7 +38,8 @@ package struct ShortTicketCode: Hashable, Sendable, CustomStringConvertible {
             .joined(separator: "-")
     }
 
-    /// Fibonacci hashing. It is part of stored keys and of printed tickets, so it never changes.
+    /// Returns a ticket's locator, by Fibonacci hashing. Locators are part of stored keys and of printed tickets, so
+    /// this function must never change.
     static func locator(of ticket: TicketID) -> UInt64 { (ticket.rawValue &* 0x9E37_79B9_7F4A_7C15) >> 44 }
 
     static func keys(_ locator: UInt64, of event: EventID) -> DomainKey {
@@ -62,7 +64,8 @@ extension VisibleTicket {
 }
 
 extension TicketContext {
-    /// Returns the full code that a short one stands for, also if the ticket has been passed on since.
+    /// Returns the full code that a short code stands for. It also recognizes the ticket's seven previous codes, so
+    /// that a scan can report that the ticket was transferred.
     func fullCode(of short: ShortTicketCode, at event: EventID) async throws -> (TicketCode, [UInt8])? {
         let snapshot = try await services.database.snapshot()
         let list = ShortTicketCode.keys(short.locator, of: event)

@@ -4,15 +4,16 @@ internal import DomainCore
 /// A change to the guest of one place. A property that is nil leaves that detail as it is; `.some(nil)` removes it.
 package struct GuestChange: Hashable, Sendable {
     package static let noteLimit = 500
-    /// The most changes in one call.
+    /// The maximum number of changes in one call.
     package static let limit = 500
 
     package let ticket: TicketID
-    /// The ``Ticket/guestNumber`` of the guest whom another person replaces. Nil for a correction.
+    /// The ``Ticket/guestNumber`` of the guest whom another person replaces, or nil if the change only corrects the
+    /// guest's details.
     package var replaces: UInt64?
     package var name: GuestName??
     package var email: String??
-    /// An empty text removes an answer. Other questions keep theirs.
+    /// The answers to change. An empty text removes an answer, and questions that are not listed keep their answers.
     package var answers: [TicketAttendee.Answer] = []
     package var note: String??
     package var table: Int64??
@@ -44,9 +45,9 @@ package struct GuestChange: Hashable, Sendable {
     }
 }
 
-/// A name in the two parts by which lists are sorted.
+/// A guest's name, split into first and last name for sorting lists.
 package struct GuestName: Hashable, Sendable {
-    /// With any title. Empty for a single word.
+    /// The first names with any title, or empty if the name is a single word.
     package let first: String
     package let last: String
 
@@ -66,7 +67,7 @@ package struct GuestName: Hashable, Sendable {
     /// Orders names by last name, then by first name.
     package var sortKey: String { last.searchable + "\t" + first.searchable }
 
-    /// Nil if splitting the full name finds it.
+    /// The last name to store, or nil if splitting the full name gives the same last name.
     fileprivate var storedLastName: String? { GuestName(full) == self ? nil : last }
 }
 
@@ -77,7 +78,8 @@ extension TicketAttendee {
         return GuestName(first: String(name.dropLast(lastName.count + 1)), last: lastName)
     }
 
-    /// Returns whether the name is this one, apart from added words such as a title; nil if there is no name.
+    /// Returns whether the attendee's name equals `other`, apart from added words such as a title. Returns nil if the
+    /// attendee has no name.
     func isNamed(_ other: String) -> Bool? {
         guard let name else { return nil }
         let (own, others) = (Set(name.searchWords), Set(other.searchWords))

@@ -5,26 +5,27 @@ internal import KVStore
 
 /// Corrects and replaces guests.
 ///
-/// | who | may change |
+/// | role | may change |
 /// | --- | --- |
 /// | organizers | everything |
 /// | door staff | the name, and they may replace the guest |
 /// | the host of a table | name, address and answers at their table, and they may replace a guest until admission |
 extension GuestList {
-    /// A row that creates the guest user of an address has about fifty operations.
+    /// The number of changes per commit. A change that creates the guest user of an address takes about fifty
+    /// operations.
     private static let changesPerCommit = 10
     package static let mailsLimit = 100
 
-    /// The capacity in which a user changes guests.
+    /// The role in which a user changes guests.
     package enum Editor: Hashable, Sendable {
         case staff(of: EventID)
         case host(of: ReservationID)
     }
 
-    /// Applies changes to guests. All are validated before the first is saved, but `paddle-taken` is only found
-    /// after the rest is saved. Repeating the call changes nothing.
+    /// Applies changes to guests. All changes are validated before the first is saved, except that `paddle-taken` is
+    /// only detected after the other details are saved. Repeating the call changes nothing.
     ///
-    /// A guest whose address is new is mailed their ticket, with a new code. Required answers may be missing.
+    /// A guest whose address is new is emailed their ticket, with a new code. Required answers may be missing.
     ///
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `forbidden`, `not-changeable`, `guest-changed`,
     ///   `paddle-taken`, `upgrade-not-finished`.
@@ -41,15 +42,16 @@ extension GuestList {
                 }
             }
         }
-        // Last and together, so that two guests can swap their numbers.
+        // Paddles are set last and together, so that two guests can swap their numbers.
         let paddles = checked.compactMap { change in change.paddle.map { (ticket: change.ticket, number: $0) } }
         if !paddles.isEmpty { try await Seating(context: context).setPaddles(paddles, at: scope.event.id, by: user) }
     }
 
-    /// Mails tickets again, with their present codes. A buyer gets one mail for all that they hold of a sale.
+    /// Emails tickets again, with their current codes. A buyer gets one email for all the tickets of a sale that they
+    /// hold.
     ///
-    /// - Parameter answer: Builds the response from the number of mails. Tickets without an address, and those that are
-    ///   not valid, are left out.
+    /// - Parameter answer: Builds the response from the number of emails. Tickets without an address, and those that
+    ///   are not valid, are left out.
     /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`.
     package func send(
         _ ids: [TicketID],
@@ -121,7 +123,8 @@ private struct GuestEditing {
         return !isHost || role == .host(ticket.reservation) && ticket.group != nil ? ticket : nil
     }
 
-    /// A host can only replace a guest whom somebody else has put in the place.
+    /// Returns whether the user may correct the details of a ticket's guest. If somebody else put the guest in the
+    /// place, a host may only replace that guest.
     func mayCorrect(_ ticket: Ticket) -> Bool { !isHost || ticket.holder == user || ticket.hostEntry != nil }
 
     func mail(of ticket: Ticket) -> TicketNews {
@@ -166,7 +169,7 @@ private struct GuestEditing {
 
     private static let tableRule = "must be the number of one of the event’s tables"
 
-    /// Checks that the change is allowed. Returns false for a replacement that has been made already.
+    /// Checks that the change is allowed. Returns false for a replacement that has already been made.
     @inline(never)
     private func admit(_ change: GuestChange, of ticket: Ticket) throws(DomainError) -> Bool {
         if role != .organizer, change.note != nil || change.table != nil || change.paddle != nil {
@@ -183,7 +186,8 @@ private struct GuestEditing {
         }
         guard let number = change.replaces else {
             if role != .organizer, change.name != nil, ticket.promiser != nil, ticket.attendee?.name != nil {
-                // The screen and the donor record would show the promise under the new name.
+                // This guest may have made a promise at a paddle raise. The screen and the donor record would show that
+                // promise under the new name.
                 throw DomainError(.conflict, "not-changeable", "Only the organizer can change the name on this ticket.")
             }
             if mayCorrect(ticket) { return true }
@@ -220,11 +224,13 @@ private struct GuestEditing {
         if let email = change.email { try await setAddress(email, on: &ticket, sale, in: txn) }
         if ticket == old { return }
         if ticket.holder != old.holder { ticket.revision = old.revision + 1 }
-        // What a host types must not lead anybody else to the promises of the guest who was here.
+        // If a host changes the address, treat the guest as a new person. The owner of the new address must not get the
+        // promises of the previous guest.
         if role != .organizer, old.promiser != nil, ticket.guestUser(soldBy: sale) != old.guestUser(soldBy: sale) {
             ticket.guestNumber = old.guestNumber + 1
         }
-        // The holder's erasure would not find the new details. The code stays valid.
+        // If the holder was erased, the organization takes over the ticket, because the finished erasure would not
+        // remove the new details. The ticket's code stays valid.
         if try await txn.isErased(ticket.holder) {
             guard txn.level >= .guestList else { throw DomainError.upgradeNotFinished }
             (ticket.holder, ticket.isPassedByMail, ticket.hostEntry) = (.keeper(of: event.id), false, nil)
@@ -233,7 +239,8 @@ private struct GuestEditing {
         try await announce(change, from: old, to: ticket, in: txn)
     }
 
-    /// An unassigned place at a table stays with its host. Any other guest whom staff enter belongs to the organization.
+    /// Returns the holder for a ticket whose guest has no email address. The host holds a place that they change or
+    /// have not handed out. The organization keeps the ticket of any other guest whom staff enter.
     private func holderWithoutAddress(of ticket: Ticket, _ sale: Reservation) -> UserID {
         let staysWithHost = ticket.isWithHost && !sale.isKeptByStaff && ticket.guestUser(soldBy: sale) == nil
         return isHost || staysWithHost ? ticket.buyer : .keeper(of: event.id)
@@ -276,7 +283,7 @@ private struct GuestEditing {
         }
         if holder != ticket.holder {
             if let entry = ticket.hostEntry, isHost {
-                // The new address must not learn what the guest or staff have added.
+                // The owner of the new address must not see what the previous guest or staff have added.
                 ticket.attendee = entry.attendee.isEmpty ? nil : entry.attendee
             }
             if !isHost, ticket.attendee?.name == nil, let name = try await impliedName(on: ticket, sale, in: txn) {
@@ -297,7 +304,8 @@ private struct GuestEditing {
         }
     }
 
-    /// Returns the name that the list takes from a ticket's holder, and that would be lost with them.
+    /// Returns the name that the guest list takes from a ticket's holder. That name would be lost when the holder
+    /// changes.
     private func impliedName(on ticket: Ticket, _ sale: Reservation, in txn: Transaction) async throws -> String? {
         if ticket.isWithBuyer(of: sale) {
             guard ticket.showsBuyersName(sale) else { return nil }
@@ -312,7 +320,8 @@ private struct GuestEditing {
         if ticket.status == .valid, !ticket.isKeptByOrganization, ticket.holder != user {
             try mail(of: ticket).schedule(at: now, in: txn)
         }
-        // A corrected address was probably a stranger's.
+        // Notify the old holder only of a replacement. If the address was corrected, the old address was probably a
+        // stranger's.
         if change.replaces != nil, ![ticket.holder, user].contains(old.holder), !old.isKeptByOrganization {
             try TicketNews(.replaced, of: ticket, for: old.holder, giver: user).schedule(at: now, in: txn)
         }

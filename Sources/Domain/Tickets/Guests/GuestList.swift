@@ -6,23 +6,24 @@ internal import KVStore
 
 /// A ticket with what the event's team may know about its holder.
 package struct GuestListEntry: Hashable, Sendable {
-    /// With its answers only for organizers.
+    /// The ticket. It includes the guest's answers only for organizers.
     package fileprivate(set) var ticket: Ticket
     package let typeName: String
-    /// The name on the ticket, or else the holder's, once they have bought or accepted it.
+    /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket.
     package let name: String?
     package let buyerName: String?
     package let company: String?
-    /// The place's share of its order's price, however that is paid.
+    /// The place's share of its order's price, whether that is paid online or offline.
     package let price: Money
     package let isUnpaid: Bool
     /// Whether ``email`` is the guest's own, and not their host's.
     package let hasOwnAddress: Bool
-    /// The holder's address. Only for organizers.
+    /// The holder's email address. Only organizers get it.
     package fileprivate(set) var email: String?
-    /// What has become of the last mail with the ticket, if it was sent to its guest. Only for organizers.
+    /// The delivery status of the last email with the ticket, if the ticket was sent to its guest. Only organizers get
+    /// it.
     package fileprivate(set) var mail: MailFate?
-    /// The guest's own or shared paddle, or else their party's.
+    /// The number of the guest's own or shared paddle, or else of their party's paddle.
     package fileprivate(set) var paddle: Int64?
 
     /// The name, or an English placeholder.
@@ -36,7 +37,7 @@ package struct HostedGuest: Hashable, Sendable {
     package let ticket: TicketID
     package let type: TicketTypeID
     package let guestNumber: UInt64
-    /// Nil if somebody else has put the guest in the place.
+    /// The details that the host has entered, or nil if somebody else has put the guest in the place.
     package let entry: HostEntry?
     package let isWithHost: Bool
     package let isChangeable: Bool
@@ -56,7 +57,7 @@ package struct GuestFilter: Hashable, Sendable {
     }
 
     package var arrival: Arrival?
-    /// `.some(nil)` for the guests without a seat.
+    /// The number of the table to show, or `.some(nil)` to show the guests without a seat.
     package var table: Int64??
 
     package init(arrival: Arrival? = nil, table: Int64?? = nil) {
@@ -70,7 +71,7 @@ package struct GuestFilter: Hashable, Sendable {
     }
 }
 
-/// The tickets of an event with their names, oldest first.
+/// Lists and searches an event's tickets with the names of their guests, oldest ticket first.
 package struct GuestList: Sendable {
 
     let context: TicketContext
@@ -121,7 +122,8 @@ package struct GuestList: Sendable {
         }
     }
 
-    /// Returns the tickets with a number as their own, their order's or their paddle's; nil if there are none.
+    /// Returns the tickets that match a typed number, which can be that of a paddle, a ticket or an order. Returns nil
+    /// if no ticket matches.
     private static func tickets(
         numbered text: String,
         of event: EventID,
@@ -145,7 +147,7 @@ package struct GuestList: Sendable {
         try await entries([id], of: event, for: user).first
     }
 
-    /// Returns the entries of those tickets that are the event's, in order.
+    /// Returns the entries of the given tickets, in order. Tickets of other events are left out.
     package func entries(_ ids: [TicketID], of event: EventID, for user: UserID) async throws -> [GuestListEntry] {
         let reader = try await self.reader(of: event, for: user)
         let found: [Ticket?] = try await reader.snapshot.optionalRecords(

@@ -1,12 +1,13 @@
 internal import DomainCore
 internal import KVStore
 
-/// The tickets of guests without an address, which ``UserID/keeper(of:)`` holds for the organization.
+/// Maintains the tickets of guests without an email address, which ``UserID/keeper(of:)`` holds for the organization.
 enum KeptTickets {
     private static let ticketsPerCommit = 40
 
-    /// Below feature level 5, the organizer who added such a guest held the tickets, even after leaving the team. Their
-    /// codes stay valid, because they may have been printed.
+    /// The backfill that moves such tickets to the organization. Below feature level 5, the organizer who added a guest
+    /// without an address held the tickets, even after leaving the team. The codes stay valid, because they may have
+    /// been printed.
     static let backfill = BackfillScan(Backfill("kept-tickets", since: .guestList), over: Ticket.table) {
         rows,
         snapshot,

@@ -4,8 +4,8 @@ package import KVStore
 extension Snapshot {
     /// Returns one page of the users that hold a valid or used ticket for an event.
     ///
-    /// A user is listed with their oldest such ticket, and so once over all pages. A page may be empty although more
-    /// follow.
+    /// A user is listed with their oldest such ticket, so each user appears once over all pages. A page may be empty
+    /// although more follow.
     package func ticketHolders(
         of event: EventID,
         after cursor: [UInt8]?

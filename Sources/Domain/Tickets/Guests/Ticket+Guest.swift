@@ -2,24 +2,25 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// Replaced guests, notes, and tickets that the organization keeps.
+    /// The level from which guests can be replaced and have notes, and the organization can keep tickets.
     package static let guestList: FeatureLevel = 5
 }
 
 extension UserID {
-    /// The holder of an event's tickets whose guests have no address. No such user exists, so nobody can sign in as them
-    /// and no mail is sent to them. The event's organizers act in their place.
+    /// Returns the holder of an event's tickets whose guests have no email address. No such user exists, so nobody can
+    /// sign in as this holder and no email is sent to it. The event's organizers act in its place.
     package static func keeper(of event: EventID) -> UserID { UserID(event.rawValue) }
 }
 
-/// A place's guest is a person, who need not be its buyer or its holder.
+/// A ticket's guest is the person who attends. The guest need not be the ticket's buyer or its holder.
 ///
 ///     guest has an address ──▶ they hold the ticket
 ///     guest has none ────────▶ the host holds it, or else the organization
 extension Ticket {
     package var isKeptByOrganization: Bool { holder == .keeper(of: event) }
 
-    /// Whether the ticket is where the sale put it. The organization stands in for a buyer without an address.
+    /// Returns whether the ticket is still with its buyer. The organization stands in for a buyer without an email
+    /// address.
     package func isWithBuyer(of sale: Reservation) -> Bool {
         holder == buyer || isKeptByOrganization && sale.isKeptByStaff
     }
@@ -33,7 +34,8 @@ extension Ticket {
         return isBuyersOwn ?? isNamedAsBuyer ?? (id == sale.tickets.first) ? buyer : nil
     }
 
-    /// Whether the buyer's name stands in while the ticket has none. A host has one place at their table.
+    /// Returns whether the buyer's name is shown while the ticket has no name. At a table, that applies by default only
+    /// to the first place, which is the host's own.
     func showsBuyersName(_ sale: Reservation) -> Bool { isBuyersOwn ?? (group == nil || id == sale.tickets.first) }
 
     /// Returns the ticket for another person, with a new code and without anything about its present guest.
@@ -48,7 +50,8 @@ extension Ticket {
     }
 }
 
-/// What a host entered about a guest who holds their own ticket. The host sees this, and not what the guest adds.
+/// What a host entered about a guest who holds their own ticket. The host sees this entry, and not the details that the
+/// guest adds.
 package struct HostEntry: Record, Hashable {
     package internal(set) var attendee: TicketAttendee
     package internal(set) var email: String?
@@ -75,7 +78,7 @@ extension Transaction {
     @discardableResult
     func handOver(_ old: Ticket, as new: Ticket, at now: Instant) async throws -> Ticket {
         var ticket = new
-        // Older nodes would keep these fields through a transfer.
+        // Nodes of earlier releases would not clear these fields in a transfer, so they are not stored yet.
         if level < .guestList { (ticket.guestNumber, ticket.hostEntry, ticket.isBuyersOwn) = (0, nil, nil) }
         try await Paddles(in: self).handOver(old, as: &ticket)
         try await save(ticket, replacing: old)

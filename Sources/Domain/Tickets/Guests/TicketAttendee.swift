@@ -2,17 +2,18 @@ package import DomainCore
 
 /// The person that a ticket is for, with their answers to the organizer's questions. Belongs to feature level 3.
 ///
-/// It is kept in the reservation while the places are held, and moves into the ticket with the sale.
+/// The attendee is stored in the reservation while the places are held, and moves into the ticket with the sale.
 package struct TicketAttendee: Record, Hashable {
     package var name: String?
-    /// The end of ``name``, if ``GuestName`` would not find it.
+    /// The last name, which is the end of ``name``. It is set only if ``GuestName`` would split the name differently.
     var lastName: String?
     package var answers: [Answer]
     package var unknownFields = UnknownFields()
 
     package static let nameLimit = 200
     package static let answerLimit = 500
-    /// The limit for all attendees of one request, which keeps a reservation far below the store's limit for a value.
+    /// The maximum size of all attendees of one request, in bytes. It keeps a reservation far below the store's limit
+    /// for a value.
     static let bytesLimit = 64 << 10
 
     package struct Answer: Record, Hashable {
@@ -59,7 +60,7 @@ package struct TicketAttendee: Record, Hashable {
 }
 
 extension TicketQuestions {
-    /// Returns the attendees with each choice spelled as the organizer wrote it.
+    /// Validates attendees, and returns them with each choice spelled as the organizer wrote it.
     ///
     /// - Parameters:
     ///   - types: The ticket type of each attendee.
@@ -108,7 +109,8 @@ extension TicketQuestions {
         return result
     }
 
-    /// Checks some answers, of which an empty one stands for none.
+    /// Validates changed answers, and returns them with each choice spelled as the organizer wrote it. An empty text
+    /// stands for no answer.
     func checked(
         changed answers: [TicketAttendee.Answer],
         _ type: TicketTypeID,
@@ -152,7 +154,7 @@ extension Reservation {
         items.flatMap { Array(repeating: $0.type, count: Int($0.places)) }
     }
 
-    /// Whether a place is at a table, whose guests can be named after the sale.
+    /// Returns whether a place is at a table, whose guests can be named after the sale.
     package func isNamedLater(_ place: Int) -> Bool {
         var end: Int64 = 0
         for item in items {

@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// The organizer's questions, and the names and answers on tickets. Every change can be repeated.
+/// Manages the organizer's questions, and the names and answers on tickets. Every change is safe to repeat.
 package struct TicketAttendees: Sendable {
     let context: TicketContext
 
@@ -45,7 +45,8 @@ package struct TicketAttendees: Sendable {
 
     /// Sets the attendees of held places, one for each place in the order of the items.
     ///
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`, or why the places are not held.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`, or the error of a hold that has
+    ///   ended.
     package func setAttendees(_ attendees: [TicketAttendee], of id: ReservationID, by user: UserID) async throws {
         try requireLevel()
         _ = try await services.database.transact { txn in
@@ -79,7 +80,7 @@ package struct TicketAttendees: Sendable {
             let questions = try await txn.ticketSales(of: event.id).questions ?? TicketQuestions()
             var checked = try questions.checked([attendee], types: [ticket.type], at: { _ in "" })[0]
             if checked.name == old.attendee?.name { checked.lastName = old.attendee?.lastName }
-            // The holder's erasure would not find the ticket again.
+            // Refuse the change for an erased holder, because the erasure would not visit the ticket again.
             txn.requireNotErased(ticket.holder)
             ticket.attendee = checked.isEmpty ? nil : checked
             try await txn.handOver(old, as: ticket, at: services.now)
@@ -99,7 +100,7 @@ package struct TicketAttendees: Sendable {
         guard ticket.status == .valid else {
             throw DomainError(.conflict, "not-changeable", "Only a valid ticket can be changed.")
         }
-        // A new name would pass the ticket on.
+        // A new name would amount to a transfer, so it is allowed only if the ticket may be transferred.
         guard let name = ticket.attendee?.name, name.searchable != attendee.name?.searchable,
             !type.terms(of: ticket).isTransferable, !ticket.isWithHost
         else { return }

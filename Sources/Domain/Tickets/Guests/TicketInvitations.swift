@@ -4,15 +4,17 @@ internal import DomainEvents
 internal import KVStore
 
 extension Reservation {
-    /// An organizer can make a complimentary reservation for any user. The guest user of a staff order holds only the
-    /// address that staff entered.
+    /// The holder, and whether they have agreed that the organization sees their details. An organizer can make a
+    /// complimentary reservation for any user, so that user is only invited. The guest user of a staff order counts as
+    /// having agreed, because it has only the address that staff entered.
     package var namedHolder: NamedUser {
         NamedUser(holder, isComplimentary && !(staffOrder != nil && holder.isGuest) ? .invited : .accepted)
     }
 }
 
 extension Ticket {
-    /// The holder has agreed if they bought or accepted the ticket. Admission does not count: staff can admit anybody.
+    /// Returns the holder, and whether they have agreed that the organization sees their details. A holder has agreed
+    /// if they bought or accepted the ticket. Admission does not count, because staff can admit anybody.
     package func namedHolder(soldBy sale: Reservation?) -> NamedUser {
         let isBought = sale?.namedHolder == .acting(holder)
         return NamedUser(holder, isBought || acceptedAt != nil ? .accepted : .invited)
@@ -27,7 +29,8 @@ extension TicketsCapability: InvitationProvider {
     }
 }
 
-/// Tickets that an organizer or another holder has given to a user. They admit whether or not they are accepted.
+/// Presents the tickets that an organizer or another holder has given to a user as invitations. Such a ticket admits
+/// its holder whether or not the invitation is accepted.
 private struct TicketInvitations: InvitationSource {
     let services: Services
     let holders: TicketHolders
@@ -61,7 +64,8 @@ private struct TicketInvitations: InvitationSource {
         }
     }
 
-    /// A ticket that was passed on returns to its buyer. A complimentary one ends, which frees its place.
+    /// Declines a ticket. A ticket that was passed on returns to its buyer, or to the organization if the buyer has no
+    /// address. A complimentary ticket ends, which frees its place.
     func decline(_ subject: UInt64, _ actor: Actor) async throws {
         _ = try await services.database.transact { txn in
             guard let (stored, sale) = try await held(TicketID(subject), by: actor.user, txn),

@@ -4,10 +4,10 @@ package import KVStore
 
 /// What an event's team may know about the people behind a ticket.
 package struct TicketNames: Hashable, Sendable {
-    /// The name on the ticket, or else the holder's, once they have bought or accepted it.
+    /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket.
     package let attendee: String?
     package let buyer: String?
-    /// The holder's address. Only for organizers.
+    /// The holder's email address. Only organizers may see it.
     package let address: String?
     package let company: String?
 }
@@ -28,14 +28,15 @@ extension Snapshot {
     ) async throws(TransactionError) -> [TicketNames] {
         let named = tickets.flatMap { ticket in
             let sale = sales[ticket.reservation]
-            // The guest user of a ticket that was passed on by mail holds only the address that the giver entered.
+            // The guest user of a ticket that was passed on by email has only the address that the giver entered, so no
+            // consent is needed to show it.
             let holder = ticket.isPassedByMail ? NamedUser(ticket.holder, .accepted) : ticket.namedHolder(soldBy: sale)
             return [sale?.namedHolder ?? NamedUser(ticket.buyer, .invited), holder]
         }
         var people = try await disclose(named)[...]
         return tickets.map { ticket in
             let (buyer, holder) = (people.removeFirst(), people.removeFirst())
-            // All guest users have the same name. A guest's own is stored with their purchase.
+            // All guest users have the same placeholder name. A guest's real name is stored with their purchase.
             let sale = sales[ticket.reservation]
             let buyerName = sale?.statedName ?? (buyer.id.isGuest ? nil : buyer.name)
             let isWithBuyer = sale.map(ticket.isWithBuyer) ?? false

@@ -1,12 +1,14 @@
 package import DomainCore
 internal import KVStore
 
-/// What an organizer asks about each ticket of an event. Part of ``TicketSales``; belongs to feature level 3.
+/// The questions that an organizer asks about each ticket of an event. They are stored in ``TicketSales``, and belong
+/// to feature level 3.
 package struct TicketQuestions: Record, Hashable {
     /// Whether each ticket needs a name. Otherwise a name is optional.
     package var requiresNames = false
     package var questions: [TicketQuestion] = []
-    /// Removed questions, latest last. Their answers stay in the export. Belongs to feature level 4.
+    /// The removed questions, with the most recently removed last. Their answers stay in the export. Belongs to feature
+    /// level 4.
     private(set) var archived: [TicketQuestion] = []
     /// The highest id given to a question. Ids are not reused, because tickets keep the answers to removed questions.
     private(set) var lastID: UInt64 = 0
@@ -24,8 +26,9 @@ package struct TicketQuestions: Record, Hashable {
 
     package func questions(for type: TicketTypeID) -> [TicketQuestion] { questions.filter { $0.type ?? type == type } }
 
-    /// Returns these questions as the successors of `old`. One without an id takes that of the old question with its
-    /// label, so that a repeated request changes nothing, and a question that is added again gets its answers back.
+    /// Validates these questions and returns them as the successors of `old`. A question without an id takes the id of
+    /// the old question with the same label. A repeated request therefore changes nothing, and a question that is added
+    /// again gets its answers back.
     @inline(never)
     func replacing(
         _ old: TicketQuestions,
@@ -83,14 +86,14 @@ extension FeatureLevel {
 }
 
 package struct TicketQuestion: Record, Hashable {
-    /// Unique within the event, or 0 if the question is new.
+    /// The id, which is unique within the event, or 0 if the question is new.
     package var id: UInt64
     package var label: String
     package var kind: Kind
     /// The possible answers of a ``Kind/choice``.
     package var choices: [String]
     package var isRequired: Bool
-    /// The only ticket type for which it is asked, or nil for all.
+    /// The only ticket type for which the question is asked, or nil for all types.
     package var type: TicketTypeID?
     package var unknownFields = UnknownFields()
 

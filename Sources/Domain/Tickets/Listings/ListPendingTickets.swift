@@ -1,10 +1,11 @@
 internal import DomainCore
 internal import KVStore
 
-/// Lists the tickets of a ``PendingListing`` and removes it. Stored in the event's home.
+/// Writes the listings for the tickets of a ``PendingListing``, and then removes that record. The job is stored in the
+/// event's home.
 struct ListPendingTickets: Job {
     static let kind = JobKind(41, "list-pending-tickets")
-    /// The most jobs whose own operations fit in one transaction with a batch of listings.
+    /// The maximum number of jobs whose own operations fit in one transaction together with a batch of listings.
     private static let maxSharingJobs = 40
 
     let event: EventID

@@ -3,12 +3,14 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Rebuilds listings from a snapshot.
+/// Rebuilds ``TicketListing`` records from a snapshot.
 ///
-/// It locks none of the records that it copies, because every change of them is followed by another rebuild. Each
-/// rebuild checks the listing's version and writes it, even unchanged, so an older snapshot never overwrites a newer one.
+/// The writer locks none of the records that it copies, because every change to them is followed by another rebuild.
+/// Each rebuild checks the listing's version and writes the listing even if it is unchanged, so data from an older
+/// snapshot never overwrites data from a newer one.
 struct ListingWriter {
-    /// Leaves room for the jobs that share a transaction. One listing has at most about 500 operations.
+    /// The maximum number of operations per batch. It leaves capacity for the jobs that share the transaction. One
+    /// listing takes at most about 500 operations.
     private static let maxOperations = 700
     private static let ticketsPerRead = 500
 
@@ -29,7 +31,7 @@ struct ListingWriter {
         }
     }
 
-    /// On return, the listings reflect every commit before the call.
+    /// Rebuilds the listings of the given tickets. On return, they reflect every commit before the call.
     func refresh(_ tickets: [TicketIndexEntry]) async throws {
         if !tickets.isEmpty { try await commit(Self.plan(tickets, database.snapshot())) }
     }

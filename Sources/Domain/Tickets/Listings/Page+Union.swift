@@ -3,7 +3,7 @@ internal import DomainCore
 extension Page {
     /// Merges pages that were read from several lists with the same request. Items with the same cursor count once.
     ///
-    /// The result ends where the first of the pages does, because the next items of that list are not known.
+    /// The result ends where the earliest-ending page does, because the next items of that page's list are not known.
     ///
     /// - Parameter others: Further items with their cursors, in any order.
     init(union pages: [Page], and others: [(cursor: [UInt8], item: Item)], _ request: PageRequest) {
@@ -24,6 +24,6 @@ extension Page {
 }
 
 extension UInt64 {
-    /// The number as a part of a key or a cursor.
+    /// The number's big-endian bytes, for use in a key or a cursor.
     var keyBytes: [UInt8] { withUnsafeBytes(of: bigEndian) { Array($0) } }
 }

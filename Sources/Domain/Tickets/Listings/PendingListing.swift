@@ -5,7 +5,7 @@ internal import KVStore
 struct PendingListing: TableRecord {
     let event: EventID
     let holder: UserID
-    /// Never empty.
+    /// The tickets to list. The array is never empty.
     let tickets: [TicketID]
     let since: Instant
     var unknownFields = UnknownFields()
@@ -38,7 +38,8 @@ struct PendingListing: TableRecord {
         Table.pendingListings.rows(ownedBy: event).appendingNewestFirst(first).appending(holder)
     }
 
-    /// Counts an event's records, so that a search need not scan the deleted ones that await garbage collection.
+    /// Returns the key of the counter of an event's pending listings. With the count, a search need not scan the
+    /// deleted records that await garbage collection.
     static func counter(of event: EventID) -> DomainKey { Table.pendingListingCounts.rows(ownedBy: event) }
 
     var references: [TicketIndexEntry] { tickets.map { TicketIndexEntry($0, of: event) } }
@@ -64,20 +65,21 @@ struct PendingListing: TableRecord {
 }
 
 extension Transaction {
-    /// Costs four writes in partitions that the sale has anyway, for any number of tickets.
+    /// Marks the tickets of a sale as pending. For any number of tickets, this costs four writes in partitions that the
+    /// sale writes to anyway.
     func scheduleListing(ofSold sale: Reservation, at now: Instant) async throws(TransactionError) {
         guard try await maintains(TicketListing.backfill) else { return }
         try await add(PendingListing(sale.tickets, of: sale.event, holder: sale.holder, since: now))
     }
 
-    /// Must accompany a new holder or name.
+    /// Marks one ticket as pending. Every change of a ticket's holder or name must call this in the same transaction.
     func scheduleListing(ofChanged ticket: Ticket, at now: Instant) async throws(TransactionError) {
         guard try await maintains(TicketListing.backfill) else { return }
         let new = PendingListing([ticket.id], of: ticket.event, holder: ticket.holder, since: now)
         guard let old = try await record(PendingListing.self, at: PendingListing.table.key(new))?.record else {
             return try await add(new)
         }
-        // The new version stops a job that has read the ticket before this change.
+        // Rewrite the record. Its new version stops a job that read the ticket before this change.
         try await save(old, replacing: old)
     }
 

@@ -1,7 +1,7 @@
 internal import DomainCore
 internal import KVStore
 
-/// Rebuilds listings after an event's dates or a user's profile have changed, a page at a time.
+/// Rebuilds listings after an event's dates or a user's profile have changed, one page at a time.
 struct RelistTickets: Job {
     static let kind = JobKind(42, "relist-tickets")
 
@@ -13,7 +13,8 @@ struct RelistTickets: Job {
     private let source: Source
     let subject: UInt64
     private var after: [UInt8]?
-    /// 0 for the first page, and a new id for each later one, so that concurrent passes keep their own cursors.
+    /// The revision is 0 for the first page, and a new id for each later page, so that concurrent passes keep their own
+    /// cursors.
     private(set) var revision: UInt64 = 0
     var unknownFields = UnknownFields()
 
@@ -72,7 +73,7 @@ extension Snapshot {
         after cursor: [UInt8]?
     ) async throws -> (tickets: [TicketIndexEntry], next: [UInt8]?) {
         let lists = [TicketKeys.tickets(of: user), TicketKeys.reservations(of: user)]
-        // A reservation has up to a hundred tickets.
+        // The page is small, because a reservation has up to a hundred tickets.
         let page = try await entries(under: lists, PageRequest(limit: 20, after: cursor))
         let tickets = try page.items.flatMap { item -> [TicketIndexEntry] in
             let row = try ScannedEntry(item)

@@ -3,23 +3,25 @@ package import DomainCore
 internal import KVStore
 
 extension TicketHolders {
-    /// Returns a user's tickets with their codes: those that admit, soonest first, and then the others, latest first.
+    /// Returns a user's tickets with their codes. Valid tickets for events that are not over come first, soonest first.
+    /// All other tickets follow, latest first.
     package func listByDate(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleTicket> {
         let list = try await TicketsByDate(of: user, context)
         let size = min(page.limit + 1, PageRequest.limits.upperBound)
-        // One more shows whether a next page has tickets.
+        // Read one extra ticket, to find out whether there is a next page.
         let found = try await ListCursor(pageSize: size, after: page.after, list.page).collect(limit: page.limit + 1)
         guard found.items.count > page.limit else { return found }
         return Page(items: found.items.dropLast(), places: found.places.dropLast(), next: found.places[page.limit - 1])
     }
 }
 
-/// The tickets of a user and their guest user. A cursor is
+/// Reads the tickets of a user and of their guest users in two sections: the tickets that still admit, and all others.
+/// A cursor has this layout:
 ///
 ///     section │ start │ event │ ticket        inverted in the second section
 ///
 /// The first section sorts the index entries of all events that are not over, because a running event may have started
-/// at any time. The second, which grows with the years, is read a page at a time.
+/// at any time. The second section, which grows with the years, is read a page at a time.
 private struct TicketsByDate {
     private static let admitting: UInt8 = 1
     private static let others: UInt8 = 2
@@ -28,7 +30,7 @@ private struct TicketsByDate {
     private let snapshot: Snapshot
     private let holders: [UserID]
     private let isIndexed: Bool
-    /// The tickets that the index may lack: the pending ones, or all until it is complete.
+    /// The tickets that the index may lack: the pending tickets, or all tickets until the index is complete.
     private let unlisted: [TicketDate]
     private let unlistedIDs: Set<TicketID>
     private var unfinished: [TicketDate] = []
@@ -66,7 +68,7 @@ private struct TicketsByDate {
         let shown = try await context.tickets(dates.items.map { ($0.ticket, $0.event) }, for: nil, snapshot)
         let kept = shown.indices.filter { index in
             let admits = shown[index].ticket.status == .valid && dates.items[index].overAt > now
-            // The former holder has entries until a transferred ticket is listed again.
+            // The index keeps the former holder's entries until a transferred ticket is listed again.
             return holders.contains(shown[index].ticket.holder) && admits == (section == Self.admitting)
         }
         return Page(

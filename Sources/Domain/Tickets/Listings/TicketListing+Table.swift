@@ -27,7 +27,7 @@ extension TicketListing: TableRecord {
         }
     )
 
-    /// By id and not by name, so that renaming a type changes no entry.
+    /// The index by ticket type. It uses the type's id and not its name, so that renaming a type changes no entry.
     static let byType = TableIndex<TicketListing>(
         .ticketsByType,
         "tickets-by-type",
@@ -74,7 +74,8 @@ extension TicketListing: TableRecord {
 
     enum Field: UInt8 {
         case names = 1
-        /// Always searched together with the names, so it omits the words that they contain.
+        /// The words of the email address. This field is always searched together with the names, so it omits the words
+        /// that the names contain.
         case address = 2
 
         func scope(of event: EventID) -> DomainKey { Table.ticketWords.rows(ownedBy: event).appending(byte: rawValue) }
@@ -94,7 +95,8 @@ extension TicketListing: TableRecord {
         }
     }
 
-    /// Adds the shortest suffixes, which ``SearchTerms`` omits, so that any part of a word finds it.
+    /// Returns the search terms for `words`. It adds the shortest suffixes, which ``SearchTerms`` omits, so that a
+    /// search for any part of a word finds the word.
     private static func terms(_ words: [String]) -> SearchTerms {
         SearchTerms(names: words.flatMap { word in [word] + [1, 2].map { String(word.unicodeScalars.suffix($0)) } })
     }

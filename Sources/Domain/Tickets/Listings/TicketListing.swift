@@ -1,15 +1,17 @@
 internal import DomainCore
 internal import DomainEvents
 
-/// A copy of the names and dates by which a ticket is found. They are spread over the ticket, its reservation, its
-/// event and two users, and an index is a function of one record. Belongs to feature level 4.
+/// A copy of the names and dates by which a ticket is searched and sorted. The copy is needed because an index is
+/// computed from one record, while these values are spread over the ticket, its reservation, its event and two users.
+/// Belongs to feature level 4.
 ///
 ///     sale, transfer, new name ──▶ PendingListing ──▶ ListPendingTickets ──┐
 ///     profile or event changed ──▶ RelistTickets ──────────────────────────┼──▶ ListingWriter ──▶ listing, indexes
 ///     erasure, backfill ───────────────────────────────────────────────────┘
 ///
-/// A sale of a hundred tickets could not write their entries in its own transaction. Readers add the pending tickets to
-/// those of an index, and take everything that they show from the original records.
+/// Jobs write the listings, because the index entries for a sale of a hundred tickets would not fit in the sale's
+/// transaction. Readers add the pending tickets to the tickets that an index returns, and take everything that they
+/// show from the original records.
 struct TicketListing: Record, Hashable {
     let date: TicketDate
     let type: TicketTypeID
@@ -17,8 +19,9 @@ struct TicketListing: Record, Hashable {
     let names: TicketNames
     var unknownFields = UnknownFields()
 
-    /// Writers begin with the feature level, so that a sale needs no read. The scan rewrites every listing, and so
-    /// corrects those that a node left stale before it knew the level.
+    /// The backfill of the listings. Writers start as soon as the feature level is reached, so that a sale need not
+    /// read the backfill's state. The scan rewrites every listing, which corrects those that a node left stale before
+    /// it learned of the level.
     static let backfill: Backfill = {
         let usual = Backfill("ticket-listings", since: .declaredTables)
         return Backfill(usual.name, since: usual.level, stateKey: usual.stateKey, isWrittenFromLevel: true)

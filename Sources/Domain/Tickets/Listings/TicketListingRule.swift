@@ -6,7 +6,7 @@ internal import KVStore
 struct TicketListingRule: GlobalVerificationRule {
     private var isComplete = false
     private var bucket: Bucket?
-    /// The tickets of the current bucket for which neither row was seen yet.
+    /// The tickets of the current bucket for which neither a listing nor a pending listing was seen yet.
     private var unmatched: [TicketID: (holder: UserID, name: String?)] = [:]
     /// Each event's counter minus its pending listings.
     private var differences: [EventID: Int64] = [:]
@@ -22,7 +22,8 @@ struct TicketListingRule: GlobalVerificationRule {
             unmatched[ticket.id] = (ticket.holder, ticket.attendee?.name)
         case .ticketListings:
             let listing: TicketListing = try item.record()
-            // An erasure removes a name from the ticket first.
+            // A listing may have a name that its ticket lacks, because an erasure removes the name from the ticket
+            // first.
             guard let ticket = unmatched[listing.date.ticket], ticket.holder == listing.holder,
                 ticket.name == nil || ticket.name == listing.names.attendee
             else { break }

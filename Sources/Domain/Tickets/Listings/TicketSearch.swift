@@ -1,12 +1,13 @@
 internal import DomainCore
 internal import KVStore
 
-/// Finds the tickets of an event that may match a search, with the order and the cursors of the list of all its tickets.
+/// Finds the tickets of an event that may match a search. The results have the same order and cursors as the list of
+/// all the event's tickets.
 struct TicketSearch {
     private let snapshot: Snapshot
     private let event: EventID
     private let words: WordSearch
-    /// The lists of the types whose tickets match regardless of their names.
+    /// The key prefixes of the ticket types whose tickets are candidates regardless of the names on them.
     private let typeLists: [DomainKey]
     private let pending: [TicketID]
 
@@ -22,7 +23,8 @@ struct TicketSearch {
         let matchingTypes = search.words.map { word in
             types.filter { TextSearch(word).matches($0.details.name) }.map(\.id)
         }
-        // Usually some words are in no type's name. A ticket of any other type must have these words among its own.
+        // Choose the search words that match the fewest ticket type names, which is usually none. A ticket of any other
+        // type can only match if these words are in its own index entries.
         let fewest = matchingTypes.min { $0.count < $1.count } ?? []
         let required = TextSearch(
             zip(search.words, matchingTypes).filter { $1 == fewest }.map(\.0).joined(separator: " ")

@@ -25,7 +25,8 @@ package struct EventCalendarFile: Sendable {
                 writer.property("UID", "event-\(event.id)@gala")
                 writer.property("DTSTAMP", changed.basicFormat)
                 writer.property("LAST-MODIFIED", changed.basicFormat)
-                // It must grow with each change: the seconds since the creation.
+                // The sequence number must grow with each change, so it is the number of seconds since the event's
+                // creation.
                 writer.property("SEQUENCE", "\(changed.duration(since: event.made ?? changed).components.seconds)")
                 writer.property("DTSTART", starts.basicFormat)
                 if let ends = event.details.ends, ends > starts { writer.property("DTEND", ends.basicFormat) }

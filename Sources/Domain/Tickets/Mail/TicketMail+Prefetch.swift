@@ -21,7 +21,7 @@ extension TicketsCapability: MailPrefetcher {
 }
 
 extension TicketMail {
-    /// Returns the reservations whose purchases these mails confirm.
+    /// Returns the reservations whose purchases these emails confirm.
     package static func purchases(in mails: [PendingMail], _ snapshot: Snapshot) async throws -> [Reservation] {
         let keys = mails.filter { $0.notice.rawValue == Notices.tickets.rawValue }.map {
             TicketKeys.reservation(ReservationID($0.subject.id), of: $0.user)

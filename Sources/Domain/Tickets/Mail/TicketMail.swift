@@ -4,12 +4,13 @@ internal import DomainEvents
 package import DomainNotifications
 internal import KVStore
 
-/// Adds the date, the place, links, the tickets and the calendar file to mails, as they are when the mail is sent.
+/// Adds the event's date and venue, links, the tickets and the calendar file to emails about tickets. All of them are
+/// read when the email is sent.
 package enum TicketMail {
     /// The kind of ``MailDocument`` whose content is ``tickets(in:)``.
     package static let documentKind = "tickets"
 
-    /// Returns the valid tickets that a mail concerns and that its recipient still holds.
+    /// Returns the valid tickets that an email concerns and that its recipient still holds.
     package static func tickets(in mail: MailContext) async throws -> [Ticket] {
         guard let user = mail.user else { return [] }
         let (snapshot, id) = (mail.snapshot, mail.subject.id)
@@ -28,12 +29,12 @@ package enum TicketMail {
         )
     }
 
-    /// Returns the reservation whose purchase a mail confirms.
+    /// Returns the reservation whose purchase an email confirms.
     private static func purchase(in mail: MailContext) async throws -> Reservation? {
         mail.isOne(of: [Notices.tickets]) ? try await reservation(in: mail) : nil
     }
 
-    /// The documents and instructions that a mail about a sale carries.
+    /// The documents and payment instructions that an email about a sale carries.
     package struct Enclosures: Sendable {
         package let sale: Reservation
         package var hasReceipt = false
@@ -46,18 +47,19 @@ package enum TicketMail {
             let sale = try await reservation(in: mail)
         else { return nil }
         var found = Enclosures(sale: sale)
-        // An order that was issued unpaid gets its documents with the mails about its payment.
+        // An order that was issued unpaid gets its documents with the emails about its payment.
         let isPurchase = mail.isOne(of: [Notices.tickets]) && sale.staffOrder?.price == nil
         let isPayment = mail.isOne(of: [Notices.orderPaid])
         found.hasBankDetails = mail.isOne(of: [Notices.paymentRequested])
         found.hasReceipt = sale.isPricedSale && (isPurchase || isPayment)
-        // A final payment of another amount has replaced the invoice.
+        // A payment email carries the invoice only if a final payment of another amount has replaced that invoice.
         let isNew = isPayment ? sale.price.amount != sale.listPrice : isPurchase || !mail.isOne(of: [Notices.tickets])
         found.hasInvoice = sale.isPricedSale && sale.billing != nil && isNew
         return found
     }
 
-    /// Returns the label of the link through which a mail's recipient can pay by card, or nil if it has none.
+    /// Returns the label of the link through which an email's recipient can pay by card, or nil if the email has no
+    /// such link.
     package static func paymentLabel(in mail: MailContext) -> String? {
         let isOrder = mail.isOne(of: [Notices.paymentRequested]) && mail.text("variant") != OrderMail.noCardVariant
         guard isOrder || mail.text("page") == "commitments",
@@ -100,7 +102,7 @@ package enum TicketMail {
         let isOffer = mail.isOne(of: [Notices.placesOffered, Notices.paymentRequested])
         guard isOffer || mail.isOne(of: carriers), stored.record.status != .cancelled else { return content }
         let held = isOffer ? [] : try await tickets(in: mail)
-        // The address may have been corrected since.
+        // Drop the email if the recipient no longer holds the ticket, for example because the address was corrected.
         if held.isEmpty, mail.isOne(of: [Notices.ticketSent]) { return nil }
         if !isOffer, held.isEmpty, !mail.isOne(of: [Notices.eventMoved]) { return content }
 
@@ -141,7 +143,8 @@ package enum TicketMail {
         )
     }
 
-    /// A buyer answers before paying. A guest whom somebody else has named may not have been asked yet.
+    /// Returns whether any of the tickets lacks a required name or answer. A buyer answers before paying, but a guest
+    /// whom somebody else has named may not have been asked yet.
     private static func lackAnswers(_ tickets: [Ticket], _ snapshot: Snapshot) async throws -> Bool {
         guard let event = tickets.first?.event,
             let questions = try await snapshot.record(TicketSales.self, at: TicketKeys.sales(of: event))?.record
@@ -166,7 +169,8 @@ package enum TicketMail {
         return try await mail.snapshot.record(Reservation.self, at: key)?.record
     }
 
-    /// The notification stores only the giver's id, so their erasure need not find it.
+    /// Returns the name of the user who gave the ticket away. The notification stores only the giver's id, so the
+    /// giver's erasure need not find the notification.
     private static func giver(in mail: MailContext) async throws -> String? {
         guard let giver = mail.text("giverId").flatMap({ UserID($0) }) else { return nil }
         guard giver.isGuest else {

@@ -3,7 +3,7 @@ internal import DomainCore
 internal import DomainEvents
 internal import DomainNotifications
 
-/// The texts that are added to ticket mails when they are sent.
+/// The texts that are added to emails about tickets when they are sent.
 struct TicketMailWords {
     let when: String
     let place: String
@@ -66,7 +66,7 @@ struct TicketMailWords {
         }
     }
 
-    /// Returns the event's time in its own zone and its place, or nil if it has neither.
+    /// Returns the event's time in its own time zone and its venue, or nil if it has neither.
     ///
     /// - Parameter fallback: The zone for an event without one.
     func dateAndPlace(of details: EventDetails, in language: Language, orZone fallback: String?) -> String? {

@@ -4,33 +4,34 @@ internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
-/// Tells one user what has become of an event or a ticket. Stored in the user's home; belongs to feature level 3.
+/// Notifies one user of a change to an event or a ticket. The job is stored in the user's home, and belongs to feature
+/// level 3.
 struct TicketNews: Job {
     static let kind = JobKind(166, "ticket-news")
     let news: News
     let event: EventID
     let user: UserID
-    /// The id of the waitlist entry, the reservation, the ticket or the user that the news concerns.
+    /// The id of the waitlist entry, the reservation, the ticket or the user that the notification concerns.
     let subject: UInt64
     /// Distinguishes the jobs for one subject.
     let revision: UInt64
-    /// The user who passed the ticket on.
+    /// The user who passed the ticket on or had it sent.
     var giver: UserID?
     var unknownFields = UnknownFields()
 
     enum News: UInt64, Sendable {
-        /// The user waited or held unpaid places.
+        /// The event was cancelled while the user waited for places or held unpaid ones.
         case cancelled = 1
         /// The sale ended while the user waited.
         case waitlistClosed = 2
-        /// The user holds tickets, and the date or the place has changed.
+        /// The user holds tickets, and the date or the venue has changed.
         case moved = 3
         /// A ticket was passed on to the user's address.
         case received = 4
         case passedOn = 5
         /// Staff sent the user their ticket. This and the later cases belong to feature level 5.
         case sent = 6
-        /// Staff sent a buyer the tickets that they hold of a sale.
+        /// A buyer is sent all the tickets of a sale that they still hold.
         case saleSent = 7
         /// Another person has the user's place.
         case replaced = 8
@@ -54,7 +55,7 @@ struct TicketNews: Job {
         self.giver = giver
     }
 
-    /// Sends a buyer all tickets that they hold of this ticket's sale.
+    /// Creates the job that sends a buyer all the tickets of this ticket's sale that they still hold.
     init(resending ticket: Ticket, by sender: UserID) {
         self.init(.saleSent, of: ticket.event, for: ticket.buyer, about: ticket.reservation)
         giver = sender
@@ -135,13 +136,14 @@ struct TicketNews: Job {
     }
 }
 
-/// Schedules ``TicketNews`` for each holder of an event whose date or place has changed, a page of tickets at a time.
+/// Schedules ``TicketNews`` for each ticket holder of an event whose date or venue has changed, one page of tickets at
+/// a time.
 struct EventMoved: Job {
     static let kind = JobKind(167, "event-moved")
-    /// The least time between two announcements. Changes in between are announced together, which spares holders a mail
-    /// for each correction.
+    /// The minimum time between two announcements. Changes in between are announced together, so that holders do not
+    /// get an email for each correction.
     private static let interval = Duration.seconds(600)
-    /// An announcement that is due within this time may have begun, because nodes only estimate the time.
+    /// An announcement that is due within this time may already have begun, because nodes only estimate the time.
     private static let margin = Duration.seconds(30)
 
     let event: EventID

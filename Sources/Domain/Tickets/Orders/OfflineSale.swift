@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// A payment for a staff order that the organization received itself. It is in its books, and not in the ledger.
+/// A payment for a staff order that the organization received directly. The payment is in the organization's books, and
+/// not in Gala's ledger.
 package struct OfflineSale: Record, Hashable {
     /// The methods that can pay an order. The raw values are those of ``OfflinePayment/Method``.
     package enum Method: UInt64, Hashable, Sendable, CaseIterable {
@@ -24,16 +25,16 @@ package struct OfflineSale: Record, Hashable {
         package static let amounts: ClosedRange<Int64> = 1...1_000_000_000_000
         package static let referenceCharacters = 1...100
 
-        /// In minor units. Nil for all that is to pay.
+        /// The amount in minor units, or nil for the whole amount that is due.
         let amount: Int64?
         let method: Method
         let date: CalendarDate
         let reference: String?
-        /// Whether it settles an unpaid order at any amount.
+        /// Whether the payment settles an unpaid order, whatever its amount.
         package var isFinal = false
-        /// Whether it may be more than is due. Staff must then return the excess. Needs feature level 6.
+        /// Whether the payment may exceed the amount due. Staff must then return the excess. Needs feature level 6.
         package var allowsExcess = false
-        /// Needs feature level 6.
+        /// The date of the postmark, if the payment came by post. Needs feature level 6.
         package var postmarkedOn: CalendarDate?
 
         package init(amount: Int64?, method: Method, date: CalendarDate, reference: String?) {
@@ -44,7 +45,7 @@ package struct OfflineSale: Record, Hashable {
         }
     }
 
-    /// The order's id for its first payment, and a new one for each later payment.
+    /// The payment's id. An order's first payment has the order's id, and each later payment has a new id.
     package let id: ReservationID
     package let order: ReservationID
     package let holder: UserID
@@ -53,9 +54,9 @@ package struct OfflineSale: Record, Hashable {
     package internal(set) var payment: OfflinePayment
     /// The price that this payment has set for its order, in minor units. Belongs to feature level 6.
     package internal(set) var agreedPrice: Int64?
-    /// Whether its receipt was changed. Belongs to feature level 6.
+    /// Whether staff have corrected a detail that the receipt shows. Belongs to feature level 6.
     package internal(set) var isCorrected = false
-    /// Whether ``OfflineSaleSums`` includes it. Belongs to feature level 5.
+    /// Whether ``OfflineSaleSums`` includes this payment. Belongs to feature level 5.
     var isCounted = false
     package var unknownFields = UnknownFields()
 
@@ -69,6 +70,8 @@ package struct OfflineSale: Record, Hashable {
     /// The day on which staff gave the last of the money back.
     package var returnedOn: CalendarDate? { payment.refunded < money.amount ? nil : payment.refunds.map(\.date).max() }
 
+    /// Validates an entry and creates its payment.
+    ///
     /// - Parameter held: A sale, or a hold at its full price.
     init(
         _ entry: Entry,
@@ -176,7 +179,8 @@ extension OfflineSale: TableRecord {
 }
 
 extension OfflineRefund {
-    /// The only refund of a sale below feature level 6. It is neither due again nor lowers the price, until staff choose.
+    /// Returns a refund of the only kind that exists below feature level 6. Until staff classify it, the refunded
+    /// amount is not due again and does not lower the price.
     package static func unclassified(_ amount: Int64, on date: CalendarDate) -> OfflineRefund {
         var refund = OfflineRefund(date: date, amount: amount, recordedAt: Instant(milliseconds: 0))
         refund.isByHand = true
@@ -187,7 +191,8 @@ extension OfflineRefund {
 }
 
 extension CalendarDate {
-    /// Tomorrow in UTC counts, because it is today in some time zones.
+    /// Returns whether the day is between 1970 and today. Tomorrow in UTC counts, because it is already today in some
+    /// time zones.
     package func hasBegun(at now: Instant) -> Bool {
         (0...Int(now.milliseconds / 86_400_000) + 1).contains(daysSince1970)
     }

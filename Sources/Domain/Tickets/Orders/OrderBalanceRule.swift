@@ -1,9 +1,9 @@
 internal import DomainCore
 internal import KVStore
 
-/// Checks that the sums from which an order's balance derives are those of its offline payments.
+/// Checks that the sums from which an order's balance is derived equal the sums of its offline payments.
 ///
-/// An order's payments are all in their organization's bucket, so its memory is that of one bucket's payments.
+/// An order's payments are all in their organization's bucket, so the rule keeps only one bucket's payments in memory.
 struct OrderBalanceRule: VerificationRule {
     private static let name = "order-balance"
 
@@ -18,7 +18,7 @@ struct OrderBalanceRule: VerificationRule {
         let seen = payments[sale.order, default: []].map(\.payment)
         let key = TicketKeys.reservation(sale.order, of: sale.holder)
         let sums = Expectation(Self.name, key, "the balance of order \(sale.order)") { (order: Reservation) in
-            // The order's last payment in the scan has seen all of them.
+            // Compare only at the order's last payment in the scan, when `seen` has all of its payments.
             order.isPaidOnline || seen.count < order.offlinePaymentIDs.count
                 || order.staffOrder?.agrees(with: seen) == true
         }
@@ -34,7 +34,8 @@ struct OrderBalanceRule: VerificationRule {
 }
 
 extension StaffOrder {
-    /// Feature level 4 does not add up void payments, and level 5 no refunds.
+    /// Returns whether the stored sums match the payments. It tolerates sums that lack void payments, as at feature
+    /// level 4, or refunds, as at level 5.
     fileprivate func agrees(with payments: [OfflinePayment]) -> Bool {
         var derived = self
         derived.addUp(payments, at: .paymentMovements)

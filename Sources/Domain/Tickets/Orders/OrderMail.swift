@@ -5,13 +5,13 @@ internal import DomainNotifications
 internal import DomainPayments
 internal import KVStore
 
-/// Mails a buyer about the payment of an order. Stored in the buyer's home.
+/// Emails a buyer about the payment of an order. The job is stored in the buyer's home.
 struct OrderMail: Job {
     static let kind = JobKind(7, "order-payment-requested")
     static let unpaidVariant = "unpaid"
     static let noCardVariant = "unpaid-no-card"
 
-    /// All but the first belong to feature level 5.
+    /// The purpose of the email. All cases except `request` belong to feature level 5.
     enum Reason: UInt64 {
         case request = 0
         case invoice = 1
@@ -118,7 +118,7 @@ extension Transaction {
     }
 }
 
-/// Notifies the managers that an order was not paid in time. The order stays as it is: they decide.
+/// Notifies the managers that an order was not paid in time. The order stays valid, and the managers decide what to do.
 struct OrderOverdue: Job {
     static let kind = JobKind(225, "order-overdue")
     static let timer = RecordTimer<Reservation> { (order: Reservation) -> (job: OrderOverdue, due: Instant)? in
@@ -137,7 +137,7 @@ struct OrderOverdue: Job {
         let managers = try await run.snapshot.staff(of: event.organizationID, atLeast: .manager).map(\.user)
         let revision = try await run.mint(1)[0]
         return { txn in
-            // Staff may have moved the date since the snapshot.
+            // Staff may have moved the due date since the snapshot.
             guard let old = try await txn.reservation(job.reservation, of: job.holder), old.isOverdue(at: run.now),
                 old.staffOrder?.isReportedOverdue == false
             else { return }

@@ -71,7 +71,8 @@ extension Notices {
     )
     .exempt(.cardPayment)
 
-    /// It names no guest, because an erasure would not find the name in the managers' inboxes.
+    /// Sent to the managers. The text names no guest, because an erasure would not find the name in the managers'
+    /// inboxes.
     static let orderOverdue = Notice(
         227,
         "ticket-order-overdue",

@@ -2,9 +2,9 @@ package import DomainCore
 
 /// The balance of an order whose money is outside the ledger. All amounts are in minor units.
 ///
-/// A refund that lowers the price first covers any excess and what was paid for cancelled places. The balance
-/// therefore does not depend on whether staff cancel a place before or after they record its refund. An excess that
-/// arrives after the refund does not take its discount back.
+/// A refund that lowers the price first covers any excess and what was paid for cancelled places. The balance therefore
+/// does not depend on whether staff cancel a place before or after they record its refund. An excess that arrives after
+/// the refund does not undo the price reduction.
 extension Reservation {
     /// The amount that is still to pay or, for a cancelled order, that was still to pay.
     package var outstanding: Int64 {
@@ -12,37 +12,40 @@ extension Reservation {
         return max(0, priceOfRemainingPlaces - paidForRemainingPlaces)
     }
 
-    /// The price less cancelled places and the refunds that lower it, however the sale is paid.
+    /// The price minus the cancelled places and the refunds that lower the price, whether the sale is paid online or
+    /// offline.
     package var netPrice: Money {
         guard isPricedOffline else { return Money(price.amount - refunded.amount, currency) }
         let reduced = priceOfRemainingPlaces + paidBeyondRemainingPlaces - (staffOrder?.waived ?? 0)
         return Money(max(0, min(priceOfRemainingPlaces, reduced)), currency)
     }
 
-    /// The money that has arrived beyond the whole price, less the refunds that are due again.
+    /// The money that has arrived beyond the whole price, minus the refunds that are due again.
     package var overpaid: Int64 { max(0, (staffOrder?.credited ?? 0) - price.amount) }
 
     var offlinePaymentIDs: [ReservationID] { paidOffline == nil ? [] : [id] + (staffOrder?.laterPayments ?? []) }
 
     var priceOfRemainingPlaces: Int64 { remainingPart(of: price.amount) }
 
-    /// The lowest price of all places at which the remaining ones cost what has been paid for them.
+    /// The lowest price for the whole order at which the remaining places cost what has been paid for them.
     var settlingPrice: Int64 { wholePrice(withRemainingPart: paidForRemainingPlaces) }
 
     /// Returns the price that a final payment sets after its amount has changed by `difference`.
     func agreedPrice(_ agreed: Int64, correctedBy difference: Int64) -> Int64 {
-        // A price above all payments was agreed after places were cancelled, so the money is only for the others.
+        // A price above the sum of all payments was agreed after places were cancelled, so the money is only for the
+        // remaining places.
         guard difference != 0, agreed > staffOrder?.paidOffline ?? 0 else { return max(1, agreed + difference) }
         return wholePrice(withRemainingPart: remainingPart(of: agreed) + difference)
     }
 
-    /// Lets the growth of the refunds that lower the price cover the excess that there is now.
+    /// Counts the price-lowering refunds that were added since `old` against the order's current excess payment, so
+    /// that they first return that excess.
     mutating func coverExcess(since old: Reservation) {
         guard var order = staffOrder else { return }
         let unpaid = price.amount - order.credited
         let refunded = max(0, order.waived - (old.staffOrder?.waived ?? 0))
         order.cancelledUnpaid -= min(refunded, max(0, order.cancelledUnpaid - unpaid))
-        // The excess may have been corrected, or have bounced.
+        // The payment that caused an earlier excess may have been corrected, or may have bounced.
         order.cancelledUnpaid = max(order.cancelledUnpaid, min(0, unpaid))
         staffOrder = order
     }
@@ -55,7 +58,7 @@ extension Reservation {
         max(1, (part * places + billedPlaces - 1) / billedPlaces)
     }
 
-    /// For a cancelled order, the places that it had last.
+    /// The number of places that the order charges for. For a cancelled order, these are the places that it had last.
     private var billedPlaces: Int64 {
         max(1, refunds.dropLast(status == .refunded ? 1 : 0).reduce(places) { $0 - Int64($1.tickets.count) })
     }
@@ -65,7 +68,8 @@ extension Reservation {
         return order.credited - min(order.waived, price.amount - priceOfRemainingPlaces, paidBeyondRemainingPlaces)
     }
 
-    /// What can go back without making the remaining places cheaper. A later bounce does not reduce it.
+    /// The amount that can be refunded without making the remaining places cheaper. A payment that bounces later does
+    /// not reduce it.
     private var paidBeyondRemainingPlaces: Int64 {
         guard let order = staffOrder else { return 0 }
         return max(0, price.amount - order.cancelledUnpaid - priceOfRemainingPlaces)

@@ -25,7 +25,7 @@ extension Snapshot {
         return latest.filter { $0.staffOrder != nil && $0.status(at: timestamp.instant) == .held }
     }
 
-    /// Returns the reservations that exist, in order.
+    /// Returns the reservations with the given ids, in order, whoever holds them. Ids that do not exist are skipped.
     package func reservations(anyHolder ids: [ReservationID]) async throws -> [Reservation] {
         let holders: [ReservationHolder?] = try await optionalRecords(at: ids.map { TicketKeys.holder(of: $0) })
         let found: [Reservation?] = try await optionalRecords(at: holders.compactMap { $0?.reservationKey })

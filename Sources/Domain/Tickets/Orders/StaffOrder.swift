@@ -2,9 +2,9 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// Ticket types that admit several guests, staff orders, seating, paddles and commitments.
+    /// The level that adds ticket types that admit several guests, staff orders, seating, paddles and commitments.
     package static let dinners: FeatureLevel = 4
-    /// Unpaid orders, invoices, receipts for offline sales and the sums of those sales.
+    /// The level that adds unpaid orders, invoices, receipts for offline sales and the sums of those sales.
     package static let invoices: FeatureLevel = 5
 }
 
@@ -18,19 +18,19 @@ extension Services {
     }
 }
 
-/// The part of a reservation that staff have made for a guest.
+/// The extra fields of a ``Reservation`` that staff have made for a guest.
 ///
-/// An order that is unpaid, or paid offline, is complimentary as far as the ledger goes. No refund or payout can
-/// therefore reach its money, which is in ``OfflineSale`` records.
+/// For the ledger, an order that is unpaid or was paid offline is complimentary. Its money is in ``OfflineSale``
+/// records, so no refund or payout by Gala can reach that money.
 package struct StaffOrder: Record, Hashable {
-    /// The guest's name, if they have no address and so no ``GuestMark``.
+    /// The guest's name, if the guest has no email address and therefore no ``GuestMark``.
     var name: String?
     /// The sum of all offline payments in minor units, including void and returned ones.
     package internal(set) var paidOffline: Int64?
-    /// The price in minor units, unless it is the amount of the only payment. This field and the following ones
-    /// belong to feature level 5.
+    /// The price in minor units, or nil if the price is the amount of the only payment or the reservation's total. This
+    /// field and the following ones belong to feature level 5.
     var price: Int64?
-    /// Set once the order is unpaid.
+    /// The due date. It is set once the order has tickets and is unpaid.
     package internal(set) var payBy: Instant?
     /// Whether staff have been notified that ``payBy`` has passed.
     var isReportedOverdue = false
@@ -38,16 +38,17 @@ package struct StaffOrder: Record, Hashable {
     var voided: Int64 = 0
     /// The ids of the offline payments after the first, which has the order's id.
     var laterPayments: [ReservationID] = []
-    /// The places or tables that the order took from its ticket type's block.
+    /// The number of places or tables that the order took from its ticket type's blocked ones.
     var blocked: Int64 = 0
     /// The card payment of an unpaid order and its transfer, until the gateway decides.
     var pendingPayment: PaymentID?
     var pendingSale: TransferID?
-    /// The refunds that are due again, and those that lower the price. Both belong to feature level 6.
+    /// The sum of the refunds that the buyer must pay again. ``waived`` is the sum of the refunds that lower the price.
+    /// Both belong to feature level 6.
     private var dueAgain: Int64 = 0
     private(set) var waived: Int64 = 0
-    /// The part of the cancelled places' price that was unpaid when they were cancelled, less the later excess that
-    /// ``waived`` has returned. It may be negative. Belongs to feature level 6.
+    /// The part of the cancelled places' price that was unpaid when they were cancelled, minus any later excess payment
+    /// that the refunds in ``waived`` have returned. It may be negative. Belongs to feature level 6.
     var cancelledUnpaid: Int64 = 0
     package var unknownFields = UnknownFields()
 
@@ -106,19 +107,22 @@ extension Reservation {
     /// The name that a guest has typed, or that staff have typed for them.
     package var statedName: String? { guest?.name ?? staffOrder?.name }
 
-    /// Whether the guest has no address. The holder is then ``UserID/keeper(of:)`` or, below feature level 5, an organizer.
+    /// Whether this is a staff order for a guest without an email address. The holder is then ``UserID/keeper(of:)``
+    /// or, below feature level 5, an organizer.
     package var isKeptByStaff: Bool { staffOrder != nil && !holder.isGuest }
 
     package var paidOffline: Money? { staffOrder?.paidOffline.map { Money($0, currency) } }
 
-    /// Whether staff held its places for a payment by link, and the hold has ended. Money for it is due back.
+    /// Whether staff held the places for a payment by link, and the hold has ended unpaid. Any money that arrives for
+    /// such an order must be given back.
     package var isLapsedOrder: Bool { staffOrder != nil && !isHeld && !isSold }
 
     package var hasTables: Bool { items.contains { $0.admits > 1 } }
 }
 
 extension Transaction {
-    /// Frees the places of a reservation that has ended. An order that was never paid refills the block that it used.
+    /// Frees places of a reservation whose hold or tickets have ended. If a staff order was never paid, the places that
+    /// it took from the blocked ones are blocked again.
     func releasePlaces(
         _ places: [TicketTypeID: Int64],
         of ended: Reservation,
@@ -136,7 +140,7 @@ extension Transaction {
             type.usedBlocked = max(0, type.usedBlocked - count)
             places[item.type]? -= count * item.admits
             put(type, at: TicketKeys.type(item.type, of: ended.event))
-            // Invalidates cached offers.
+            // Rewrite the sales record to invalidate cached offers.
             put(sales, at: TicketKeys.sales(of: ended.event))
         }
         try releasePlaces(places.filter { $0.value > 0 }, of: sales, because: cause, at: now)

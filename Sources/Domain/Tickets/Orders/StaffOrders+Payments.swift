@@ -12,7 +12,7 @@ package struct ListedOfflineSale: Sendable {
     package var isDueBack: Bool { dueBack > 0 }
 }
 
-/// The offline payments of orders. The methods that write check no permission.
+/// The offline payments of orders. `addPayment` and `update` check no permission.
 extension StaffOrders {
     private static let maxPayments = 50
 
@@ -42,12 +42,14 @@ extension StaffOrders {
         }
     }
 
+    /// Returns the organization of an event, for one of its organizers.
+    ///
     /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer.
     package func organization(of id: EventID, for user: UserID) async throws -> OrganizationID {
         try await context.event(id, organizedBy: user, or: .notFound, in: services.database.snapshot()).organizationID
     }
 
-    /// Returns nil unless the order belongs to the organization.
+    /// Returns an order, or nil unless it belongs to the organization.
     package func order(
         _ id: ReservationID,
         of organization: OrganizationID,
@@ -60,7 +62,7 @@ extension StaffOrders {
         return order
     }
 
-    /// Records a payment of an order, even if it was cancelled meanwhile. It issues no tickets.
+    /// Records a payment of an order, even if the order was cancelled meanwhile. This method issues no tickets.
     ///
     /// - Parameter newID: The id of the payment, unless it is the order's first.
     @discardableResult
@@ -75,7 +77,7 @@ extension StaffOrders {
         if old.isPaidOnline, entry.allowsExcess { return try await addSurplus(entry, to: old, newID: newID, in: txn) }
         var entry = entry
         if !old.isSold {
-            // A late success of its card payment could still buy the places.
+            // Refuse while a card payment is undecided, because its late success could still buy the places.
             guard old.sale == nil else { throw DomainError.paymentInProgress }
             (entry.isFinal, entry.allowsExcess) = (false, true)
         }
@@ -112,9 +114,10 @@ extension StaffOrders {
 
     /// Replaces a sale's payment, and derives its order's balance again.
     ///
-    /// A price that the payment has set survives its bounce, follows its corrected amount, and ends with its removal.
+    /// A final payment sets the order's price. That price stays if the payment bounces, follows the payment's amount if
+    /// staff correct it, and no longer applies if staff remove the payment.
     ///
-    /// - Parameter isFinal: Whether the payment sets the price from now on. Nil keeps that as it is.
+    /// - Parameter isFinal: Whether the payment sets the price from now on. Nil leaves this unchanged.
     package func update(
         _ old: OfflineSale,
         to payment: OfflinePayment,
@@ -163,7 +166,7 @@ extension StaffOrders {
 }
 
 extension RecordView {
-    /// Returns an order's payments, oldest first, with their ``OfflineSale/agreedPrice`` even if that is not stored.
+    /// Returns an order's payments, oldest first. If no payment stores the ``OfflineSale/agreedPrice``, it is derived.
     package func offlinePayments(of order: Reservation, _ organization: OrganizationID) async throws -> [OfflineSale] {
         var all: [OfflineSale] = []
         for id in order.offlinePaymentIDs {
@@ -172,7 +175,7 @@ extension RecordView {
         }
         let price = order.price.amount
         guard price != order.listPrice, !all.contains(where: { $0.agreedPrice == price }) else { return all }
-        // The payment that set the price is the one that completed it.
+        // The payment that set the price is the one that brought the received sum up to that price.
         var received: Int64 = 0
         for (index, sale) in all.enumerated() {
             if received + sale.money.amount == price {

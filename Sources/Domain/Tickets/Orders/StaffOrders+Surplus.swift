@@ -2,10 +2,10 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// Offline money for a sale that a card or wallet has paid already. All of it is to be returned.
+/// Offline payments for a sale that a card or wallet has already paid. Staff must return all of this money.
 ///
-/// The sale does not list such a payment, so its price, receipt, invoice and refunds remain those of the card. The first
-/// one has the sale's id, so one lookup shows whether any exists.
+/// The sale does not list such a payment, so its price, receipt, invoice and refunds remain those of the online
+/// payment. The first surplus payment has the sale's id, so one lookup shows whether any exists.
 extension StaffOrders {
     func addSurplus(
         _ entry: OfflineSale.Entry,
@@ -24,7 +24,7 @@ extension StaffOrders {
 }
 
 extension Reservation {
-    /// Whether a card or wallet has paid for it, even if that was refunded later.
+    /// Whether a card or wallet has paid for the reservation, even if the payment was refunded later.
     package var isPaidOnline: Bool { isSold && sale != nil }
 }
 

@@ -8,7 +8,8 @@ extension StaffOrders {
     private static let maxChangesByBuyer: UInt64 = 5
 
     /// Sets the recipient of a sale's invoice, for its holder or an organizer. A sale gets its invoice at once, and a
-    /// hold when it is paid. An invoice with other details is cancelled and replaced. Repeating it changes nothing.
+    /// hold when it is paid. An invoice with other details is cancelled and replaced. Repeating the call changes
+    /// nothing.
     ///
     /// - Throws: ``DomainError`` `not-found`, `invalid`, `not-paid`, `limit-reached` or `upgrade-not-finished`.
     package func setBilling(_ details: BillingDetails, of id: ReservationID, by user: UserID) async throws {
@@ -22,7 +23,7 @@ extension StaffOrders {
                 throw DomainError(.conflict, "not-paid", "Only valid tickets with a price can have an invoice.")
             }
             let isByBuyer = old.holder == user
-            // Staff may repeat the details, to put the organization's present ones on the invoice.
+            // Staff may submit the same details again, to put the organization's current details on the invoice.
             if old.billing?.agrees(with: details) == true {
                 return isByBuyer ? () : try await issueInvoice(of: old, in: txn)
             }
@@ -44,7 +45,7 @@ extension StaffOrders {
         }
     }
 
-    /// Mails the request to pay for an unpaid order again, if it has an address.
+    /// Emails the request to pay for an unpaid order again, if the buyer has an email address.
     ///
     /// - Parameter payBy: A new due date. Staff are notified again when it passes.
     /// - Returns: The outcome. Refusals: `already-paid`, `event-closed`.

@@ -5,18 +5,21 @@ internal import DomainNotifications
 internal import DomainPayments
 package import KVStore
 
-/// Tickets that organizers add for a guest: free, paid offline, unpaid, or held until the guest pays through a link.
+/// Manages the tickets that organizers add for a guest. An order is free, paid offline, unpaid, or held until the guest
+/// pays through a link.
 ///
-/// Like complimentary tickets, they use blocked places first, and ignore the sale period and the limit per user. The
-/// holder is the guest user of the address. Without an address, the organization keeps the tickets.
+/// Like complimentary tickets, orders use blocked places first, and ignore the sale period and the limit per user. The
+/// holder is the guest user of the guest's email address. If the guest has no address, the organization keeps the
+/// tickets.
 package struct StaffOrders: Sendable {
     package struct Draft: Sendable {
         package enum Settlement: Sendable {
             case free
             case offline(OfflineSale.Entry)
-            /// By default, the places are held for two weeks or until the event begins.
+            /// The guest is emailed a link to pay. By default, the places are held for two weeks or until the event
+            /// begins.
             case link(payBy: Instant?)
-            /// The tickets are issued unpaid, with an invoice. By default it is due in two weeks.
+            /// The tickets are issued unpaid, with an invoice. By default, the invoice is due in two weeks.
             case invoice(payBy: Instant?)
         }
 
@@ -47,6 +50,8 @@ package struct StaffOrders: Sendable {
     /// Whether guests can be sent a link to pay.
     package var offersLinks: Bool { hasMail && context.payments.hasGateway }
 
+    /// Creates an order for a guest.
+    ///
     /// - Returns: The outcome. Refusals: `sold-out`, `event-closed`, `upgrade-not-finished`.
     /// - Throws: ``DomainError`` `not-found`, also if the caller is not an organizer, or `invalid`.
     package func add(
@@ -106,8 +111,8 @@ package struct StaffOrders: Sendable {
         }
     }
 
-    /// Records an offline payment of an unpaid order, or issues the tickets of one that awaits payment through its link.
-    /// After the event's cancellation, it records only the money.
+    /// Records an offline payment of an unpaid order, or records the payment and issues the tickets of an order that
+    /// awaits payment through its link. After the event's cancellation, this method records only the money.
     ///
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `event-closed`.
     /// - Throws: ``DomainError`` `not-found`, `hold-expired` or `invalid`.
@@ -188,7 +193,7 @@ package struct StaffOrders: Sendable {
     private static func endOfHold(_ settlement: Draft.Settlement, of event: Event, at now: Instant) throws -> Instant {
         guard case .link(let payBy) = settlement else { return now }
         let usual = now.advanced(by: usualTerm)
-        // A guest who is added on the day can still pay at the door.
+        // The default hold lasts at least one day, so that a guest who is added on the day can still pay at the door.
         return try checked(payBy, at: now)
             ?? min(usual, max(event.details.starts ?? usual, now.advanced(by: .seconds(86_400))))
     }
@@ -235,7 +240,7 @@ package struct StaffOrders: Sendable {
         }
         order.items = held.items.map { $0.discounted(by: $0.price) }
         order.isComplimentary = true
-        // The guest may have tried a card, or chosen a gift to pay with it.
+        // Clear what is left of an online payment: the guest may have tried a card, or chosen a gift to pay with it.
         (order.payment, order.addedGift, order.includesGift) = (nil, nil, false)
         var tickets = order.makeTickets(ids, services)
         if order.isKeptByStaff { for index in tickets.indices { tickets[index].acceptedAt = now } }

@@ -9,12 +9,12 @@ internal import KVStore
 /// The order keeps its tickets whatever the gateway decides. A pending payment is therefore noted only in the
 /// ``StaffOrder``. Success turns the order into an ordinary card sale.
 extension Reservation {
-    /// Whether it is unpaid and can still be paid by card, which pays the whole price or nothing.
+    /// Whether the order is unpaid and can still be paid by card. A card pays the whole price or nothing.
     package var acceptsCard: Bool { isUnpaid && paidOffline == nil && refunds.isEmpty && holder.isGuest }
 
     package var hasPendingPayment: Bool { staffOrder?.pendingPayment != nil }
 
-    /// The order as a card pays for it.
+    /// The order as a card payment charges it: at the full price of its items, and not as complimentary.
     var atFullPrice: Reservation {
         var order = self
         order.items = items.map { $0.discounted(by: 0) }
@@ -38,7 +38,8 @@ extension Reservation {
     /// Concludes the pending payment.
     ///
     /// - Parameter state: The posted state if the payment has succeeded, or else `voided`.
-    /// - Returns: Whether the money has paid for the order. It has not if the order was cancelled meanwhile.
+    /// - Returns: Whether the money has paid for the order. The result is false if the payment failed or the order was
+    ///   cancelled meanwhile.
     func endPaymentOfUnpaid(
         _ payment: Payment,
         _ state: Ledger.Resolution,
@@ -68,7 +69,7 @@ extension Reservation {
         return true
     }
 
-    /// Schedules the receipt and the mail of an order that is no longer unpaid.
+    /// Schedules the receipt and the email for an order that is no longer unpaid.
     func announcePayment(by user: UserID, at now: Instant, in txn: Transaction) throws(TransactionError) {
         try scheduleReceipt(at: now, in: txn)
         try txn.schedule(OrderMail(.paid, self, by: user), at: now)

@@ -6,13 +6,13 @@ package struct BillingDetails: Record, Hashable {
     package static let addressCharacters = 1...500
     package static let referenceCharacters = 1...100
 
-    /// Nil for the buyer in person.
+    /// The company's name, or nil if the invoice is addressed to the buyer in person.
     package var company: String?
     /// The postal address, with line breaks.
     package var address: String?
     /// The buyer's own reference, such as a purchase order.
     package var reference: String?
-    /// How often the buyer has set these details. Each time uses an invoice number.
+    /// How often the buyer has set these details after the sale. Each change uses up an invoice number.
     var changesByBuyer: UInt64 = 0
     package var unknownFields = UnknownFields()
 

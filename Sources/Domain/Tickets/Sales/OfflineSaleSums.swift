@@ -5,16 +5,17 @@ package import KVStore
 
 /// What an event's tickets have brought in, after refunds, chargebacks and returns.
 package struct TicketIncome: Hashable, Sendable {
-    /// By card and wallet.
+    /// The income by card and from wallets.
     package let online: Money
     package let offline: Money
 
     package var total: Money { Money(online.amount &+ offline.amount, online.currency) }
 }
 
-/// Counters of an event's offline ticket money, in all and by day. Each movement counts on its own day.
+/// Counts an event's offline ticket money, in total and by day. Each payment, refund or bounce counts on its own day.
 ///
-/// They include the sales with ``OfflineSale/isCounted``. Until the backfill has marked all, readers add up the sales.
+/// The counters include the sales with ``OfflineSale/isCounted``. Until the backfill has marked all sales, readers add
+/// up the sales themselves.
 enum OfflineSaleSums {
     static let backfill = Backfill("offline-sale-sums", since: .invoices)
 
@@ -31,7 +32,9 @@ enum OfflineSaleSums {
         }
     }
 
-    /// - Parameter day: Nil for the total.
+    /// Returns the key of an event's counter.
+    ///
+    /// - Parameter day: The day, or nil for the total.
     static func key(of event: EventID, on day: CalendarDate? = nil) -> DomainKey {
         Table.offlineSaleSums.rows(ownedBy: event).appending(day.map { UInt64($0.daysSince1970 + 1) } ?? 0)
     }
@@ -56,7 +59,7 @@ extension Transaction {
 }
 
 extension Snapshot {
-    /// Returns one element for each event, in order.
+    /// Returns the ticket income of each event, in order.
     package func ticketIncome(of events: [Event]) async throws -> [TicketIncome] {
         let offlineKeys = events.map { OfflineSaleSums.key(of: $0.id) }
         expect(offlineKeys + [OfflineSaleSums.backfill.stateKey])
@@ -72,7 +75,7 @@ extension Snapshot {
         }
     }
 
-    /// The amounts are in minor units.
+    /// Returns an event's offline ticket money by day, in minor units.
     package func offlineTicketMoneyByDay(of event: Event) async throws -> [CalendarDate: Int64] {
         var days: [CalendarDate: Int64] = [:]
         guard try await state(of: OfflineSaleSums.backfill) == .readable else {

@@ -3,12 +3,13 @@ package import DomainEvents
 package import DomainPayments
 package import KVStore
 
-/// A reservation with all of its money, however it is paid. Pages, reports and receipts take their figures from here.
+/// A reservation with all of its money, whether it is paid online or offline. Pages, reports and receipts take their
+/// figures from here.
 package struct Sale: Sendable {
     package let reservation: Reservation
-    /// Oldest first, including void and returned ones.
+    /// The offline payments, oldest first, including void and returned ones.
     package let offlinePayments: [OfflineSale]
-    /// What has gone back of a payment by card or wallet.
+    /// The part of a payment by card or wallet that was refunded or charged back.
     package fileprivate(set) var returns: ReturnedShare
 
     package var price: Money { reservation.price }
@@ -41,22 +42,24 @@ package struct Sale: Sendable {
         return Money(max(0, paid.amount - returned.amount - earned), reservation.currency)
     }
 
-    /// Returns one payment's part of ``dueBack(at:)``, in minor units. The latest payments go back first.
+    /// Returns one payment's part of ``dueBack(at:)``, in minor units. The latest payments are returned first.
     package func dueBack(of id: ReservationID, at event: Event) -> Int64 {
         let nets = offlinePayments.drop { $0.id != id }.map(\.payment.net.amount)
         return max(0, min(nets.first ?? 0, nets.dropFirst().reduce(dueBack(at: event).amount, -)))
     }
 
-    /// Whether some of its money has not gone back.
+    /// Whether some of the money that was paid has not been returned.
     package var keepsMoney: Bool { returned.amount < paid.amount }
 
-    /// The places and tables that the remaining money has bought. One without a stated value is worth its full price.
+    /// The places and tables that the remaining money has bought, with the value of each. A place or table without a
+    /// stated value is worth its full price.
     ///
     /// A ticket that has ended still counts until its price has gone back, so that this money does not become a gift.
     package var valuedPlaces: [(type: TicketTypeID, count: Int64, value: Int64)] {
         var unspent = returns.total
-        // A refund that covers its own tickets has repaid those. The remaining money has first repaid the tickets that
-        // ended on an advance, and only then those whose price was kept.
+        // Decide which ended tickets count as repaid. A refund that covers the price of its own tickets has repaid
+        // them. The remaining returned money repays first the tickets that ended on an advance (see `SaleBalance`), and
+        // only then the tickets whose price the organizers kept.
         let kept = reservation.keptPrices(chargedBack: returns.chargedBack)
         let isCovered = { (refund: Reservation.Refund) in refund.amount >= reservation.onlinePrice(of: refund.tickets) }
         let uncovered = reservation.refunds.filter { !isCovered($0) }
@@ -75,7 +78,8 @@ package struct Sale: Sendable {
         }
     }
 
-    /// How the latest payment was made: `wallet`, the gateway's method or an offline one. Nil if nothing has arrived.
+    /// The method of the latest payment: `wallet`, the gateway's method or an offline method. It is nil if no money has
+    /// arrived.
     package var method: String? {
         guard reservation.isSold, reservation.sale != nil else {
             return offlinePayments.last { !$0.isVoid }?.method.name
@@ -85,26 +89,27 @@ package struct Sale: Sendable {
 }
 
 extension Reservation {
-    /// What the places cost. Unlike ``total``, it includes the price of an order that is unpaid or was paid offline.
+    /// The price of the places. Unlike ``total``, it includes the price of an order that is unpaid or was paid offline.
     package var price: Money { Money(staffOrder?.price ?? staffOrder?.paidOffline ?? total.amount, currency) }
 
-    /// What is still to pay for tickets that have been issued.
+    /// The amount that is still to pay for tickets that have been issued.
     package var due: Money { Money(status == .paid ? outstanding : 0, currency) }
 
     package var isUnpaid: Bool { due.amount > 0 }
 
-    /// Whether its money is, or is expected, outside the ledger.
+    /// Whether the reservation's money is paid, or is expected to be paid, outside the ledger.
     package var isPricedOffline: Bool { total.amount == 0 && price.amount > 0 }
 
-    /// Whether a cancellation entitles the buyer to all money that has not gone back yet. Offline money waits for staff,
-    /// and a card's refund for the end of a dispute.
+    /// Returns whether a cancellation entitles the buyer to all money that has not been returned yet. Such money may
+    /// still be outstanding, because staff return offline money by hand, and a card refund waits for the end of a
+    /// dispute.
     package func isDueBack(at event: Event) -> Bool {
         event.status == .cancelled || status == .refunded && isPricedOffline
     }
 
     package var company: String? { billing?.company }
 
-    /// Whether it has a price, and has been bought or issued.
+    /// Whether the reservation has a price, and its tickets have been issued.
     package var isPricedSale: Bool { isSold && price.amount > 0 }
 
     /// The price of the items before any discount, in minor units.
@@ -126,7 +131,7 @@ extension Reservation {
 }
 
 extension Snapshot {
-    /// Returns the sales of some of an event's reservations, in order. It checks no permission.
+    /// Returns a ``Sale`` for each of the given reservations of one event, in order. It checks no permission.
     package func sales(
         _ reservations: [Reservation],
         of event: EventID,
@@ -151,7 +156,7 @@ extension Snapshot {
         try await sales(reservations, of: event.id, by: event.organizationID)
     }
 
-    /// Returns the sales with ``ReturnedShare/owed``.
+    /// Returns the sales with ``ReturnedShare/owed`` filled in.
     package func addingOwedRefunds(to sales: [Sale]) async throws(TransactionError) -> [Sale] {
         var owed: [UInt64: Int64] = [:]
         for refund in try await refunds(of: sales.map(\.reservation).filter { $0.payment != nil })
@@ -165,7 +170,7 @@ extension Snapshot {
         }
     }
 
-    /// Returns what an event's unpaid orders still owe. It reads those orders, and no other sale.
+    /// Returns what an event's unpaid orders still owe. It reads only the unpaid orders.
     package func amountDue(to event: Event) async throws(TransactionError) -> Money {
         var due: Int64 = 0
         for try await order in all(Reservation.unpaid, under: Table.unpaidOrders.rows(ownedBy: event.id)) {

@@ -11,7 +11,7 @@ package protocol SaleObserver: Capability {
 
     /// Plans the documents of sales with a price that were made, paid, refunded or disputed.
     ///
-    /// - Parameter snapshot: The one that the sales were read from.
+    /// - Parameter snapshot: The snapshot that the sales were read from.
     static func salesChanged(_ sales: [Reservation], _ snapshot: Snapshot, _ group: JobGroup) async throws -> JobChanges
 }
 
@@ -27,7 +27,7 @@ extension [any SaleObserver.Type] {
     }
 }
 
-/// Updates the documents of a sale whose money has changed. ``TicketsBought`` does so for a new sale.
+/// Updates the documents of a sale whose money has changed. ``TicketsBought`` issues them for a new sale.
 struct SaleChanged: Job {
     static let kind = JobKind(144, "ticket-receipt")
     let reservation: ReservationID
@@ -64,7 +64,7 @@ struct SaleChanged: Job {
 }
 
 extension Reservation {
-    /// Whether one of its ticket types states the value that the buyer receives.
+    /// Whether one of the reservation's ticket types states the value that the buyer receives.
     package var hasStatedValue: Bool { items.contains { $0.valueReceived != nil } }
 
     func scheduleReceipt(at now: Instant, in txn: Transaction) throws(TransactionError) {

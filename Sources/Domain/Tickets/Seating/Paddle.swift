@@ -2,28 +2,32 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// Guests have their own paddles, and commitments can be paid in parts.
+    /// The level from which guests can have their own paddles, and commitments can be paid in parts.
     package static let promiseBalances: FeatureLevel = 5
 }
 
-/// A number that a whole party shares and its buyer holds, or that some guests have. ``Paddles`` changes it.
+/// The numbered card that a guest raises to make a promise at a paddle raise. A paddle belongs either to a whole party,
+/// which is the guests of one reservation, or to individual guests. The buyer holds a party's paddle. ``Paddles`` makes
+/// all changes to paddles.
 package struct Paddle: Record, Hashable {
     package static let numbers: ClosedRange<Int64> = 1...99_999
     static let sharersLimit = 100
 
     package let event: EventID
     package let number: Int64
-    /// The party that it was first given to.
+    /// The party that the paddle was first given to.
     package let party: ReservationID
-    /// Whether all who had it have got another number.
+    /// Whether everybody who had this paddle has given it up or got another number.
     package internal(set) var isReplaced = false
-    /// False for the paddle of the whole party.
+    /// Whether the paddle belongs to individual guests. It is false for the paddle of a whole party.
     var isForGuests = false
-    /// The guests who were given it singly. If it is not a party's, the first with a valid ticket holds it.
+    /// The guests who were given the paddle individually. Unless it is a party's paddle, the first of them with a valid
+    /// ticket holds it.
     var tickets: [TicketID] = []
-    /// Those who have promised with it, the latest last.
+    /// The people who have made a promise with this paddle, with the latest last.
     var promisers: [PromiserID] = []
-    /// False if it was made below ``FeatureLevel/promiseBalances``, so that ``promisers`` may lack the buyer.
+    /// Whether ``promisers`` is complete. A paddle that was created below ``FeatureLevel/promiseBalances`` may lack the
+    /// buyer in that list.
     let listsPromisers: Bool
     package var unknownFields = UnknownFields()
 
@@ -101,13 +105,13 @@ extension RecordView {
         try await record(Paddle.self, at: Paddle.key(of: party, at: event))?.record
     }
 
-    /// Returns a buyer's number: that of their own place, or else their party's.
+    /// Returns a buyer's paddle number: the number on the buyer's own place, or else their party's number.
     package func paddle(of party: ReservationID, at event: EventID, orOn place: Ticket?) async throws -> Int64? {
         if let place, let own = try await paddle(on: place) { return own }
         return try await paddle(of: party, at: event)?.number
     }
 
-    /// Returns a guest's own or shared number, or else their party's.
+    /// Returns the number of a guest's own or shared paddle, or else of their party's paddle.
     package func paddle(on ticket: Ticket) async throws(TransactionError) -> Int64? {
         if let own = ticket.paddle { return own == Ticket.noPaddle ? nil : own }
         return try await paddle(of: ticket.reservation, at: ticket.event)?.number
@@ -115,19 +119,19 @@ extension RecordView {
 }
 
 extension Ticket {
-    /// The value of ``paddle`` for a guest who does not share their party's either.
+    /// The value of ``paddle`` for a guest who has no paddle, and does not share their party's paddle either.
     static let noPaddle: Int64 = 0
 }
 
 extension Snapshot {
-    /// Like `paddle(on:)`, for tickets of one event.
+    /// Returns the result of `paddle(on:)` for each of several tickets of one event.
     package func paddles(on tickets: [Ticket]) async throws -> [Int64?] {
         guard let event = tickets.first?.event else { return [] }
         let shared = try await paddles(of: tickets.filter { $0.paddle == nil }.map(\.reservation), at: event)
         return tickets.map { $0.paddle == Ticket.noPaddle ? nil : $0.paddle ?? shared[$0.reservation] }
     }
 
-    /// Returns the tickets of all who have a number, oldest first.
+    /// Returns the tickets of all guests who have a paddle number, oldest first.
     package func tickets(withPaddle number: Int64, at event: EventID) async throws -> [Ticket] {
         guard let paddle = try await paddle(number, at: event), !paddle.isReplaced else { return [] }
         let party = try await paddle.isForGuests ? [] : sale(paddle.party, of: event).tickets

@@ -1,19 +1,20 @@
 package import DomainCore
 package import KVStore
 
-/// The rules of paddles. A number that has promised something never passes to somebody else; any other is free again
-/// when nobody has it.
+/// Assigns paddles within one transaction. A number with which somebody has made a promise never passes to another
+/// person. Any other number is free again when nobody has it.
 package struct Paddles {
     private let txn: Transaction
 
     package init(in txn: Transaction) { self.txn = txn }
 
-    /// Sets the paddles of guests, and saves their tickets. Guests with one number share it, and the first holds it.
+    /// Sets the paddles of guests, and saves their tickets. Guests with the same number share that paddle, and the
+    /// first of them holds it.
     ///
     /// - Throws: ``DomainError`` `invalid`, `paddle-taken` or `upgrade-not-finished`.
     package func set(_ paddles: [(ticket: TicketID, number: Int64?)], at event: EventID) async throws {
         var joining: [(ticket: TicketID, number: Int64)] = []
-        // All leave before any joins, so that two guests can swap.
+        // All guests give up their old paddles before any guest gets a new one, so that two guests can swap.
         for (id, number) in paddles {
             let old = try await ticket(id, at: event)
             guard try await txn.paddle(on: old) != number else { continue }
@@ -42,9 +43,10 @@ package struct Paddles {
         try await txn.save(paddle, replacing: known)
     }
 
-    /// Applies a change of a place's guest, before the ticket is saved.
+    /// Updates the paddle and the promiser of a place whose guest changes. The caller saves the ticket afterwards.
     ///
-    /// Another person takes an unused paddle along, unless it is shared. A used one stays with whoever promised.
+    /// A new guest takes over an unused paddle, unless it is shared. A used paddle stays with the person who made the
+    /// promise.
     func handOver(_ old: Ticket, as new: inout Ticket) async throws {
         guard txn.level >= .promiseBalances else { return }
         if new.guestNumber == old.guestNumber { return try await correct(old, as: &new) }
@@ -55,7 +57,7 @@ package struct Paddles {
         }
         guard let number = try await txn.paddle(on: old), let paddle = try await txn.paddle(number, at: old.event)
         else { return }
-        // A party's paddle stays that of all its places.
+        // A party's paddle still belongs to all of the party's places.
         if old.paddle == nil, try await txn.sale(old.reservation, of: old.event).tickets.count > 1 { return }
         if paddle.tickets == (paddle.isForGuests ? [old.id] : []), try await !isUsed(paddle) {
             new.paddle = number
@@ -66,7 +68,8 @@ package struct Paddles {
         }
     }
 
-    /// An address that an organizer has corrected also gets the person's promises, unless they are a buyer's.
+    /// Moves a person's promises to the address that an organizer has corrected. Promises that belong to the buyer's
+    /// own address do not move.
     private func correct(_ old: Ticket, as new: inout Ticket) async throws {
         guard old.promiser != nil || new.holder != old.holder else { return }
         let sale = try await txn.sale(old.reservation, of: old.event)
@@ -84,7 +87,7 @@ package struct Paddles {
         try await txn.keep(promiser)
     }
 
-    /// Notes whether a person has promised something with a paddle.
+    /// Records whether a person has made a promise with a paddle.
     package func setUsed(_ isUsed: Bool, _ number: Int64, by promiser: PromiserID, at event: EventID) async throws {
         guard txn.level >= .promiseBalances, let paddle = try await txn.paddle(number, at: event) else { return }
         try await Change(paddle) { $0.promisers = $0.promisers.filter { $0 != promiser } + (isUsed ? [promiser] : []) }
@@ -118,7 +121,8 @@ package struct Paddles {
         return ticket
     }
 
-    /// Returns the change of the guest's paddle, or nil if it stays a party's.
+    /// Takes a guest's paddle off their ticket. Returns the unsaved change to that paddle, or nil if the guest had no
+    /// paddle or it remains a party's paddle.
     private func leave(_ ticket: inout Ticket) async throws -> Change? {
         let (old, ofParty) = (ticket, try await txn.paddle(of: ticket.reservation, at: ticket.event))
         ticket.paddle = ofParty == nil ? nil : Ticket.noPaddle
@@ -175,7 +179,8 @@ package struct Paddles {
 }
 
 extension RecordView {
-    /// Returns who promises if a number is raised now, and their ticket unless it is a party's paddle or they have left.
+    /// Returns the person who makes a promise if a paddle number is raised now. It also returns their ticket, unless
+    /// the paddle is a party's or the person has left the place.
     ///
     /// - Throws: ``DomainError`` `invalid`.
     package func promiser(

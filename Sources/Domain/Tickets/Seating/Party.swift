@@ -2,14 +2,14 @@ internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// A promiser as the event's team may know them.
+/// A ``Promiser`` with the name and address that the event's team may see.
 package struct NamedPromiser: Sendable {
     package let promiser: Promiser
-    /// For a buyer without a name, that on their first ticket.
+    /// The name to show. For a buyer without a name, it is the name on their first ticket.
     package let name: String?
-    /// The only name that the person's consent covers.
+    /// The person's own name. Their consent to be named covers only this name.
     package let ownName: String?
-    /// Only for organizers.
+    /// The person's email address. Only organizers may see it.
     package let email: String?
     package let paddle: Int64?
 }
@@ -27,7 +27,7 @@ extension RecordView {
 }
 
 extension Snapshot {
-    /// Returns promisers of an event, in order. It checks no permission.
+    /// Returns the given promisers of an event with their names, in order. It checks no permission.
     package func promisers(
         _ ids: [(id: PromiserID, party: ReservationID, buyer: UserID)],
         at event: EventID
@@ -38,7 +38,7 @@ extension Snapshot {
         return try await named(zip(stored, sales).map { $0 ?? Promiser(of: $1) }, sales, at: event)
     }
 
-    /// Names a promiser who need not be stored.
+    /// Returns a promiser with their name. The promiser need not be stored.
     package func named(_ promiser: Promiser) async throws -> NamedPromiser {
         try await named([promiser], [sale(promiser.party, of: promiser.event)], at: promiser.event)[0]
     }
@@ -57,7 +57,7 @@ extension Snapshot {
             let isPresent = person.ticket != nil
             let stated = (isPresent ? ticket.attendee?.name : nil) ?? person.name
             var own = person.isBuyer ? names[index].buyer : stated ?? (user.id.isGuest ? nil : user.name)
-            // An erased user has no address.
+            // Hide the name of an erased user, who is recognized by having no address.
             if person.user != nil, person.consent == .accepted, user.email == nil, !person.hasBuyersAddress {
                 own = nil
             }

@@ -7,48 +7,50 @@ package struct PromiserID: Identifier {
 
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// A buyer has the id of their reservation.
+    /// Creates the id of a buyer, which is the id of their reservation.
     package init(buyerOf party: ReservationID) { rawValue = party.rawValue }
 }
 
-/// The person behind a paddle, to whom promises belong. They outlast the person's ticket.
+/// The person behind a paddle, to whom the promises of a paddle raise belong. The promises outlast the person's ticket.
 ///
-/// A guest is stored with their first promise or consent. A buyer needs no record: theirs follows from the reservation.
+/// A guest's record is stored with their first promise or consent. A buyer needs no stored record, because it can be
+/// derived from the reservation.
 package struct Promiser: Record, Hashable {
     package let id: PromiserID
     package let event: EventID
-    /// The sale of the person's place.
+    /// The reservation through which the person's place was bought.
     package let party: ReservationID
     package let buyer: UserID
-    /// Nil once the person has left the place, or is erased.
+    /// The person's ticket, or nil once the person has left the place or is erased.
     var ticket: TicketID?
-    /// Who gets the links and receipts. Nil for a person without an address.
+    /// The user who gets the links and receipts, or nil for a person without an email address.
     package internal(set) var user: UserID?
     /// Whether the organization may know that user's name and address.
     var consent = Consent.accepted
-    /// The name on the ticket, for when the place is somebody else's.
+    /// A copy of the name on the ticket, which is used once somebody else has the place.
     package internal(set) var name: String?
-    /// The paddle that they held last.
+    /// The number of the paddle that the person held last.
     package internal(set) var paddle: Int64?
     package var unknownFields = UnknownFields()
 
     package var isBuyer: Bool { id == PromiserID(buyerOf: party) }
 
-    /// Whether it is a buyer with the address of their sale.
+    /// Whether the person is the buyer, and still has the address with which the sale was made.
     package var hasBuyersAddress: Bool { isBuyer && user == buyer }
 
-    /// Whether staff may correct the address: any that somebody has typed, but not that of a buyer's account.
+    /// Whether staff may correct the address. They may correct any address that somebody has typed, but not the address
+    /// of a buyer's account.
     package var isAddressChangeable: Bool { !hasBuyersAddress || buyer.isGuest }
 
-    /// What a link must open to show the person's promises.
+    /// The object to which a guest link must give access in order to show the person's promises.
     package var guestObject: GuestObject { GuestObject(hasBuyersAddress ? .reservation : .promiser, id.rawValue) }
 
-    /// The sale or the ticket whose links also open the promises.
+    /// The sale or the ticket whose guest links also give access to the promises.
     package var place: GuestObject? {
         hasBuyersAddress ? guestObject : ticket.map { GuestObject(.ticket, $0.rawValue) }
     }
 
-    /// Returns the buyer, unless another id is given.
+    /// Creates the promiser of a sale's buyer or, if `id` is given, of another guest of that sale.
     package init(_ id: PromiserID? = nil, of sale: Reservation) {
         self.id = id ?? PromiserID(buyerOf: sale.id)
         (event, party, buyer) = (sale.event, sale.id, sale.holder)
@@ -94,7 +96,7 @@ extension Promiser: TableRecord {
         key: { key($0.id, at: $0.event) }
     )
 
-    /// A copy without the name.
+    /// The index by user. Each entry is a copy of the promiser without the name.
     private static let ofUser = TableIndex<Self>(
         .promisersOfUsers,
         "promisers-of-users",
@@ -117,13 +119,15 @@ extension Promiser: TableRecord {
 
     @Sendable package static func keys(of user: UserID) -> DomainKey { Table.promisersOfUsers.rows(of: user) }
 
-    /// Removes the name from one entry of ``keys(of:)``, and stops following the ticket's.
+    /// Removes the name from the promiser of one entry of ``keys(of:)``. It also unlinks the ticket, so that the name
+    /// is no longer taken from there.
     @Sendable static func erase(_ entry: Stored<Promiser>, _ context: inout ErasureContext) async throws {
         let key = key(entry.record.id, at: entry.record.event)
         if let stored = try await context.snapshot.record(Self.self, at: key) { eraseName(in: stored, &context) }
     }
 
-    /// Guests without an address belong to the organization, so a personal one's go with its user.
+    /// Removes the names of a personal event's promisers who have no address, when the event's owner is erased. Such
+    /// guests belong to the organization, and a personal organization is erased with its user.
     @Sendable static func eraseUnreachable(at event: EventID, _ context: inout ErasureContext) async throws {
         let all = try await context.snapshot.allRecords(Self.self, under: Table.promisers.rows(ownedBy: event))
         for stored in all where stored.record.user == nil { eraseName(in: stored, &context) }
@@ -141,7 +145,7 @@ extension RecordView {
         try await record(Promiser.self, at: Promiser.key(id, at: event))?.record
     }
 
-    /// Returns a stored promiser who is this user, without the name.
+    /// Returns a stored promiser without their name, or nil unless the promiser is this user.
     package func promiser(_ id: PromiserID, of user: UserID) async throws(TransactionError) -> Promiser? {
         try await record(Promiser.self, at: Promiser.keys(of: user).appending(id))?.record
     }
@@ -151,6 +155,8 @@ extension RecordView {
         try await storedPromiser(PromiserID(buyerOf: sale.id), at: sale.event) ?? Promiser(of: sale)
     }
 
+    /// Returns a stored promiser, or derives the buyer's from their reservation.
+    ///
     /// - Throws: ``DomainError`` `not-found`.
     package func promiser(_ id: PromiserID, at event: EventID) async throws -> Promiser {
         if let stored = try await storedPromiser(id, at: event) { return stored }
@@ -159,7 +165,7 @@ extension RecordView {
 
     /// Returns the guest of a place as the ticket describes them now.
     ///
-    /// - Parameter newID: Their id if they are neither stored nor the buyer.
+    /// - Parameter newID: The id to use if the guest is neither stored nor the buyer.
     package func promiser(on ticket: Ticket, newID: PromiserID) async throws -> Promiser {
         let sale = try await sale(ticket.reservation, of: ticket.event)
         let isBuyer = ticket.guestUser(soldBy: sale) == sale.holder || ticket.isOfBuyerWithoutAddress(sale)
@@ -189,7 +195,7 @@ extension Promiser {
 }
 
 extension Transaction {
-    /// Stores the result of `promiser(on:newID:)`, and links their ticket to it.
+    /// Stores the result of `promiser(on:newID:)`, and links the ticket to that promiser.
     package func keep(_ promiser: Promiser, on ticket: Ticket) async throws {
         try await keep(promiser)
         var linked = ticket
@@ -197,9 +203,9 @@ extension Transaction {
         if linked != ticket { try await save(linked, replacing: ticket) }
     }
 
-    /// Makes the guest user of an address the one who gets a promiser's links and receipts.
+    /// Sends a promiser's future links and receipts to the guest user of an email address.
     ///
-    /// - Returns: False if they are already.
+    /// - Returns: Whether the recipient has changed.
     package func setAddress(_ address: String, of promiser: Promiser, _ secrets: any SecretMaker) async throws -> Bool {
         var changed = promiser
         (changed.user, changed.consent) = (try await guestUser(for: address, secrets).id, .accepted)

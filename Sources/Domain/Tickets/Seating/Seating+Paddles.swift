@@ -2,7 +2,8 @@ package import DomainCore
 internal import KVStore
 
 extension Seating {
-    /// Three digits tell a paddle from a table.
+    /// The default first paddle number. It has three digits, so that a paddle number is not mistaken for a table
+    /// number.
     package static let firstPaddle: Int64 = 101
     private static let paddlesPerCommit = 60
 
@@ -16,7 +17,7 @@ extension Seating {
         }
     }
 
-    /// Sets the paddles of single guests, 60 in a commit. See ``Paddles/set(_:at:)``.
+    /// Sets the paddles of individual guests, 60 per commit. See ``Paddles/set(_:at:)``.
     package func setPaddles(
         _ paddles: [(ticket: TicketID, number: Int64?)],
         at event: EventID,
@@ -39,7 +40,8 @@ extension Seating {
         }
     }
 
-    /// Gives each guest without a paddle their own, party by party. Until the upgrade is finished, parties share one.
+    /// Gives each guest without a paddle their own paddle, party by party. Below feature level 5, each party shares one
+    /// paddle instead.
     package func assignGuestPaddles(from first: Int64, at event: EventID, by user: UserID) async throws {
         guard services.database.level >= .promiseBalances else {
             return try await assignPaddles(from: first, at: event, by: user)
@@ -54,6 +56,8 @@ extension Seating {
         }
     }
 
+    /// Gives each receiver the next unused number from `first`.
+    ///
     /// - Parameter give: Returns false if the receiver has got a paddle meanwhile.
     private func assign(
         from first: Int64,

@@ -3,17 +3,19 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Tables, seats and paddles, for an event's organizers. Every change can be repeated.
+/// Manages an event's tables, seats and paddles. Every change is safe to repeat.
 ///
-/// All methods throw `not-found` for anybody else.
+/// Only the event's organizers may call the methods, which throw `not-found` for anybody else.
 package struct Seating: Sendable {
-    /// A chart is built in memory.
+    /// The maximum number of guests in a seating chart, which is built in memory.
     package static let guestsLimit = 5_000
 
     let context: TicketContext
 
     var services: Services { context.services }
 
+    /// Returns an event's tables and guests.
+    ///
     /// - Throws: ``DomainError`` `too-many-guests`.
     package func chart(of event: EventID, for user: UserID) async throws -> SeatingChart {
         let reader = try await GuestList(context: context).reader(of: event, for: user)
@@ -50,6 +52,8 @@ package struct Seating: Sendable {
         }
     }
 
+    /// Removes a table at which nobody is seated.
+    ///
     /// - Throws: ``DomainError`` `table-in-use`.
     package func removeTable(_ number: Int64, of event: EventID, by user: UserID) async throws {
         try await change(event, by: user) { txn in
@@ -65,7 +69,7 @@ package struct Seating: Sendable {
 
     // MARK: Seats
 
-    /// Seats tickets, all or none. A table of nil takes the seat away.
+    /// Seats all of the given tickets, or none if one fails. A table of nil removes the ticket's seat.
     ///
     /// - Throws: ``DomainError`` `invalid`.
     package func seat(_ seats: [(ticket: TicketID, table: Int64?)], of event: EventID, by user: UserID) async throws {
@@ -112,6 +116,6 @@ package struct Seating: Sendable {
 }
 
 extension Ticket {
-    /// A ticket keeps its seat during a dispute.
+    /// Whether the ticket can have a seat. A suspended ticket keeps its seat during the dispute.
     var canBeSeated: Bool { isLive || status == .suspended }
 }

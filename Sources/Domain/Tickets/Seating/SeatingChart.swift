@@ -12,16 +12,16 @@ package struct SeatingChart: Sendable {
     /// The guests of one reservation.
     package struct SeatedParty: Sendable {
         package let id: ReservationID
-        /// Never empty.
+        /// The party's guests. The array is never empty.
         package let guests: [GuestListEntry]
 
         package var name: String? { guests[0].buyerName ?? guests[0].name }
-        /// The number that the party shares, or else its first guest's.
+        /// The paddle number that the party shares, or else the number of its first guest.
         package var paddle: Int64? { (guests.first { $0.ticket.paddle == nil } ?? guests[0]).paddle }
     }
 
     package let tables: [SeatedTable]
-    /// In the order of their names.
+    /// The parties, in the order of their names.
     package let parties: [SeatedParty]
 
     package var guests: [GuestListEntry] { parties.flatMap(\.guests) }

@@ -4,11 +4,11 @@ package import DomainCore
 package struct DiningTable: Record, Hashable {
     package static let numbers: ClosedRange<Int64> = 1...9_999
     package static let sizes: ClosedRange<Int64> = 1...100
-    /// The most tables of one event.
+    /// The maximum number of tables per event.
     package static let limit = 500
 
     package let number: Int64
-    /// The number of chairs. More guests may be seated, which gives a warning.
+    /// The number of chairs. Organizers may seat more guests, and then see a warning.
     package let size: Int64
     package var unknownFields = UnknownFields()
 
@@ -28,7 +28,7 @@ package struct DiningTable: Record, Hashable {
     }
 }
 
-/// An event's tables. Who sits where is in the tickets, so nobody can have two seats.
+/// An event's tables. Each guest's table is stored in their ticket, so nobody can have two seats.
 struct SeatingPlan: Record, Hashable {
     static let declaration = TableDeclaration(
         .seatingPlans,
@@ -38,7 +38,7 @@ struct SeatingPlan: Record, Hashable {
         personalData: .none
     )
 
-    /// In the order of their numbers.
+    /// The tables, in the order of their numbers.
     var tables: [DiningTable] = []
     var unknownFields = UnknownFields()
 
