@@ -10,6 +10,9 @@ extension Reservation {
 
     package var taxDetailsOfGift: TaxDetails? { giftTaxDetails.first }
 
+    /// Returns the price of the places plus `gift`, which is in minor units.
+    package func total(withGift gift: Int64?) -> Money { Money(total.amount + (gift ?? 0), currency) }
+
     /// The amount that the payment for the places charges, including ``includedGift``.
     package var charge: Money { total(withGift: includedGift) }
 

@@ -1,6 +1,4 @@
 package import DomainCore
-internal import DomainEvents
-package import DomainNotifications
 package import KVStore
 
 /// The rules for reservations by guests, who have no account. Anybody can type a guest's email address.
@@ -92,111 +90,6 @@ extension RecordView {
         }
         return try await record(Ticket.self, at: TicketKeys.ticket(id, of: entry.record.event))?.record
     }
-}
-
-/// Emails a guest the link with which they confirm their free places.
-package struct FreePlacesHeld: Job {
-    package static let kind = JobKind(99, "free-places-held")
-
-    let reservation: ReservationID
-    let holder: UserID
-    package var unknownFields = UnknownFields()
-
-    package var subject: UInt64 { reservation.rawValue }
-
-    init(_ reservation: Reservation) {
-        self.reservation = reservation.id
-        holder = reservation.holder
-    }
-
-    package init(from reader: inout RecordReader) throws(RecordError) {
-        reservation = try reader.id(1)
-        holder = try reader.id(2)
-    }
-
-    package func write(to writer: inout RecordWriter) {
-        writer.id(1, reservation)
-        writer.id(2, holder)
-    }
-
-    package static func handler(_ notifier: Notifier) -> JobHandler {
-        JobHandler.commit(FreePlacesHeld.self) { job, run in
-            let key = TicketKeys.reservation(job.reservation, of: job.holder)
-            guard let held = try await run.snapshot.record(Reservation.self, at: key)?.record, held.status == .held,
-                let event = try await run.snapshot.event(held.event)
-            else { return { _ in } }
-            // The email omits the name that was typed, so that a stranger cannot put their own text into it.
-            let message = Notifier.Message(
-                user: held.holder,
-                notice: Notices.confirmTickets,
-                subject: NoticeSubject("reservation", held.id.rawValue),
-                facts: [
-                    NoticeArgument("event", .text(event.details.name)), NoticeArgument("time", .instant(held.expires)),
-                ],
-                cause: .visitor
-            )
-            return try await notifier.notify(message, run)
-        }
-    }
-}
-
-extension Notices {
-    package static let confirmTickets = Notice(
-        98,
-        "confirm-tickets",
-        .receipts,
-        [
-            .english: .init(
-                "Confirm your tickets for {event}",
-                "Free tickets for {event} are held for you until {time}.",
-                mail: """
-                    Free tickets for {event} are held for you until {time}. To get the tickets, open this link:
-
-                    {link}
-
-                    If you did not ask for them, you can ignore this email.
-                    """
-            ),
-            .german: .init(
-                "Bestätigen Sie Ihre Tickets für {event}",
-                "Kostenlose Tickets für {event} sind bis {time} für Sie reserviert.",
-                mail: """
-                    Kostenlose Tickets für {event} sind bis {time} für Sie reserviert. Öffnen Sie diesen Link, um die \
-                    Tickets zu erhalten:
-
-                    {link}
-
-                    Wenn Sie sie nicht angefordert haben, tun Sie nichts.
-                    """
-            ),
-            .spanish: .init(
-                "Confirme sus entradas para {event}",
-                "Tiene entradas gratuitas reservadas para {event} hasta el {time}.",
-                mail: """
-                    Tiene entradas gratuitas reservadas para {event} hasta el {time}. Para obtener las entradas, abra \
-                    este enlace:
-
-                    {link}
-
-                    Si no las ha pedido usted, no haga nada.
-                    """
-            ),
-            .french: .init(
-                "Confirmez vos billets pour {event}",
-                "Des billets gratuits pour {event} vous sont réservés jusqu'au {time}.",
-                mail: """
-                    Des billets gratuits pour {event} vous sont réservés jusqu'au {time}. Pour obtenir les billets, \
-                    ouvrez ce lien :
-
-                    {link}
-
-                    Si vous n'avez rien demandé, ne faites rien.
-                    """
-            ),
-        ]
-    )
-    .exempt(.visitor)
-    .action(en: "Get the tickets", de: "Tickets erhalten", es: "Obtener las entradas", fr: "Obtenir les billets")
 }
 
 extension DomainError {

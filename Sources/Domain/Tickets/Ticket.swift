@@ -16,7 +16,7 @@ public import DomainCore
 /// concurrent scans succeeds (see ``Doors``). A transfer or a replacement of the guest increments ``revision``, which
 /// makes all earlier codes invalid (see ``TicketCode``).
 ///
-/// Cancelling an event changes only its ``TicketSales`` record at first. Scans and readers treat the tickets as
+/// Cancelling an event sets the status of its ``TicketSales`` record. Scans and readers treat the tickets as
 /// cancelled from then on, and the job ``ReservationCancelled`` updates each stored ticket later.
 public struct Ticket: Record, Hashable {
     public let id: TicketID

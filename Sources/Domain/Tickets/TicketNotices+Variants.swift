@@ -194,3 +194,42 @@ extension Notice {
         return [.variant(reservation.holder.isGuest ? noMoney : toWallet)]
     }
 }
+
+extension Notice {
+    /// The variant of a refund's notification for the event's managers.
+    static let toOrganizer = "organizer"
+
+    /// Adds the text for the event's managers. The text names no buyer, because an erasure would not find the name in
+    /// the managers' inboxes.
+    var withOrganizerVariant: Notice {
+        adding(
+            variant: Self.toOrganizer,
+            [
+                .english: .init(
+                    "A buyer got {amount} back for {event}: do tickets end?",
+                    "A buyer has got {amount} back, through their bank or the payment provider's dashboard. Their "
+                        + "tickets for {event} are still valid. Open the order to cancel those that should end. This "
+                        + "money is not refunded again."
+                ),
+                .german: .init(
+                    "{amount} eines Verkaufs für {event} gingen zurück: Tickets stornieren?",
+                    "Bei einem Verkauf gingen {amount} über die Bank oder das Dashboard des Zahlungsanbieters zurück. "
+                        + "Die Tickets für {event} gelten weiter. Öffnen Sie den Verkauf, um Tickets zu stornieren. "
+                        + "Dieser Betrag wird nicht noch einmal erstattet."
+                ),
+                .spanish: .init(
+                    "Se han devuelto {amount} de una venta de {event}: ¿anular entradas?",
+                    "Se han devuelto {amount} de una venta a través del banco o del panel del proveedor de pagos. Las "
+                        + "entradas para {event} siguen siendo válidas. Abra la venta para anular las que correspondan. "
+                        + "Este importe no se reembolsa de nuevo."
+                ),
+                .french: .init(
+                    "{amount} d'une vente pour {event} ont été restitués : annuler des billets ?",
+                    "{amount} d'une vente ont été restitués par la banque ou depuis le tableau de bord du prestataire "
+                        + "de paiement. Les billets pour {event} restent valables. Ouvrez la vente pour annuler ceux qui "
+                        + "doivent l'être. Cette somme ne sera pas remboursée une seconde fois."
+                ),
+            ]
+        )
+    }
+}

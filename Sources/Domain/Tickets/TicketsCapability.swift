@@ -19,6 +19,8 @@ package import KVStore
 /// - The ``GuestList`` shows staff who attends, and ``Seating`` gives the guests tables and paddles. A *guest user*, in
 ///   contrast to a guest at the event, stands for an email address without an account.
 ///
+/// A sale takes these steps:
+///
 ///     ticket type ── reserve ──▶ hold ── pay ──▶ tickets ── scan ──▶ check-in
 ///                                 ▲
 ///     waitlist ────── offer ──────┘

@@ -15,7 +15,7 @@ extension FeatureLevel {
 /// joining. An *offer* is an ordinary held ``Reservation`` that Gala makes for the user, usually with a longer hold.
 ///
 ///     waiting ── places are available ──▶ offered ── user pays ──▶ accepted
-///        │                                   │
+///        │                                 │
 ///        └── user leaves, sale ends ──▶ ended ◀── user leaves, offer expires
 ///
 /// The transaction that adds the first entry sets ``TicketSales/hasWaitlist``. From then on, places that are released
