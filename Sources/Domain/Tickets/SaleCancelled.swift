@@ -9,7 +9,7 @@ typealias SaleCancelled = FanOut<ReservationCancelled>
 /// Ends one reservation of a cancelled event. The job is stored in the holder's home.
 struct ReservationCancelled: FanOutPart {
     static let kind = JobKind(37, "reservation-cancelled")
-    /// The kind of the job that schedules this job for each reservation of a cancelled event.
+    /// Schedules a job for each reservation of a cancelled event.
     static let fanOut = JobKind(36, "sale-cancelled")
     let reservation: ReservationID
     let holder: UserID
