@@ -1,9 +1,17 @@
 package import APIKit
 
-/// The domain services that the API uses.
+/// The services of the site on one node: the way from routes and pages into the domain layer.
 ///
-/// A class, because nearly every group of routes and pages holds it. As a struct it would be copied field by field, with
-/// 100 KB of generated code for each holder.
+/// A node builds one platform at startup. It registers all capabilities in a `ServiceRegistry`, together with the
+/// adapters that the domain layer does not contain, such as the payment gateway, the outbound transport and the PDF
+/// printer. Each group of routes or pages then receives the platform: see ``PlatformRouteGroup``.
+///
+/// Common services are stored properties, so a request needs no lookup for them. The others are in ``registry``, and
+/// their features add accessors in extensions. The routes of the key-value service and the cluster see only the part
+/// that `CorePlatform` declares, so they do not depend on the site's capabilities.
+///
+/// It is a class because nearly every group of routes and pages holds it. As a struct it would be copied field by
+/// field, with 100 KB of generated code for each holder.
 public final class Platform: Sendable {
     package let services: Services
     /// Every domain service. Optional capabilities add their accessor in their own folder.
@@ -25,7 +33,7 @@ public final class Platform: Sendable {
     package let jobs: Jobs
     package let effects: Effects
     package let configuration: ConfigurationStore
-    /// Run it, or this node applies only the changes that it makes itself.
+    /// Polls the cluster's settings. Unless it is run, this node applies only the changes that it makes itself.
     package let configurationFollower: ConfigurationFollower
     /// The cluster's name, `cluster.id`.
     package let cluster: String
@@ -34,7 +42,7 @@ public final class Platform: Sendable {
     package let inboundSecrets: [String]
     /// The keys accepted for signatures on posts from social networks.
     package let socialKeys: [[UInt8]]
-    /// The platform's display name, which is also the sender name of its mail.
+    /// The platform's display name, which is also the sender name of its emails.
     package let name: String
     /// The platform's base URL, for links.
     package let site: String

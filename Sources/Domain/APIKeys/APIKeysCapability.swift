@@ -2,7 +2,16 @@ package import DomainAccounts
 package import DomainCore
 internal import KVStore
 
-/// The credentials of programs. They are checked before any route runs, so the web layer creates ``APIKeys`` itself.
+/// The credentials of programs.
+///
+/// An ``APIKey`` belongs to a namespace of the key-value service, to an organization or to the cluster. Each
+/// ``APIKeyScope`` of a key allows a set of routes. The ``APIKeySecret`` is returned once, when the key is created, and
+/// the store keeps only its digest. Revoking a key deletes its record and writes a `Revocation` for all nodes.
+///
+/// An organization's key acts for its creator. It stops working if the creator is blocked or erased, leaves the
+/// organization or resets their password. The other keys belong to their programs, and outlive their creators' rights.
+///
+/// Keys are checked before any route runs, so the web layer creates ``APIKeys`` itself and nothing is registered here.
 package enum APIKeysCapability: Capability {
     package static let tables: [any DeclaredTables] = [APIKey.table]
 

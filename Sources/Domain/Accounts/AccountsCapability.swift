@@ -1,6 +1,28 @@
 package import DomainCore
 
-/// Users, sessions and organizations.
+/// Who a caller is and what they may do: users, sessions, organizations and roles.
+///
+/// - A ``User`` is an account. Its password hash is stored apart, in ``Credentials``. A *guest user* also has a
+///   ``User`` record, but stands for an email address without an account, and cannot log in. A ``UserID`` can be
+///   either; an ``AccountID`` is always an account.
+/// - A *session* lasts from a login until it is ended or expires. It issues access tokens in exchange for a
+///   ``RefreshToken`` or, to a browser, for a ``SessionKey``. A login may also need a ``SecondFactor``.
+/// - An ``Actor`` is the authenticated caller of a service.
+/// - An ``Organization`` owns events, meetings and reports. Every user also has a *personal organization*, which has
+///   the user's id and no record.
+/// - ``Roles`` apply to the whole site. An ``OrganizationRole`` belongs to one ``Membership``. Access depends on the
+///   ``EffectiveRole``, which may be lower. An organization's *organizers* are its managers and owners.
+/// - ``Quotas`` limit the emails that an account causes and the bytes that it stores.
+///
+/// Nodes verify access tokens without reading the store. Ending a session or changing site roles therefore also writes
+/// a ``Revocation`` to the ``RevocationLog``, which every node polls.
+///
+/// A username belongs to one user, and an email address is confirmed for at most one. A ``SensitiveAction``, such as
+/// granting a role, checks the caller's login and is written to the ``SecurityLog``.
+///
+/// A request is authorized when it arrives. Whatever outlives the request, such as a link or a schedule, is a ``Grant``
+/// and is authorized again at each use. After a right has ended, a ``RightsSweep`` updates the records that depended on
+/// it, one page for each commit. Emails about accounts are sent by jobs, whose handlers are in `DomainNotifications`.
 package enum AccountsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         registry.add(Organizations(registry.services))

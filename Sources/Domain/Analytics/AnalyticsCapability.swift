@@ -5,7 +5,17 @@ package import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Dashboards and the statistics of events.
+/// Dashboards and the statistics of events, for their organizers. ``Analytics`` has the operations.
+///
+/// - ``EventFigures`` are an event's current totals of gifts, sales and tickets. An ``OrganizationDashboard`` has them
+///   for an organization's events.
+/// - ``EventActivity`` is an event's history by day, in its time zone.
+/// - An ``AgeCensus`` counts an event's donors and ticket holders by ``AgeGroup``. It is never stored, and organizers
+///   do not see a group that is smaller than `analytics.minimumGroup`.
+///
+/// This capability has no jobs, and a donation writes nothing for it. The history of money is counted from the ledger
+/// when it is read. A reader may store its sums as a checkpoint for later readers (``AccountHistory``), but the result
+/// is exact for its snapshot with or without a checkpoint.
 package enum AnalyticsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         registry.add(

@@ -4,6 +4,16 @@ package import DomainCore
 internal import KVStore
 
 /// Files that belong to meetings and support messages.
+///
+/// An ``AttachedFile`` describes a file, and shows its states. The content is stored in ``AttachmentPart`` records.
+/// ``Attachments`` uploads a file in several commits, and only the last makes it visible, so a visible file is
+/// complete. The first commit charges the whole file to the uploader's storage quota.
+///
+/// The transaction that stores a file's id in a meeting or message also *binds* the file to that ``AttachmentOwner``.
+/// From then on, the owner's ``AttachmentOwnerProvider`` decides who may read the file.
+///
+/// Every file has either an owner or an ``AttachmentExpiry`` job that deletes it, so an interrupted or unused upload
+/// leaves nothing behind.
 package enum AttachmentsCapability: SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let attachments = Attachments(

@@ -3,9 +3,17 @@ package import KVStore
 
 /// A node's part in backups: it reads all keys at one timestamp, a page at a time, and records the latest backup.
 ///
-/// It keeps no state between pages, so each page can come from another node.
+/// `galactl` requests the pages and writes the files. A node keeps no state between pages, so each page can come from
+/// another node. Each page *pins* the timestamp, so that the store keeps its versions until the backup is complete. The
+/// continuous backup (`galactl backup follow`) also requests the ``BackupChanges`` between two checkpoints.
+///
+/// The other types of this module are:
+///
+/// - ``BackupFollowers``, which keeps a ``FollowerRecord`` for each destination and admits one continuous backup to it.
+/// - ``BackupHealth``, which judges a destination, and ``BackupIncidents``, which reports problems to the admins.
+/// - ``ClusterRestore``, which fills a new cluster from a backup. ``RestoreState`` records its progress.
 package struct Backups: Sendable {
-    /// So many that the leader reads them from an engine snapshot, off its loop.
+    /// Entries for each scan. At this size, the leader reads from an engine snapshot instead of on its main loop.
     private static let scanEntries = 2_500
     private static let pageBytes = 2 << 20
     private static let pageScans = 16
@@ -69,7 +77,7 @@ package struct LatestBackup: Record {
     static let key = DomainKey(.settings, in: Bucket(0)).appending("backup")
 
     package fileprivate(set) var timestamp = Timestamp.zero
-    /// Whether it would be lost together with the data of the node that recorded it.
+    /// Whether the backup would be lost together with the data of the node that recorded it.
     package fileprivate(set) var isOnDataDisk = false
     package var unknownFields = UnknownFields()
 

@@ -2,7 +2,14 @@ package import DomainCore
 
 /// The occurrences of a rule from a start in a time zone. All have the start's local time of day.
 ///
-/// A series without an end stops with the year 9998.
+/// Meetings and report schedules compute their dates with this type. It combines the module's main types:
+///
+/// - A ``LocalDateTime`` is a reading of a wall clock, without a zone. An `Instant` is a point in time.
+/// - A ``NamedTimeZone`` converts between the two. A local time that the clock skips is moved forward by the length of
+///   the gap, and one that occurs twice means the first.
+/// - A ``RecurrenceRule`` is an iCalendar `RRULE` with at most one occurrence a day. ``DayPattern`` finds its days.
+///
+/// Occurrences are computed on demand, so a series needs no end. One without an end stops with the year 9998.
 package struct OccurrenceSeries: Hashable, Sendable {
     package struct Occurrence: Hashable, Sendable {
         /// The time that the rule gives, even if the clock skips it.

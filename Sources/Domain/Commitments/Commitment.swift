@@ -6,15 +6,15 @@ package struct CommitmentID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// An amount that a person has promised in the room. It is no debt, and is in no ledger or receipt until it is paid.
+/// An amount that a person has promised at a paddle raise. It is not a debt, and only its payment is booked.
 package struct Commitment: Record, Hashable {
-    /// Sums of any number of commitments fit into a counter.
+    /// The valid amounts, in minor units. The upper limit keeps the sums of commitments within a counter's range.
     package static let amounts: ClosedRange<Int64> = 1...1_000_000_000_000
 
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case open = 1
-        /// It was entered by mistake.
+        /// The commitment was entered by mistake.
         case undone = 2
         case writtenOff = 3
         case paid = 4
@@ -47,26 +47,26 @@ package struct Commitment: Record, Hashable {
     package let id: CommitmentID
     /// The level, in minor units.
     package let amount: Int64
-    /// The number that was raised.
+    /// The number of the paddle that was raised.
     package internal(set) var paddle: Int64
     package internal(set) var enteredAt: Instant
     /// The status that staff have set. Never `paid`.
     var decision = Status.open
-    /// In the order of arrival. See ``PartyCommitments/shares``.
+    /// The gifts that were applied to the commitment, in the order of arrival. See ``PartyCommitments/shares``.
     package internal(set) var gifts: [GiftReference] = []
-    /// What no gift has covered or settled. A refund does not raise it: nobody is asked again for what they took back.
+    /// The amount that no gift has covered or settled. A refund does not raise it, so the donor is not asked again.
     var uncovered: Int64
     package var unknownFields = UnknownFields()
 
-    /// Money that has arrived outweighs an undo or a write-off that came while it was on its way.
+    /// A commitment that gifts have covered is `paid`, even if staff undid it or wrote it off during the payment.
     package var status: Status {
         uncovered == 0 ? .paid : decision == .undone && !gifts.isEmpty ? .writtenOff : decision
     }
 
-    /// In minor units.
+    /// The amount that is still to be paid, in minor units.
     package var due: Int64 { decision == .open ? uncovered : 0 }
 
-    /// For clerks, who do not learn who has paid.
+    /// The commitment without its gifts and write-off. Clerks get this copy, because they must not see who has paid.
     var withoutPayment: Commitment {
         var plain = self
         (plain.gifts, plain.uncovered, plain.decision) = ([], amount, status == .undone ? .undone : .open)

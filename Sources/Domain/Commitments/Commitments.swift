@@ -10,7 +10,7 @@ internal import KVStore
 ///
 ///     entered ──▶ open ──▶ paid, by card or offline, at once or in parts
 ///                  ├──▶ undone, until it is entered again
-///                  └──▶ written off, whole or its rest, until it is reopened
+///                  └──▶ written off, in full or what remains of it, until it is reopened
 ///
 /// Methods for staff throw `not-found` for anybody else.
 package struct Commitments: Sendable {
@@ -24,7 +24,7 @@ package struct Commitments: Sendable {
 
     /// Records that a paddle was raised at a level. If its holder has that commitment already, it stays the only one.
     ///
-    /// - Parameter answer: Also gets whether the entry is new.
+    /// - Parameter answer: Builds the response. It also receives whether the entry is new.
     /// - Returns: The outcome. Refusals: `event-closed`, `too-many-commitments`, `upgrade-not-finished`.
     /// - Throws: ``DomainError`` `invalid`, also for a paddle that nobody has.
     package func enter(
@@ -54,7 +54,7 @@ package struct Commitments: Sendable {
                 let isOrganizer = try await organizers.mayOrganize(user, event, in: txn)
                 return answer(ListedCommitment(isOrganizer ? known : known.withoutPayment, of: own), false)
             }
-            // After all was settled, the mails begin anew.
+            // If all earlier commitments are settled, the link and the reminders are sent again.
             if own.open.isEmpty { own.mailsSent = 0 }
             let entry = Commitment(known?.id ?? CommitmentID(ids[0]), amount: amount, by: number, at: now)
             own.commitments = own.commitments.filter { $0.id != entry.id } + [entry]
@@ -87,7 +87,7 @@ package struct Commitments: Sendable {
         try await close(id, as: .undone, at: event, by: user, once: key, answer: answer)
     }
 
-    /// Gives up what is due of a commitment. For organizers.
+    /// Writes off the amount of a commitment that is still due. For organizers.
     ///
     /// - Returns: The outcome. Refusals: `illegal-transition` if it is paid or undone.
     package func writeOff(

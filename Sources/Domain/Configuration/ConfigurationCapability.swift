@@ -1,8 +1,19 @@
 package import DomainCore
 
-/// Settings that administrators change at run time.
+/// Settings that administrators change while the cluster runs, and the history of those changes.
+///
+/// - A ``Setting`` declares a name, a default and a rule for valid values. Each ``SettingsProvider`` lists its own.
+/// - ``ConfigurationStore`` changes the stored values, which are one versioned record, ``ConfigurationState``. A change
+///   and its history rows are one commit.
+/// - ``ConfigurationFollower`` polls that record on each node, and applies it to ``ClusterSettings``.
+/// - ``ClusterSettings`` has the values in effect on one node. Services read it at each use. A stored value overrides
+///   the node's options and file, which override the default.
+/// - ``StartupSettings`` lists the settings that cannot be changed at run time.
+///
+/// Nodes apply a change at different moments, so no invariant may depend on their having the same value. A rule on
+/// which all nodes must agree reads a record instead, which a ``SettingHook`` writes in the commit of the change.
 package enum ConfigurationCapability: SettingsProvider {
-    /// ``ClusterSettings`` is a dependency of the registry, because other dependencies follow it.
+    /// Adds nothing. ``ClusterSettings`` is registered before all capabilities, because other dependencies read it.
     package static func register(in registry: inout ServiceRegistry) {}
 
     package static let settings: [any AnySetting] = [

@@ -12,12 +12,29 @@ extension FeatureLevel {
     package static let attendedOrders: FeatureLevel = 8
 }
 
-/// Associates who come to a person or an event.
+/// Sends helpers to a person or an event, and bills their work. The code and the API call a helper an *associate*.
 ///
-///     request ──▶ offers ──▶ order ──▶ bill ──▶ payment, invoice ──▶ feedback
-///        Matching/          Orders/            Billing/             Feedback/
+///     request ──▶ offers or an assignment ──▶ order ──▶ bill ──▶ payment, invoice ──▶ feedback
 ///
-/// The parts share one target because their records change in common transactions.
+/// - A ``DispatchService`` is a kind of help that an organization offers in some zones, with its prices.
+/// - An ``Engagement`` is the work that one organization may offer to an associate. The ``Associate`` record holds that
+///   person's availability across all organizations.
+/// - A ``DispatchRequest`` asks for an associate. Its *requester* is a user, or a *caller*: a person without an
+///   account, for whom a manager has entered the request.
+/// - A ``DispatchOffer`` is made by the ``Matcher`` to a free associate nearby. A ``RequestAssignment`` is made by a
+///   manager to a chosen associate, possibly days ahead.
+/// - An ``Order`` is one associate's work for one request. Its ``OrderBilling`` holds the ``OrderBill`` and the state
+///   of the payment. A paid order has an ``Invoice``, and its parties can give ``OrderFeedback``.
+///
+/// An associate is held by at most one offer or order, because each commit that begins or ends one rewrites the
+/// ``Associate`` record. There is no central dispatcher: any node chooses an associate from a snapshot and the
+/// positions in its memory, and the commit of the offer checks that the request and the associate are still free.
+///
+/// Each step of a request or order is one transaction, through ``DispatchRequestEditor`` or ``OrderEditor``. Jobs do
+/// the rest: a ``MatchingPass`` serves the waiting requests, one timer for each request and order handles its
+/// deadlines, and ``DispatchEvent`` and ``OrderFact`` send notifications and webhooks.
+///
+/// Matching, orders, billing and feedback share one target because their records change in common transactions.
 package enum DispatchCapability: NotificationProvider, SettingsProvider, PersonalDataProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let context = DispatchContext(registry)

@@ -8,7 +8,19 @@ public struct DonationID: HomedIdentifier {
     public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A donation to one or more causes: one charge, and one transfer per cause. Stored in the donor's history.
+/// A donation to one or more causes: one charge, and one ledger transfer for each cause. Stored in the donor's history.
+///
+///     wallet ─────────────────▶ succeeded
+///     card ──▶ processing ──┬─▶ succeeded
+///                           └─▶ declined
+///
+/// Each ``Leg`` is one cause's share. While a card donation is `processing`, the transfers of its legs are pending. The
+/// transaction that records the payment gateway's decision posts or voids them all.
+///
+/// A refund or a chargeback changes neither the status nor the amount of a leg. It is added to the leg's
+/// ``Leg/refunded`` or ``Leg/disputed``, and ``net`` is what the causes keep.
+///
+/// The record's key begins with its donor. To find a donation by its id alone, read ``DonorOf`` first.
 public struct Donation: Record, Hashable {
     public let id: DonationID
     public let donor: UserID
@@ -78,7 +90,7 @@ public struct Donation: Record, Hashable {
         package let home: Home?
         public var unknownFields = UnknownFields()
 
-        /// What the cause holds of a settled share.
+        /// The amount that the cause keeps after refunds and chargebacks, once the donation has succeeded.
         package var net: Int64 { amount - refunded - disputed }
 
         init(transfer: TransferID, event: EventID, amount: Int64, in home: Home) {
@@ -118,7 +130,7 @@ public struct Donation: Record, Hashable {
     /// The amount that the donor's bank has charged back and not returned.
     package var disputed: Int64 { legs.reduce(0) { $0 + $1.disputed } }
 
-    /// What the causes hold of a settled donation.
+    /// The amount that the causes keep after refunds and chargebacks, once the donation has succeeded.
     package var net: Int64 { legs.reduce(0) { $0 + $1.net } }
 
     /// - Parameters:

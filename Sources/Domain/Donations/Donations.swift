@@ -6,16 +6,22 @@ internal import DomainLedger
 public import DomainPayments
 public import KVStore
 
-/// Accepts donations to causes: from wallets here, and from cards in `Donations+Cards.swift`.
+/// Accepts donations to causes from wallets and cards, and reads donors' histories.
 ///
 /// A wallet donation is one transaction without reads, confined to the donor's partition:
 ///
 ///     donor's rows    wallet balance, one entry per leg, donation, donor index, request, follow-up job
 ///     cause's rows    open marker (checked), balance, donation count, entry, transfer
 ///
-/// Every operation is a check, insert or add, so any number of donations to one cause commute. A cause has these rows
-/// in every partition: see ``CauseHomes``. If an open cause has no open marker in the donor's partition yet, the
-/// donation creates it. If the donor's home is split, that holds only for ``BusyCauses``.
+/// Every operation is a check, insert or add, so any number of donations to one cause commute. The store refuses the
+/// commit if the wallet's balance is too low or an open marker is missing. Only then does the service read the events,
+/// to find the reason.
+///
+/// A cause can have its rows in every partition: see ``CauseHomes``. If an open cause has no open marker in the donor's
+/// partition yet, the service creates the marker and commits again. If the donor's home is split over several
+/// partitions, it does so only for ``BusyCauses``.
+///
+/// A card donation first holds its transfers, and ``DonationPurpose`` later applies the payment gateway's decision.
 public struct Donations: Sendable {
     package let services: Services
     @Boxed package var payments: Payments?

@@ -6,6 +6,24 @@ package import DomainPayments
 package import KVStore
 
 /// Donations from wallets and by card, their receipts, and the totals and histories of causes.
+///
+/// - A ``Gift`` is a donor's request: the amounts for one or more *causes* (events that receive gifts), and the
+///   options.
+/// - A ``Donation`` is the stored result. ``Donations`` creates and reads donations.
+/// - An ``IssuedReceipt`` fixes the names on a donation's receipt. Tax receipts belong to `DomainCharities`, and gifts
+///   that an organization receives directly belong to `DomainDonors`.
+/// - ``Causes`` reads the total and the donations of a cause from the ledger.
+/// - A ``MatchingPledge`` is a sponsor's offer to double the gifts to a cause, up to a limit. It moves no money.
+///
+/// All causes of a donation are credited, or none. The commit that credits them also schedules a job for the rest:
+///
+///     wallet: one commit ────────────────────┐
+///     card:   hold ──▶ gateway ──▶ post ─────┴─▶ DonationSettled ──▶ receipt, webhooks, listeners, GiftMatching
+///     refund or chargeback ────────────────────▶ DonationRevised ──▶ webhooks, listeners, GiftMatching
+///
+/// Other capabilities follow donations in two ways. A ``DonationObserver`` writes in the transaction that settles or
+/// declines a card donation. A ``DonationListener`` is called later by the jobs above, once for each change of any
+/// donation, and so adds nothing to the donation's own commit.
 package enum DonationsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         var donations = Donations(registry.services, payments: registry[Payments.self])

@@ -1,7 +1,19 @@
 internal import DomainAccounts
 public import DomainCore
 
-/// A cause or a happening that people donate to or attend.
+/// A cause that people donate to, or an occasion that they attend. One record can be both.
+///
+/// Two independent properties decide whether an event takes money:
+///
+/// - Its ``status`` is open, closed or cancelled, and never returns to an earlier value. See ``Status``.
+/// - It is hidden (``isHidden``) while it is a draft, or while an admin has hidden it or its organization. Only its
+///   organizers and admins then see it. Hiding does not change the status, and can be undone.
+///
+/// The event accepts donations while it is open and not hidden. Organizers edit its ``details``, but its ``currency``
+/// is fixed. An event with a start time has its page under `/events`, and any other under `/causes`.
+///
+/// The record holds no totals. Balances and counts of gifts are separate counters, so a gift does not change the
+/// record's version, and does not conflict with an organizer's edit.
 public struct Event: Record, Hashable {
     public let id: EventID
     /// The user who created the event.

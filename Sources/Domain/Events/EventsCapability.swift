@@ -3,7 +3,21 @@ package import DomainCore
 package import DomainNotifications
 package import KVStore
 
-/// Events, and their accounts as causes.
+/// Events: what people donate to or attend. An event in its role as the recipient of gifts is called a *cause*.
+///
+/// - An ``Event`` belongs to an organization. ``Events`` creates, edits, publishes, closes and moderates events.
+/// - A ``CauseAccount`` creates all ledger transfers to and from an event's gifts. The balance is spread over several
+///   *homes* (shards of the key space), which ``CauseHomes`` lists, so that a gift can commit in its donor's partition.
+/// - An ``OfflineTotal`` counts the gifts that the organizers received directly. They are not in the ledger.
+/// - An ``EventSlug`` is the readable part of a short URL. An ``EventPicture`` describes the event's picture.
+/// - An ``OrganizerApproval`` lets an organization's events appear on the start page. See ``Listing``.
+///
+/// A donation does not read its event. Its commit checks an *open-cause marker* instead, a key that exists in each of
+/// the event's homes while the event accepts donations. The transaction that closes the event deletes all markers, so
+/// no donation can begin afterwards.
+///
+/// Higher capabilities follow the changes of an event as an ``EventObserver``, in the same transaction. Work for each
+/// of many users, such as pausing their recurring gifts, follows in a ``FanOut`` job.
 package enum EventsCapability: NotificationProvider {
     package static let templates = [
         Notices.eventHidden, Notices.eventShown, Notices.organizerApproved, Notices.organizationHidden,

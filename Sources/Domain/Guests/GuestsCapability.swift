@@ -5,7 +5,22 @@ internal import DomainPayments
 internal import DomainTickets
 package import KVStore
 
-/// Giving and buying with a name and a mail address, without an account.
+/// Giving and buying with a name and an email address, without an account.
+///
+/// A *guest user* stands for one email address. It has a `User` record, so donations, tickets and emails treat it like
+/// any other user, but it has no login and no wallet. ``GuestVisits`` issues a signed `GuestPass` in place of a
+/// session. What the pass opens depends on what its holder has proved:
+///
+///     the holder has               the pass opens
+///     typed the address            only what this visit creates
+///     opened a link in an email    one gift or reservation, and the records that belong to it (GuestOrigin)
+///     used a sign-in link          all records of the address
+///
+/// Typing an address proves nothing, so a visit must not reveal whether the address has been used before. An account
+/// that confirms the address gets access to the guest user's records.
+///
+/// A pass is not stored, and lasts for a day. The links are added to an email when it is sent. An ``UnusedGuestCheck``
+/// job deletes a guest user who still has no records a week after the address was last typed.
 package enum GuestsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let visits = GuestVisits(
@@ -47,7 +62,7 @@ extension GuestsCapability: MailDecorator {
         if let link = mail.guestLink, let label = TicketMail.paymentLabel(in: mail) {
             content.paragraphs.insert("\(label)\n\(link)", at: 0)
         } else if let link = mail.guestLink {
-            // The first link is the mail's button, which must not be the event's public page.
+            // The first link is the email's button, which must not be the event's public page.
             let index = content.paragraphs.firstIndex { $0.contains("\n\(mail.settings.siteURL)/events/") }
             content.paragraphs.insert("\(words.one)\n\(link)", at: index ?? content.paragraphs.endIndex)
         }

@@ -8,8 +8,23 @@ package struct MeetingID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A single meeting or a series.
+/// A single meeting, or a series if it has a ``recurrence``.
 ///
+///     scheduled ──┬─▶ ended ─────┬─▶ archived
+///                 └─▶ cancelled ─┘
+///
+/// A meeting ends after its last occurrence. An edit that makes it unfinished again returns it from `ended` to
+/// `scheduled`. Times are local times in ``timeZone``, so a series keeps its time of day when the clocks change.
+///
+/// A series can be edited in three ways:
+///
+/// - An edit of one occurrence is an ``OccurrenceChange`` in ``changes``. Its agenda, minutes and files are a separate
+///   ``OccurrenceNotes`` record.
+/// - An edit of the whole series changes this record. Occurrences that have ended keep their ``heldDetails``.
+/// - An edit of "this and following" *splits* the series. This record ends before that occurrence, and a new meeting
+///   with the same attendees continues it (``next``). A ``MeetingSeries`` joins these *parts* for a reader.
+///
+/// An answer remembers the ``sequence`` at which it was given, and is outdated once the meeting has a newer time.
 /// Answers, feedback and reminders are stored in other records, so they do not change this record's version.
 package struct Meeting: Record, Hashable {
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -42,7 +57,7 @@ package struct Meeting: Record, Hashable {
     package var name: String
     /// The start of the first occurrence.
     package var start: LocalDateTime
-    /// An IANA name.
+    /// The IANA name of the time zone.
     package var timeZone: String
     /// Elapsed time, which a daylight saving transition does not change.
     package var durationMinutes = 60
@@ -59,13 +74,13 @@ package struct Meeting: Record, Hashable {
     package var cancelledAt: Instant?
     /// The iCalendar `SEQUENCE`.
     package var sequence: UInt64 = 0
-    /// The ``sequence`` that gave the whole meeting its current time. Answers to an earlier one are outdated.
+    /// The ``sequence`` that gave the whole meeting its current time. Answers given before it are outdated.
     package var timeSequence: UInt64 = 0
     package let createdAt: Instant
     package var updatedAt: Instant
-    /// The occurrences that differ from the rule, in the rule's order. Empty for a single meeting.
+    /// The occurrences that differ from the recurrence rule, in the rule's order. Empty for a single meeting.
     ///
-    /// A cancelled one may be outside the rule, which dropped it while it had notes.
+    /// If a new rule drops an occurrence that has notes, that occurrence stays here as a cancelled one.
     package var changes: [OccurrenceChange] = []
     /// Counts the changes of ``OccurrenceNotes``, so that each gives this record a new version.
     var notesRevision: UInt64 = 0
@@ -73,13 +88,13 @@ package struct Meeting: Record, Hashable {
     /// The earlier and the later part of a series that was changed from one occurrence on.
     package var previous: MeetingID?
     package var next: MeetingID?
-    /// Whether an ``AttendeeCopyJob`` is still bringing the attendees of ``previous``.
+    /// Whether an ``AttendeeCopyJob`` is still copying the attendees of ``previous``.
     var awaitsAttendees = false
     /// When an edit last moved the start into the past.
     var backdatedAt: Instant?
-    /// Set by an admin. Attendees can then neither read the meeting nor get mail about it.
+    /// Set by an admin. Attendees can then neither read the meeting nor get emails about it.
     package var isHidden = false
-    /// The earlier details of a series that occurrences were held with, oldest first.
+    /// The earlier details of the series, which still apply to occurrences that had ended by each edit. Oldest first.
     var heldDetails: [SeriesDetails] = []
     /// The organizers who took the meeting over from its creator, the latest last.
     var successors: [UserID] = []

@@ -2,11 +2,11 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-/// How far a request reaches in a series that was split by a change of "this and following".
+/// The parts to which a request applies, in a series that was split by an edit of "this and following".
 package enum MeetingScope: String, Hashable, Sendable, CaseIterable {
     /// Only the meeting that the request names.
     case part
-    /// Invitations and edits also reach the later parts. Answers, removals and steps of the life cycle reach all.
+    /// Invitations and edits also apply to later parts. Answers, removals and life-cycle steps apply to all parts.
     case series
 
     package var name: String { rawValue }

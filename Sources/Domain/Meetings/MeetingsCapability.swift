@@ -4,7 +4,22 @@ package import DomainConfiguration
 package import DomainCore
 package import KVStore
 
-/// Meetings, with invitations, answers and feedback.
+/// An organization's meetings, with invitations, answers, calendar files and feedback.
+///
+/// - A ``Meeting`` is a single meeting or a series. ``Meetings`` has the operations.
+/// - A ``MeetingOccurrence`` is one date of a meeting. ``MeetingTimetable`` computes occurrences, and none is stored.
+/// - A ``MeetingAttendee`` is the invitation of a user, or of a *guest*, who has only an email address. It holds a
+///   ``MeetingAnswer`` for the whole meeting, and any different answers for single occurrences.
+/// - A ``MeetingView`` is a meeting as one reader may see it.
+/// - A ``MeetingFeedback`` rates one occurrence, and does not name its author.
+/// - ``MeetingCalendars`` serves iCalendar files and feeds. ``MeetingReplies`` reads the replies that calendars email.
+///
+/// A change that people must learn of commits a ``MeetingFact``. Its job notifies the attendees, a page at a time
+/// (``MeetingFanOut``). ``MeetingMail`` reads the meeting when an email is sent, so a late email cannot take a calendar
+/// back to an earlier state.
+///
+/// Each meeting has one ``MeetingTimer``, however many occurrences it has. That job sends the reminders and the
+/// requests for feedback, and ends and archives the meeting.
 package enum MeetingsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         let meetings = Meetings(registry)

@@ -2,7 +2,25 @@ internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// The inbox, mail, SMS, push messages and webhooks.
+/// Messages to people and to other systems: the inbox, email, text messages, push messages and webhooks.
+///
+///     a change and its job ──▶ Notifier ──▶ Notification ──▶ a Delivery for each address ──▶ provider
+///                          └─▶ WebhookDispatch ────────────▶ a Delivery for each Webhook ──▶ receiver
+///
+/// - A ``Notice`` is a template, which a ``NotificationProvider`` declares. It belongs to a ``Topic``. A user's
+///   ``NoticePreferences`` choose the channels for each topic.
+/// - A ``Notification`` is one use of a template for one user. It stores the template's number and arguments, and is
+///   rendered in the reader's language when it is read or sent.
+/// - A ``Delivery`` tracks the attempts to send one message to one address, device or ``Webhook``.
+/// - An ``AddressMail`` is an email to an address that has no user. It exists only as a job.
+/// - A ``MailCause`` says whose quota an email counts against. A ``MailAdmission`` holds the email until there is room.
+///
+/// An operation commits a job with its change, and does not wait for any message. That job writes the notification and
+/// its deliveries exactly once. A ``DeliveryJob`` then sends each delivery outside any transaction. It retries if no
+/// response arrives, so a recipient may get a message twice.
+///
+/// An email's ``MailContent``, such as links and attachments, is added before each attempt and is never stored.
+/// ``Bounces`` processes the failures that mail servers report later.
 package enum NotificationsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let testMode = registry.capabilities.lazy.compactMap { $0 as? any TestModeProvider.Type }.first
@@ -47,10 +65,10 @@ package protocol NotificationProvider: Capability {
     /// The same, for handlers that call other capabilities.
     static func notificationHandlers(_ notifier: Notifier, among capabilities: [any Capability.Type]) -> [JobHandler]
 
-    /// Completes a mail of one of ``templates`` before each attempt to send it. Returns nil to drop the mail.
+    /// Completes an email of one of ``templates`` before each attempt to send it. Returns nil to drop the email.
     static func mailContent(for mail: MailContext) async throws -> MailContent?
 
-    /// Called once when a mail with a ``MailTracking`` bounces, is blocked or fails.
+    /// Called once when an email with a ``MailTracking`` bounces, is blocked or fails.
     ///
     /// - Parameter reason: The mail server's reply, if any. It may quote the address.
     static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws
@@ -68,19 +86,19 @@ extension NotificationProvider {
     package static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws {}
 }
 
-/// A capability that adds to the mails of other capabilities.
+/// A capability that adds to the emails of other capabilities.
 package protocol MailDecorator: Capability {
-    /// Called before each attempt to send any mail, after the template's own capability has provided the content.
+    /// Called before each attempt to send any email, after the template's own capability has provided the content.
     static func decorate(_ content: inout MailContent, for mail: MailContext) async throws
 }
 
-/// A capability whose mails read many records, which a batch of mails can fetch together.
+/// A capability whose emails read many records, which a batch of emails can fetch together.
 package protocol MailPrefetcher: Capability {
-    /// Fills the snapshot's cache with the records that these mails will read. Most belong to other capabilities.
+    /// Fills the snapshot's cache with the records that these emails will read. Most belong to other capabilities.
     static func prefetch(for mails: [PendingMail], _ snapshot: Snapshot) async throws
 }
 
-/// A mail that is about to be composed.
+/// An email that is about to be composed.
 package struct PendingMail: Sendable {
     package let notice: Notice
     package let subject: NoticeSubject
@@ -116,7 +134,7 @@ package final class TemplateCatalog: Sendable {
         providers.first { $0.templates.contains { $0.rawValue == notice } }
     }
 
-    /// Asks the capability that declares a mail's template for its content.
+    /// Asks the capability that declares an email's template for its content.
     func mailContent(for mail: MailContext) async throws -> MailContent? {
         let provider = provider(of: mail.notice.rawValue)
         guard var content = try await provider?.mailContent(for: mail) else { return nil }

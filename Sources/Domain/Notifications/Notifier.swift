@@ -2,15 +2,19 @@ internal import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Writes a notification, and one delivery per address, in the transaction of a job.
+/// Writes a notification, and one ``Delivery`` for each of the recipient's addresses, in the transaction of a job.
 ///
-///     domain event (committed with the change) ──▶ job ──▶ notification, deliveries ──▶ calls to providers
+/// A job's handler describes the notification as a ``Message``. ``notify(_:_:)`` reads the user's preferences from the
+/// job's snapshot, chooses the channels, mints the ids and returns the writes. The handler commits those writes, which
+/// also schedule the jobs that send the deliveries. Because that commit deletes the job, a change produces one
+/// notification regardless of retries. A message to a user who no longer exists is dropped.
 ///
-/// A change therefore produces one notification and one delivery per address, regardless of retries.
+/// A handler with many messages reads ``keys(of:)`` together with its own keys, and passes the entries to
+/// ``recipients(_:_:_:of:_:)``, so that a batch shares those reads.
 ///
 /// Any user can enter a stranger's address or number. Until it is confirmed, it gets only a few messages a day, apart
-/// from confirmations, password resets and receipts for money paid. The inbox lists the others all the same.
-/// Mail that its recipient did not ask for also counts against its sender's quota: see ``MailCause``.
+/// from confirmations, password resets and receipts for money paid. The inbox still lists the messages that were not
+/// sent. An email that its recipient did not ask for also counts against its sender's quota: see ``MailCause``.
 package final class Notifier: Sendable {
     package let settings: NotificationSettings
 
@@ -24,14 +28,14 @@ package final class Notifier: Sendable {
         package let notice: Notice
         package let subject: NoticeSubject
         var facts: [NoticeArgument] = []
-        /// The address that the mail is bound to, whatever the user's address is when it is sent. Needs level 3.
+        /// The address that gets the email, even if the user's address changes before then. Needs feature level 3.
         var mailbox: Mailbox?
         let cause: MailCause
         let isCauseAllowed: Bool
         let tracking: MailTracking?
-        /// Whether the mail is stored without its job. The caller must then see to `Transaction.releaseMail(_:due:)`.
+        /// Whether the email is stored without its job. The caller must then call `Transaction.releaseMail(_:due:)`.
         package var holdsMail = false
-        /// Whether it goes only to the recipient's other channels.
+        /// Whether the notification goes only to channels other than email.
         package var omitsMail = false
 
         package init(
@@ -54,7 +58,7 @@ package final class Notifier: Sendable {
 
     struct Mailbox: Sendable {
         let address: String
-        /// Whether the mail counts against the address's daily limit.
+        /// Whether the email counts against the address's daily limit.
         let isLimited: Bool
 
         init(_ address: String, isLimited: Bool) {
@@ -77,7 +81,7 @@ package final class Notifier: Sendable {
         let isListed: Bool
         /// The addresses to deliver to.
         var targets: [Target]
-        /// The fate of a mail, if the targets include none. Nil without a mail server.
+        /// Why no email is sent, if ``targets`` has none. Nil without a mail server.
         var unmailed: MailFate?
     }
 
@@ -117,7 +121,7 @@ package final class Notifier: Sendable {
         return { txn in _ = try await write(txn) }
     }
 
-    /// Like ``notify(_:_:_:)``. The writes return the mails that they hold, by the id of each message's subject.
+    /// Like ``notify(_:_:_:)``. The writes return the held emails, by the id of each message's subject.
     package func prepare(
         _ messages: [Message],
         _ recipients: [UserID: Recipient],
@@ -248,7 +252,7 @@ extension Transaction {
         try await PreparedNotification(message, recipient, ids[...], at: now).write(in: self)
     }
 
-    /// Schedules the job of a mail that ``Notifier/Message/holdsMail`` has kept back. Call it once for each.
+    /// Schedules the job of an email that ``Notifier/Message/holdsMail`` has kept back. Call it once for each.
     package func releaseMail(_ id: DeliveryID, due: Instant) throws(TransactionError) {
         try schedule(DeliveryJob<MailLane>(mail: id), at: Home(namedBy: id), due: due)
     }

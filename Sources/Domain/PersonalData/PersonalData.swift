@@ -2,7 +2,22 @@ package import DomainAccounts
 package import DomainCore
 internal import KVStore
 
-/// Exports and erases the data of a user, with the parts that the capabilities provide.
+/// Exports and erases the data of a user.
+///
+/// This type knows no capability's tables. Each capability is a `PersonalDataProvider`, and lists the parts that export
+/// or erase its own data.
+///
+/// An ``Export`` reads all sections from one snapshot, a page at a time, and is not stored. A user's own export
+/// includes their *guest users*, which hold what was done under their confirmed addresses without an account. An
+/// admin's export omits those and the user's anonymous donations.
+///
+/// An erasure is too large for one transaction. Its progress is stored in an `Erasure`:
+///
+/// 1. ``beginErasure(of:by:passwordHash:)`` deletes the account and its guest users in one commit, unless a capability
+///    reports a conflict. The same commit schedules an ``ErasureJob``.
+/// 2. A *pass* runs the ``ErasureSteps`` of all capabilities, the highest capability first. Each commit stores a step's
+///    changes with its cursor. The request runs the first commits itself, and the job runs the rest.
+/// 3. After a delay, a last pass removes what was written by requests and jobs that were running at the first commit.
 package struct PersonalData: Sendable {
     /// The sections of an export, in order.
     package let sections: [ExportSection]
@@ -87,7 +102,7 @@ package struct PersonalData: Sendable {
 
     // MARK: Erasure
 
-    /// Lets the request do the work without a race with the job.
+    /// Delays the first ``ErasureJob``, so that the request can run the first commits without racing it.
     private static let jobDelay = Duration.seconds(5)
 
     /// Deletes a user's account in one commit, which also schedules the job that erases the rest. For a user who is

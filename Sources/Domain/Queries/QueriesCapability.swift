@@ -2,7 +2,20 @@ internal import DomainAccounts
 package import DomainCore
 internal import DomainDonors
 
-/// The query language over an organization's data. It stores nothing.
+/// A query language, similar to SQL, over one organization's data. It stores nothing and has no jobs.
+///
+/// - A ``QueryTable``, such as `gifts` or `tickets`, is a view of other capabilities' records. ``TableReader`` builds
+///   its rows while the query runs.
+/// - A ``QueryPlan`` is a query that has been parsed and checked. A ``DefaultReport`` is a built-in query.
+/// - A ``QueryScope`` names the organization, the period and the time zone.
+/// - A ``QueryRun`` executes a plan at one snapshot, in steps of bounded work. A ``QueryCursor`` lets it resume.
+/// - ``QueryEncoder`` writes the result as CSV or JSON.
+///
+/// ``Queries`` runs a query for a waiting caller, within a time limit. `DomainReports` runs longer ones in jobs. A
+/// query that exceeds a limit fails with a ``QueryLimitError``, and its result is never truncated.
+///
+/// A query cannot read another organization's data, because every key is derived from the organization and none from
+/// the query's text. Hidden values, such as an anonymous donor, are null before any clause is evaluated.
 package enum QueriesCapability: CarryOverProvider {
     package static let tables: [any DeclaredTables] = []
 

@@ -3,10 +3,21 @@ public import DomainDonations
 internal import DomainEvents
 package import DomainPayments
 
-/// A donation that repeats until the donor ends it.
+/// A donation that repeats until the donor, or the organization that receives it, ends it.
 ///
-/// Each date is charged at most once: the commit that begins a charge advances ``date``, and every change to the timer
-/// invalidates earlier timers. See ``revision``.
+///     processing ── first donation paid ──▶ active ◀──▶ paused
+///         └── first donation declined ──▶ declined                  any status ──▶ ended
+///
+/// A gift from a wallet begins as `active`. A failed payment leaves the gift active, and is retried up to three times
+/// before the gift is paused. The gift is also paused by its donor, when one of its events closes, or when its card
+/// must not be charged again: see ``PauseReason`` and ``StopCause``.
+///
+/// Only an active gift has a current ``Renewal`` job, which saving the record schedules. The job carries a
+/// ``revision``. Every change of the schedule increments the revision, so a job that is already running or was retried
+/// does nothing.
+///
+/// At most one donation awaits the payment gateway's decision (``undecided``), and the next renewal waits for it.
+/// Pausing or ending the gift does not affect that payment.
 public struct RecurringGift: Record, Hashable {
     public let id: RecurringGiftID
     /// The donation to make on each date.
@@ -37,7 +48,7 @@ public struct RecurringGift: Record, Hashable {
     var card: KeptCard?
     /// The donor's latest attempt to enter a new card.
     package internal(set) var cardChange: CardChange?
-    /// Set if the card must not simply be charged again.
+    /// Why the card must not be charged again without the donor's action, or nil.
     package internal(set) var stopCause: StopCause?
     /// When the donor was last told of a ``DataGap``. Belongs to feature level 4.
     var announcedGap: Instant?

@@ -5,7 +5,20 @@ package import DomainNotifications
 package import DomainPayments
 package import KVStore
 
-/// Donations that repeat at an interval.
+/// Donations that repeat at an interval, paid from a wallet or a saved card.
+///
+/// - A ``RecurringGift`` holds the `Gift` to repeat, its ``GiftInterval`` and its next date. Each payment is an
+///   ordinary `Donation` that refers back to it. ``RecurringGifts`` has the operations.
+/// - A ``Renewal`` is the job that begins the next donation. Gala does not use the payment gateway's subscriptions.
+/// - A ``CardChange`` replaces the card on the gateway's hosted page. The old card is used until the new one is saved.
+///
+/// The first donation is made at once. Each later date is charged at most once, because the commit that begins its
+/// donation also advances the date. After an outage, only the latest missed date is charged. A restored cluster may
+/// have lost such a commit, so a card's renewal first asks the gateway for charges that the store does not know.
+///
+/// A wallet's renewal is one commit. A card's renewal commits a payment, and the transaction that records the gateway's
+/// decision also updates the recurring gift. When an event closes, a ``GiftOfClosedCause`` job pauses each recurring
+/// gift to it. Donors are notified by further jobs.
 package enum RecurringGiftsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let gifts = RecurringGifts(

@@ -7,6 +7,22 @@ package struct SupportCaseID: Identifier {
 
 /// A request for help.
 ///
+///     new ──▶ open ◀──▶ pending
+///      │       │ ▲         │
+///      │       ▼ │         │
+///      └────▶ closed ◀─────┘
+///               └──▶ archived
+///
+/// A case is `new` until an agent claims, assigns or answers it, and `pending` while the requester has to answer. A
+/// requester's reply reopens a pending or closed case, unless the reply is automatic. An undelivered answer can reopen
+/// it too. At ``statusDue``, a pending case is closed and a closed case is archived. An archived case takes no more
+/// messages.
+///
+/// ``answerClock`` and ``closeClock`` measure working time against the targets of the case's priority. Missing a target
+/// escalates the case, and does not change its status.
+///
+/// A merge closes a case and sets ``mergedInto``. Later messages go to that other case, which lists it in ``sources``.
+///
 /// Requesters see this record and its version. Internal messages therefore never write it: see ``SupportThread``.
 package struct SupportCase: Record, Hashable {
     package let id: SupportCaseID
@@ -35,9 +51,10 @@ package struct SupportCase: Record, Hashable {
     /// The cases that were merged into this one, directly or through others.
     package internal(set) var sources: [SupportCaseID] = []
     package internal(set) var rating: SupportRating?
-    /// Other addresses whose replies join the case: those that a requester copied, and former requesters. They get no mail.
+    /// Other addresses whose replies join the case: those that a requester copied, and former requesters. Gala sends
+    /// them no emails.
     package internal(set) var correspondents: [String] = []
-    /// How often an agent has named the requester. Links to files are valid for one value.
+    /// How often an agent has set the requester. A link to a file is valid only until this number changes.
     var requesterRevision: UInt64 = 0
     package var unknownFields = UnknownFields()
 
@@ -68,7 +85,7 @@ package struct SupportCase: Record, Hashable {
         updatedAt = now
     }
 
-    /// A case that a user raised stays theirs, so that their erasure finds it.
+    /// A case that a user raised keeps that requester, so that erasing the user finds the case.
     package var canChangeRequester: Bool { organization == nil && (requester.user == nil || requesterRevision > 0) }
 
     mutating func addCorrespondents(_ addresses: [String]) {
@@ -79,7 +96,7 @@ package struct SupportCase: Record, Hashable {
 
     package var isEscalated: Bool { answerClock.isMissed || closeClock.isMissed }
 
-    /// The earlier of the running targets, also after it was missed.
+    /// The earlier due time of the running clocks, even if it has passed.
     package var nextDeadline: Instant? { [answerClock.due, closeClock.due].compactMap { $0 }.min() }
 
     /// The due time of the case's one timer, or nil if it needs none.

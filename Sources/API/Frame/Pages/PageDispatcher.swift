@@ -5,8 +5,22 @@ package import Hummingbird
 internal import KVStore
 internal import NIOCore
 
-/// Dispatches page requests: authenticates the visitor, checks form submissions, runs the handler and renders its
-/// reply.
+/// Runs the requests for web pages. It does what all pages share, so a ``PageRoute`` supplies only two handlers: `show`
+/// for reading the page, and `send` for its form.
+///
+///     visitor, language, rate limit ─┬─ read ──▶ access ──▶ show ──▶ layout
+///                                    └─ form ──▶ origin, size, access, CSRF token ──▶ send ──▶ its reply
+///                                                                                      └─ refused ──▶ show
+///
+/// A handler gets a ``PageCall`` and returns a ``PageReply``, such as content, a redirect or a feed. The dispatcher
+/// renders content inside the ``PageFrame``, and adds the security headers and the session's cookie.
+///
+/// - A visitor who has to sign in is redirected to the sign-in page, which leads back to this page.
+/// - If an action needs a recent login, ``LoginConfirmation`` asks for the password.
+/// - If a form is refused (``FormRejection``), `show` renders the page again with the visitor's entries and the errors.
+/// - Any other error is rendered as a problem page, which shows nothing that the handler has read.
+///
+/// The JSON API does not pass through here: see `Route`.
 package struct PageDispatcher: Sendable {
     static let formBytesLimit = MultipartForm.textBytesLimit
     private static let publicFormBytesLimit = 64 << 10
@@ -125,7 +139,7 @@ package struct PageDispatcher: Sendable {
         }
     }
 
-    /// Enters the organization of a shared page's record if the visitor manages it, and returns whether they do.
+    /// If the visitor manages the organization that owns the page's record, enters its ``PageScope`` and returns true.
     private func enterAsManager(
         _ route: PageRoute,
         _ request: Request,
@@ -203,7 +217,7 @@ package struct PageDispatcher: Sendable {
             }
             fields = URLText.fields(String(buffer: held.buffer))
         }
-        // The client decides how long its body takes.
+        // The client may have sent its body slowly, so later reads need a new snapshot.
         ReadScope.renew()
         var call = PageCall(
             request: request,
@@ -221,7 +235,7 @@ package struct PageDispatcher: Sendable {
         }
     }
 
-    /// Of the public forms, only a login's is long, because it may carry another one.
+    /// Returns a form's size limit. Public forms get a low one, except sign-in, which may carry an interrupted form.
     private static func bytesLimit(of route: PageRoute) -> Int {
         route.sending == .everybody && !route.path.hasPrefix("/sign-in") ? publicFormBytesLimit : formBytesLimit
     }

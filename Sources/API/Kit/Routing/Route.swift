@@ -6,6 +6,11 @@ internal import KVStore
 /// One method of one resource. The declaration drives access control, input validation and response serialization. The
 /// OpenAPI document, the reference under `/docs` and the tests of all routes read the same declaration.
 ///
+/// Before the handler runs, ``RequestValidator`` checks the caller, the parameters, the body and the idempotency key.
+/// The handler gets the results as a ``Call``, calls a domain service, and returns a value that the route's ``Reply``
+/// serializes. The handler of a route with an idempotency key passes that key to the service, which records the
+/// response in the commit of the change.
+///
 /// A capability declares its routes as a list, in a ``RouteGroup`` that its ``RouteProvider`` conformance names:
 ///
 ///     struct PledgeDraft {

@@ -7,10 +7,25 @@ package struct DispatchRequestID: HomedIdentifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A user's request for an associate. Every change goes through ``DispatchRequestEditor``.
+/// A request for an associate (a helper). Every change goes through ``DispatchRequestEditor``.
+///
+///     scheduled ──▶ searching ◀──▶ matched           scheduled, searching or matched ──▶ cancelled
+///                      ▲ ▼
+///                  no-associate
+///
+/// A request for a later time is `scheduled` until ``searchFrom``. While it is `searching`, it waits for a free
+/// associate, has one ``openOffer``, or has a manager's ``assignment``. An offer that is declined or expires returns
+/// the request to waiting. If nobody has accepted by ``searchUntil``, the search ends as `no-associate`, which only a
+/// manager's assignment reopens.
+///
+/// The transaction that accepts an offer also creates the ``Order``. If that associate cancels or does not come, the
+/// request searches again without them, so one request can have several orders in turn.
+///
+/// The ``terms`` are copied from the service when the request is made, so later changes of prices do not affect it. A
+/// promo code is reserved in ``billing``, and is returned if the request is cancelled or finds no associate.
 package struct DispatchRequest: Record, Hashable {
     package let id: DispatchRequestID
-    /// For a caller, an id that has no account: see ``RequestDetails/enteredBy``.
+    /// If a manager entered the request for a caller, an id without an account: see ``RequestDetails/enteredBy``.
     package let requester: UserID
     package internal(set) var terms: RequestTerms
     package internal(set) var details: RequestDetails
@@ -27,7 +42,7 @@ package struct DispatchRequest: Record, Hashable {
     package internal(set) var openOffer: OpenOffer?
     /// The associates who have had an offer in this search.
     var asked: [UserID] = []
-    /// Those among them whose latest offer expired, longest ago first. They are asked again when nobody else is left.
+    /// The associates in ``asked`` whose latest offer expired, oldest first. They are asked again if nobody is left.
     var missed: [UserID] = []
     /// The associates who accepted, and then cancelled or did not come. No later search asks them.
     var excluded: [UserID] = []
@@ -39,7 +54,8 @@ package struct DispatchRequest: Record, Hashable {
     package internal(set) var assignment: RequestAssignment?
     /// The associate who declined the latest assignment, let it expire or withdrew from it.
     package internal(set) var droppedBy: UserID?
-    /// Stored, because the timer and the queue entry that a node of level 6 has written derive from ``searchUntil``.
+    /// Whether the search lasts at least until the work should start. The flag is stored because the timer and the
+    /// queue entry derive from ``searchUntil``, and a node of feature level 6 wrote them without this rule.
     var searchesUntilStart = false
     package var unknownFields = UnknownFields()
 
@@ -170,7 +186,7 @@ package struct RequestDetails: Record, Hashable {
     package var startsAt: Instant?
     /// The expected duration, for the estimate.
     package var minutes: Int?
-    /// Needed in addition to those of the service.
+    /// The skills that are needed in addition to those of the service.
     package var skills: [String] = []
     package var event: EventID?
     /// The person whom the help is for, if it is not the requester.
@@ -181,7 +197,8 @@ package struct RequestDetails: Record, Hashable {
     package var contactPhone: String?
     /// The name of a client without an account, for whom a manager makes the request.
     package var callerName: String?
-    /// That manager. They are no party to the order, so their access ends with their role, and its bill is not theirs.
+    /// The manager who made the request for a caller. The manager is not a party to the order, so they do not owe its
+    /// bill, and their access ends with their role.
     package internal(set) var enteredBy: UserID?
     package var unknownFields = UnknownFields()
 

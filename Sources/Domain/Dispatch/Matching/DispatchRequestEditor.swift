@@ -4,10 +4,7 @@ package import KVStore
 
 /// Changes a request in a transaction, together with its offer, its associate, its timer and its queue entry.
 ///
-///     scheduled ──▶ searching ──▶ matched          while searching:   waiting ──▶ offer open
-///                    │    ▲          │                                   ▲            │ declined,
-///                    ▼    └──────────┘                                   └────────────┘ expired
-///              no-associate
+/// ``DispatchRequest`` describes the states.
 struct DispatchRequestEditor {
     var request: DispatchRequest
     let now: Instant

@@ -1,6 +1,18 @@
 public import DomainCore
 
-/// One message to one address: a mail, a text message, a push message or a webhook request.
+/// One message to one address: an email, a text message, a push message or a webhook request.
+///
+///     waiting ── claim ──▶ sending ── accepted ────────────────────▶ delivered ─┐
+///        ▲                  │ │ │                                               │ bounced
+///        └── to be retried ─┘ │ └──── rejected permanently ────────▶ failed ◀───┘
+///                             └────── still failing after 3 days ──▶ dead
+///
+/// A ``DeliveryJob`` makes each attempt in three steps: a commit claims the delivery, ``DeliveryService`` calls the
+/// provider or webhook, and another commit records the result. If the node stops in between, the delivery is claimed
+/// again. An attempt without a response may have arrived, which ``isRepeat`` records.
+///
+/// Redelivery returns a delivered, failed or dead delivery to `waiting`. Only a webhook's delivery stores its ``body``.
+/// Other messages are rendered from their ``Notification`` at each attempt.
 public struct Delivery: Record, Hashable {
     public let id: DeliveryID
     public let channel: Channel
@@ -20,7 +32,7 @@ public struct Delivery: Record, Hashable {
     /// Whether the target's device is a ``PushSubscription``, and not a ``Device``.
     var isWebPush = false
     var tracking: MailTracking?
-    /// The user who caused a mail that its recipient did not ask for.
+    /// The user who caused an email that its recipient did not ask for.
     var sender: UserID?
     public var unknownFields = UnknownFields()
 
@@ -157,7 +169,7 @@ public struct Delivery: Record, Hashable {
         writer.id(17, sender)
     }
 
-    /// The browser that it goes to, if any.
+    /// The browser subscription that the delivery goes to, if any.
     var subscription: PushSubscriptionID? {
         guard isWebPush, case .user(_, _, let device?) = target else { return nil }
         return PushSubscriptionID(device)
