@@ -38,6 +38,7 @@ struct BankRemaindersView: Sendable {
     let undecided: List?
     let unexplained: List?
     let outdated: List?
+    let possibleRefunds: List?
 
     init(_ remainders: BankRemainders) {
         missing = remainders.gaps.map(Self.warning) + remainders.unreadable.map(Self.warning)
@@ -50,17 +51,14 @@ struct BankRemaindersView: Sendable {
                 amount: MoneyText.exact(entry.money)
             )
         }
-        outdated = List(remainders.outdated) { decision in
-            let appearance = decision.appearances.last
-            var item = Self.item(decision, link: appearance.map { "/imports/\($0.upload)/decisions" } ?? "/bank")
-            item.reopenedLine = appearance.map { "\($0.line)" }
-            return item
-        }
+        outdated = List(remainders.outdated, Self.decidedItem)
+        possibleRefunds = List(remainders.possibleRefunds, Self.decidedItem)
     }
 
     private static func warning(_ gap: StatementGap) -> Warning {
+        let account = gap.accountCount > 1 ? " for one of your \(gap.accountCount) accounts" : ""
         let sentences = [
-            "No statement in \(gap.currency.code) covers \(gap.days.periodText).",
+            "No statement in \(gap.currency.code) covers \(gap.days.periodText)\(account).",
             gap.balancesDiffer ? "The balances before and after differ, so lines are missing." : nil,
             gap.movementCount == 0
                 ? nil : "Your books have \(DonorsText.count(gap.movementCount, "payment")) on these days.",
@@ -81,6 +79,13 @@ struct BankRemaindersView: Sendable {
             day: DonorsText.day(decision.date),
             amount: MoneyText.exact(decision.money)
         )
+    }
+
+    private static func decidedItem(_ decision: LineDecision) -> Item {
+        let appearance = decision.appearances.last
+        var item = Self.item(decision, link: appearance.map { "/imports/\($0.upload)/decisions" } ?? "/bank")
+        item.reopenedLine = appearance.map { "\($0.line)" }
+        return item
     }
 
     private static func link(to money: MoneyReference) -> String {

@@ -31,6 +31,31 @@ import Testing
         }
     }
 
+    @Test func aLineThatTheAPIHasLeftOutStillJoinsTheBalances() async throws {
+        try await TreasurerScene.run { scene in
+            let upload = try await scene.previewStatement(["2030-12-28,Tom Shaw,,60.00,,105.00"])
+            try await scene.confirmStatement(upload)
+            try await scene.json(.put, upload + "/decisions/2", #"{"decision": "ignored"}"#)
+            let table = try await scene.bankTable(with: Self.january)
+            expect(!table.page.text.contains("No statement"))
+        }
+    }
+
+    /// The second account's file of December ends with this balance, and it has none for January.
+    @Test(arguments: [("900.00", true), ("", true), ("0.00", false)])
+    func oneAccountHidesNoMissingStatementOfAnother(balance: String, isMissing: Bool) async throws {
+        let second = ["2030-12-05,Ben Birch,,70.00,,", "2030-12-20,Town Hall,,,80.00,\(balance)"]
+        try await TreasurerScene.run { scene in
+            for file in [Self.december, second, Self.january, Self.february] {
+                _ = try await scene.bankTable(with: file)
+            }
+            let warning = "covers 21 December 2030 to 31 January 2031 for one of your 2 accounts"
+            try await expectEqual(scene.closingPage(of: "2031-01").contains(warning), isMissing)
+            _ = try await scene.bankTable(with: second + ["2031-02-10,Ben Birch,,70.00,,"])
+            try await expect(!scene.closingPage(of: "2031-01").contains("January 2031 for one"))
+        }
+    }
+
     @Test func withoutBalancesOnlyAnOverlapClosesAGap() async throws {
         let rows = ["2031-01-03,Ada Alder,,40.00,,", "2031-02-03,Ada Alder,,40.00,,"]
         try await TreasurerScene.run { scene in

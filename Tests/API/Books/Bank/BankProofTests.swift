@@ -20,6 +20,26 @@ import Testing
         }
     }
 
+    @Test(arguments: ["void", "open", "ignored"])
+    func takingBackTheRememberedLineKeepsTheMemory(change: String) async throws {
+        let line = "2031-01-03,Ada Alder,ROOF,25.00,,125.00"
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: [line])
+            try await table.remember(donors: "Ada Alder")
+            if change == "void" {
+                let gift = try require(try await scene.items("/gifts").first?["id"].string)
+                try await scene.void(gift)
+            } else {
+                let id = try require(try await scene.items("/imports").first?["id"].string)
+                try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "open"}"#)
+                table = try await scene.bankTable(with: [line, "2031-01-04,City Power,,,5.00,"])
+                if change == "ignored" { try await table.decideFirst(as: "Not for") }
+            }
+            table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,ROOF,25.00,,"])
+            expectEqual(table.proposals.last, "gift Ada Alder")
+        }
+    }
+
     @Test func namesakesAreRememberedByTheirAmounts() async throws {
         @Sendable func month(_ number: Int, _ amounts: Int...) -> [String] {
             amounts.map { "2031-0\(number)-03,J SMITH,DONATION,\($0).00,," }
@@ -148,6 +168,25 @@ import Testing
             expectEqual(row.decision, "")
             expectEqual(row.options.map(\.text), ["Decide later", "Not for these books"])
             expectContains(row.html, "confirm its gift or its deposit first")
+        }
+    }
+
+    @Test(arguments: ["cheque", "cash"], [false, true])
+    func closingListsWhatMayRefundAPaymentInHand(method: String, isRecordedLate: Bool) async throws {
+        let lines = [
+            "2031-01-02,Early Ltd,,,20.00,", "2031-01-10,Alan Alder,,,30.00,", "2031-01-11,Large Ltd,,,100.01,",
+            "2031-01-12,Tesco,CARD 1234,,20.00,", "2031-01-13,City Power,Direct debit,,20.00,",
+        ]
+        try await TreasurerScene.run { scene in
+            if !isRecordedLate { try await scene.cheque(10_000, on: "2031-01-05", method: method) }
+            var table = try await scene.bankTable(with: lines)
+            try await table.confirm()
+            expect(table.rows.isEmpty)
+            if isRecordedLate {
+                try await expect(!scene.closingPage(of: "2031-01").contains("possibly a refund"))
+                try await scene.cheque(10_000, on: "2031-01-05", method: method)
+            }
+            try await scene.closingPage(of: "2031-01").expect(has: "possibly a refund: 1", "Alan Alder")
         }
     }
 

@@ -38,7 +38,7 @@ extension Clerk {
         }
     }
 
-    /// The books differ from the true bank by exactly what the page shows.
+    /// The books differ from the true bank by exactly what the page shows, and the refunds that the month end lists.
     private func compareRemainders(of table: BankTable) async throws {
         let lines = try await openLines()
         let undecided = table.rows.filter { row in lines[row.id].map { charity.statement[$0].subject } != .other }.map(
@@ -51,6 +51,12 @@ extension Clerk {
         let accounts = try await get("/books?from=\(firstDay)&to=\(today)").json["accounts"].elements
         let booked = accounts.first { $0["account"].string == "bank" }?["closing"].int ?? 0
         let truth = charity.journal.values.map { $0["bank"] ?? 0 }.total
-        compare("bank with its remainders", [[booked + undecided.total - unexplained.total]], [[truth]])
+        let listed = try await remainders(through: today).possibleRefunds.map { charity.statement[try line(of: $0)] }
+        let refunds = listed.filter { if case .refund = $0.subject { true } else { false } }.map(\.amount)
+        let explained = booked + undecided.total + refunds.total - unexplained.total
+        compare("bank with its remainders", [[explained]], [[truth]])
+        // Only a transfer to a name can be taken for a refund.
+        let needless = listed.filter { $0.amount > 0 || $0.name == "Account charge" }
+        compare("needless warnings of refunds", needless.map { ["\($0.day)", $0.name] }, [])
     }
 }

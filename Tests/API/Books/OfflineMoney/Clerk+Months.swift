@@ -134,6 +134,8 @@ extension Clerk {
         }
         compare("gifts and refunds that are lost without a warning", lost, [])
         compare("gifts that are doubled, invented or another donor's", booked, [])
+        let split = remainders.gaps.filter { $0.accountCount > 1 }
+        compare("gaps in an account that does not exist", split.map { ["\($0.days)"] }, [])
         let refunded = try await items("/gifts?limit=100").filter { $0["refunded"].int ?? 0 > 0 }
         compare("refunds that only a name has selected", refunded.map { $0.cells("date", "amount") }, [])
 

@@ -66,10 +66,6 @@ extension Clerk {
     }
 
     private func reference(of line: ModelCharity.BankLine) -> String {
-        if case .refund(let index, _) = line.subject, charity.payments[index].method != .transfer {
-            // Nothing else could tell a refund to another person's account, which has paid nothing in, from an expense.
-            return line.name == ModelCharity.names[charity.payments[index].payer] ? "" : "Refund"
-        }
         guard case .transfer(let payment) = line.subject else { return line.isException ? "Gift" : "" }
         return switch charity.payments[payment].purpose {
         case .order(let index): dinner.orders[index].invoice

@@ -42,7 +42,7 @@ extension BatchPlanner {
         var decision = LineDecision(kind, id, candidate.payment, layout: candidate.layout, in: upload)
         if let earlier = decisions[id], earlier.kind == kind { decision = earlier }
         decision.payer = candidate.payer
-        decision.standingOrder = candidate.standingOrder
+        if decision.answeredAt == nil { decision.standingOrder = candidate.standingOrder }
         if kind == .open || kind == .ignored && candidate.isInStatement && level >= .bankLines {
             decision.text = BankText(candidate.payment)
         }

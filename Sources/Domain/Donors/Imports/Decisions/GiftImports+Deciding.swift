@@ -86,6 +86,7 @@ extension GiftImports {
         }
         try await planRemoval(of: old, &batch, snapshot)
         if old.kind == .recorded, let denied = old.target { decision.declined.append(denied.id) }
+        try await planMemory(of: &decision, &batch, snapshot)
         decision.reset(to: new.kind)
         // The new decision may concern a sale, whose text no erasure would find.
         let keepsText = context.database.level >= .bankProof && (new.kind == .gift || new.kind == .ignored)
@@ -141,9 +142,22 @@ extension GiftImports {
             throw DomainError.invalid("/decision", "unknown-value", rule)
         }
         try await planRemoval(of: decision, &batch, snapshot)
+        try await planMemory(of: &decision, &batch, snapshot)
         decision.reset(to: .open)
         decision.text = line.decision.text ?? BankText(describing: line.subject)
         batch.decisions.append(decision)
+    }
+
+    /// Keeps what staff have asked to remember or to forget with a line whose decision is taken back.
+    private func planMemory(of line: inout LineDecision, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws
+    {
+        guard context.database.level >= .bankProof else {
+            line.answeredAt = nil
+            line.isRemembered = false
+            return
+        }
+        line.formerAnswer = try await snapshot.rememberedAnswers(of: [line], line.organization)[line.id]
+        if let donor = line.formerAnswer?.donor { batch.keptDonors.insert(donor) }
     }
 
     private func planGift(
@@ -191,7 +205,9 @@ extension GiftImports {
 extension LineDecision {
     fileprivate mutating func reset(to new: Kind) {
         (kind, gift, target, order, donor) = (new, nil, nil, nil, nil)
-        (parts, text, answer, answeredAt, isRemembered) = ([], nil, nil, nil, false)
+        parts = []
+        text = nil
+        answer = nil
     }
 }
 

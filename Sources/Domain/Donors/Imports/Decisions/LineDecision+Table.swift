@@ -129,32 +129,38 @@ extension Snapshot {
         of organization: OrganizationID
     ) async throws -> [[LineDecision]] {
         let ids = try await firstKeys(under: lists, limit: limit).map { keys in keys.map { LineID(endOf: $0) } }
-        let found = try await decisions(Array(ids.joined()), of: organization)
+        var seen: Set<LineID> = []
+        let found = try await decisions(ids.joined().filter { seen.insert($0).inserted }, of: organization)
         return ids.map { list in list.compactMap { found[$0] } }
     }
 
-    /// Returns the lines of some days: for each span, those that have parts, a gift or a payment, latest first, and then
-    /// the undecided ones.
+    /// Returns the lines of some days: those that have parts, a gift or a payment, latest first, and then the undecided
+    /// ones.
     ///
-    /// - Parameter limit: For each span, and each of the two kinds.
+    /// - Parameter limit: For each of the two kinds.
     func lines(
-        on spans: [ClosedRange<CalendarDate>],
+        on days: ClosedRange<CalendarDate>,
         limit: Int,
         of organization: OrganizationID
     ) async throws -> [LineDecision] {
         let booked = DecisionKeys.booked(by: organization)
         let open = DecisionKeys.open(of: organization)
-        let ranges = spans.flatMap { days -> [KeyRange] in
-            let first = UInt64(days.lowerBound.daysSince1970)
-            let last = UInt64(days.upperBound.daysSince1970)
-            return [
-                KeyRange(booked.appendingNewestFirst(last).bytes, booked.appendingNewestFirst(first).range.upper),
-                KeyRange(open.appending(first).bytes, open.appending(last).range.upper),
-            ]
-        }
+        let first = UInt64(days.lowerBound.daysSince1970)
+        let last = UInt64(days.upperBound.daysSince1970)
+        let ranges = [
+            KeyRange(booked.appendingNewestFirst(last).bytes, booked.appendingNewestFirst(first).range.upper),
+            KeyRange(open.appending(first).bytes, open.appending(last).range.upper),
+        ]
         let ids = try await firstKeys(in: ranges, limit: limit).joined().map { LineID(endOf: $0) }
         let found = try await decisions(ids, of: organization)
         return ids.compactMap { found[$0] }
+    }
+
+    /// Returns the first lines of each of one organization's imports, whatever their decisions are.
+    func lines(in uploads: [GiftImport], limit: Int) async throws -> [[LineDecision]] {
+        guard let organization = uploads.first?.organization else { return [] }
+        let lists = uploads.map { DecisionKeys.lines(in: $0.id, of: organization) }
+        return try await decisions(under: lists, limit: limit, of: organization)
     }
 
     /// Returns the decisions that account for each item. An item has about one for each movement and source.

@@ -73,6 +73,8 @@ package struct LineDecision: Record, Hashable {
     /// The timestamp at which staff have said whether to remember the decision for the payer.
     var answeredAt: UInt64?
     var isRemembered = false
+    /// The remembered decision, if the line has been decided again since. Needs ``FeatureLevel/bankProof``.
+    var formerAnswer: RememberedAnswer?
     /// The ``LineAnswer/fingerprint(_:)`` of its parts.
     var answer: UInt64?
     package var unknownFields = UnknownFields()
@@ -159,6 +161,7 @@ package struct LineDecision: Record, Hashable {
         answeredAt = try reader.number(ifPresent: 20)
         isRemembered = try reader.flag(ifPresent: 21) ?? false
         answer = try reader.number(ifPresent: 22)
+        formerAnswer = try reader.record(ifPresent: 23)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -184,5 +187,6 @@ package struct LineDecision: Record, Hashable {
         writer.number(20, answeredAt)
         writer.flag(21, isRemembered ? true : nil)
         writer.number(22, answer)
+        writer.record(23, formerAnswer)
     }
 }

@@ -25,6 +25,13 @@ struct LineFacts {
     private static let returnWords = ImportVocabulary.set(
         "bounce nsf return reversal rtd unpd retoure ruckscheck storno"
     )
+    /// They mark card purchases, direct debits, standing orders and the bank's charges. Nobody refunds in these ways.
+    private static let expenseWords = ImportVocabulary.set(
+        """
+        card pos visa mastercard contactless purchase dd directdebit standingorder charge charges kartenzahlung \
+        lastschrift dauerauftrag entgelt carte prelevement tarjeta
+        """
+    )
     private static let maxWordsOfName = 8
 
     let entry: OfflineGiftEntry
@@ -87,6 +94,11 @@ struct LineFacts {
             Self.returnWords.contains(word)
                 || [.refund, .returned, .unpaid].contains(ImportVocabulary.meaning(of: [word]))
         }
+    }
+
+    var mentionsExpense: Bool {
+        let all = words
+        return (all + zip(all, all.dropFirst()).map { $0 + $1 }).contains(where: Self.expenseWords.contains)
     }
 
     /// The payer and the purpose, because one payer may have a standing order for each cause. Stored digests depend on it.

@@ -9,6 +9,8 @@ package struct BankRemainders: Sendable {
     package fileprivate(set) var movements: [BankEntry] = []
     /// The decided lines whose money has since been removed from the books, or reduced.
     package fileprivate(set) var outdated: [LineDecision] = []
+    /// The lines of money that went out and was left out, although it may refund a payment under another name.
+    package fileprivate(set) var possibleRefunds: [LineDecision] = []
     package fileprivate(set) var gaps: [StatementGap] = []
     /// The statements with unreadable rows, unless another one has brought all of their days without an error.
     package fileprivate(set) var unreadable: [GiftImport] = []
@@ -19,6 +21,8 @@ extension GiftImports {
     static let maxComparedLines = 20_000
     /// Without a period, the remainders go back this far from the latest line.
     private static let maxRemainingDays = 731
+    /// An account that has had no statement for this long is no longer expected to have one.
+    private static let maxDaysWithoutStatement = 366
 
     /// Compares the statements with the books.
     ///
@@ -37,7 +41,7 @@ extension GiftImports {
             .collect(limit: Self.maxComparedLines) { period?.contains($0.record.date) ?? true }.items.map(\.record)
         guard let all = statements.days, period?.lowerBound.daysSince1970 ?? 0 >= 0 else { return result }
         let days = Self.comparedDays(of: period, statementDays: all)
-        let decided = try await snapshot.lines(on: [days], limit: Self.maxComparedLines, of: organization).reversed()
+        let decided = try await snapshot.lines(on: days, limit: Self.maxComparedLines, of: organization).reversed()
             .filter { !$0.parts.isEmpty && !$0.appearances.isEmpty }
         let book = try await BankBook(
             of: organization,
@@ -49,14 +53,24 @@ extension GiftImports {
         result.outdated = decided.filter { line in
             book.covered[line.id, default: 0] + line.parts.filter { $0.action == .ignore }.amount != line.money.amount
         }
+        result.possibleRefunds = RefundableMoney(book, undecided: result.lines).possibleRefunds(among: decided)
         let read = statements.filter { $0.status == .done && $0.statementDays != nil }
         for (_, group) in Dictionary(grouping: read, by: \.currency.code).sorted(by: { $0.key < $1.key }) {
-            // Without a period, nothing is expected before a currency's first statement or after its last.
-            guard let expected = period == nil ? group.days : days, expected.overlaps(days) else { continue }
-            result.add(group, on: expected.clamped(to: days), try await StatementCoverage(group, snapshot), book)
+            let accounts = try await AccountStatements.accounts(of: Self.statements(group, near: days), snapshot)
+            result.add(accounts, on: days, isWholePeriod: period != nil, book)
         }
         result.movements.sort { $0.date < $1.date }
         return result
+    }
+
+    /// Returns the statements that can show an account or a gap on some days, or all of them if none is near.
+    private static func statements(_ all: [GiftImport], near days: ClosedRange<CalendarDate>) -> [GiftImport] {
+        let near = all.filter { statement in
+            guard let span = statement.statementDays else { return false }
+            return days.lowerBound.daysSince1970 - span.upperBound.daysSince1970 <= maxDaysWithoutStatement
+                && span.lowerBound.daysSince1970 - days.upperBound.daysSince1970 <= maxDaysWithoutStatement
+        }
+        return near.isEmpty ? all : near
     }
 
     private static func comparedDays(
@@ -72,21 +86,37 @@ extension GiftImports {
 }
 
 extension BankRemainders {
-    /// Adds what the statements of one currency leave open on some days.
+    /// Adds what the accounts of one currency leave open on some days.
+    ///
+    /// - Parameter isWholePeriod: Whether statements are also expected before the first one and after the last.
     fileprivate mutating func add(
-        _ statements: [GiftImport],
+        _ accounts: [AccountStatements],
         on days: ClosedRange<CalendarDate>,
-        _ coverage: StatementCoverage,
+        isWholePeriod: Bool,
         _ book: BankBook
     ) {
-        let unexplained = book.unexplained.filter { $0.money.currency == coverage.currency && days.contains($0.date) }
-        movements += unexplained.filter { coverage.contains($0.date) }
-        for var gap in coverage.gaps(in: days) {
-            gap.movementCount = unexplained.count { gap.days.contains($0.date) }
-            gaps.append(gap)
+        let currency = accounts[0].statements[0].currency
+        let unexplained = book.unexplained.filter { $0.money.currency == currency && days.contains($0.date) }
+        let coverages = accounts.map(StatementCoverage.init)
+        movements += unexplained.filter { movement in coverages.contains { $0.contains(movement.date) } }
+        for (index, account) in accounts.enumerated() {
+            // A further account may have been opened with its first line, and an emptied one may have been closed.
+            let isClosed = account.isEmptied && accounts.contains { $0.days.upperBound > account.days.upperBound }
+            let first = isWholePeriod && index == 0 ? days.lowerBound : max(days.lowerBound, account.days.lowerBound)
+            let last = isWholePeriod && !isClosed ? days.upperBound : min(days.upperBound, account.days.upperBound)
+            guard first <= last else { continue }
+            for var gap in coverages[index].gaps(in: first...last) {
+                gap.movementCount = unexplained.count { gap.days.contains($0.date) }
+                gap.accountCount = accounts.count
+                gaps.append(gap)
+            }
+            addUnreadable(of: account.statements, on: days)
         }
+    }
+
+    private mutating func addUnreadable(of statements: [GiftImport], on days: ClosedRange<CalendarDate>) {
         let complete = statements.filter { $0.preview.errorCount == 0 }.compactMap(\.statementDays)
-        unreadable += statements.reversed().filter { statement in
+        unreadable += statements.filter { statement in
             guard statement.preview.errorCount > 0, let span = statement.statementDays else { return false }
             return span.overlaps(days) && !complete.contains { span.clamped(to: $0) == span }
         }

@@ -5,9 +5,10 @@ package import KVStore
 extension FeatureLevel {
     /// A statement's lines are stored undecided, and a decision has parts.
     package static let bankLines: FeatureLevel = 7
-    /// A remembered payer has an amount, a booked line keeps its text, a line can match money that was received
-    /// elsewhere, and staff can choose a column of directions. An earlier node would miss the memory, keep such a text
-    /// after its donor's erasure, list the match as outdated, and read the amounts with the wrong sign.
+    /// A remembered payer has an amount and outlasts its line's decision, a booked line keeps its text, a line can match
+    /// money that was received elsewhere, and staff can choose a column of directions. An earlier node would miss or
+    /// misread the memory, keep such a text after its donor's erasure, list the match as outdated, and read the amounts
+    /// with the wrong sign.
     package static let bankProof: FeatureLevel = 8
 }
 
@@ -74,7 +75,7 @@ extension GiftImports {
 
         let first = CalendarDate(daysSince1970: max(0, lines[0].date.daysSince1970 - BankBook.maxDays))
         let last = lines[lines.count - 1].date.adding(days: BankBook.maxDays)
-        let others = try await snapshot.lines(on: [first...last], limit: Self.maxComparedLines, of: organization)
+        let others = try await snapshot.lines(on: first...last, limit: Self.maxComparedLines, of: organization)
         let nearby = NearbyLines(others.filter { $0.kind == .open || !$0.parts.isEmpty } + book.explainingLines)
 
         return try zip(lines, donors).map { line, donors in

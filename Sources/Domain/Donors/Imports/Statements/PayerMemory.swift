@@ -4,8 +4,9 @@ internal import KVStore
 
 /// The decisions that staff have asked to remember, each for one payer, purpose and amount.
 ///
-/// A memory is the latest line under a digest for which staff have ticked a box. Other decisions never change it. Below
-/// ``FeatureLevel/bankProof`` the digest has no amount, so such a memory applies only to the amount of its own line.
+/// A memory is the latest line under a digest for which staff have ticked a box. Other decisions never change it, not
+/// even a new decision about that line. Below ``FeatureLevel/bankProof`` the digest has no amount, so such a memory
+/// applies only to the amount of its own line.
 struct PayerMemory {
     private let key: LineKey?
 
@@ -30,10 +31,9 @@ struct PayerMemory {
         if level >= .bankProof { line.standingOrder = digest }
         line.isRemembered = change == .remember
         line.answeredAt = now.rawValue
+        line.formerAnswer = nil
     }
 
-    /// The donor and the cause are read from the remembered line's gift, so they follow its corrections, merges and
-    /// erasures.
     func answers(
         for lines: [LineDecision],
         of organization: OrganizationID,
@@ -47,33 +47,31 @@ struct PayerMemory {
         let lists = digests.map { DecisionKeys.memory(of: $0, organization) }
         let found = try await snapshot.decisions(under: lists, limit: 1, of: organization)
         let latest = Dictionary(uniqueKeysWithValues: zip(digests, found)).compactMapValues(\.first)
-        let giftIDs = found.joined().filter(\.isRemembered).compactMap(\.gift)
-        let gifts = try await giftAnswers(giftIDs, of: organization, snapshot)
+        let remembered = try await decisions(rememberedWith: Array(found.joined()), of: organization, snapshot)
         var answers: [LineID: LineAnswer.Rest] = [:]
         for (line, digests) in zip(lines, candidates) {
-            guard let memory = digests.compactMap({ latest[$0] }).first, memory.isRemembered, memory.money == line.money
-            else { continue }
-            answers[line.id] = memory.kind == .ignored ? .ignored : memory.gift.flatMap { gifts[$0] }
+            guard let memory = digests.compactMap({ latest[$0] }).first, memory.money == line.money else { continue }
+            answers[line.id] = remembered[memory.id]
         }
         return answers
     }
 
-    /// Omits a gift that is void, whose donor is erased, or whose cause is cancelled.
-    private func giftAnswers(
-        _ ids: [OfflineGiftID],
+    /// Follows the merges of donors, and omits a gift whose donor is erased or whose cause is cancelled.
+    private func decisions(
+        rememberedWith lines: [LineDecision],
         of organization: OrganizationID,
         _ snapshot: Snapshot
-    ) async throws -> [OfflineGiftID: LineAnswer.Rest] {
-        let gifts = try await snapshot.offlineGifts(withIDs: ids, of: organization).compactMap(\.self)
+    ) async throws -> [LineID: LineAnswer.Rest] {
+        let answers = try await snapshot.rememberedAnswers(of: lines, organization)
         let reader = DonorReader(of: organization, in: snapshot)
-        try await reader.load(gifts.compactMap(\.contact))
-        var answers: [OfflineGiftID: LineAnswer.Rest] = [:]
-        for (gift, cause) in zip(gifts, try await snapshot.events(gifts.map(\.event))) where cause?.status != .cancelled
-        {
-            let donor = gift.contact.flatMap(reader.donor)
-            guard !gift.isVoid, gift.contact == nil || donor?.name != nil else { continue }
-            answers[gift.id] = .gift(donor.map { DonorChoice(id: $0.id, name: $0.name) }, gift.event)
+        try await reader.load(answers.values.compactMap(\.donor).sorted())
+        let causes = try await snapshot.events(Set(answers.values.compactMap(\.cause)).sorted())
+        let cancelled = causes.compactMap(\.self).filter { $0.status == .cancelled }.map(\.id)
+        return answers.compactMapValues { answer -> LineAnswer.Rest? in
+            guard let cause = answer.cause else { return .ignored }
+            let donor = answer.donor.flatMap(reader.donor)
+            guard !cancelled.contains(cause), answer.donor == nil || donor?.name != nil else { return nil }
+            return .gift(donor.map { DonorChoice(id: $0.id, name: $0.name) }, cause)
         }
-        return answers
     }
 }

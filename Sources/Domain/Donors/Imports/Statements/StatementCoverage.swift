@@ -1,6 +1,5 @@
 internal import DomainCalendar
 package import DomainCore
-internal import KVStore
 
 /// Some days for which the bank may have lines that no statement has brought.
 package struct StatementGap: Sendable {
@@ -10,39 +9,31 @@ package struct StatementGap: Sendable {
     package let balancesDiffer: Bool
     /// The number of movements that the books have on these days, and that no line explains.
     package internal(set) var movementCount = 0
+    /// The number of accounts in its currency. The gap is in one of them.
+    package internal(set) var accountCount = 1
 }
 
-/// The days that the statements of one currency cover, in whatever order they were uploaded.
+/// The days that the statements of one account cover, in whatever order they were uploaded.
 ///
 /// A file does not state its period, so it covers the days from its first to its last line. The days between two files
 /// count as covered only if the balance at the end of one is the balance at the beginning of the next.
 ///
 ///     1 ─── September ─── 28   ┄┄ balances join ┄┄   2 ─── October ─── 30   ┄┄ gap ┄┄   1 ─── December ─── 29
 struct StatementCoverage {
-    private static let maxLinesOfDay = 1_000
-
-    let currency: Currency
+    private let currency: Currency
     /// In order, and without overlaps.
     private var spans: [ClosedRange<CalendarDate>] = []
     private var innerGaps: [StatementGap] = []
 
-    /// - Parameter statements: At least one. All are done, and have days and one currency.
-    init(_ statements: [GiftImport], _ snapshot: Snapshot) async throws {
-        currency = statements[0].currency
-        let separate = Self.merged(statements.compactMap(\.statementDays))
-        let edges = zip(separate, separate.dropFirst()).flatMap { [$0.upperBound, $1.lowerBound] }
-        let lines = try await snapshot.lines(
-            on: edges.map { $0...$0 },
-            limit: Self.maxLinesOfDay,
-            of: statements[0].organization
-        )
-        let byDay = Dictionary(grouping: lines.filter { $0.money.currency == statements[0].currency }, by: \.date)
-        for span in separate {
+    init(_ account: AccountStatements) {
+        currency = account.statements[0].currency
+        let lines = account.lines
+        for span in Self.merged(account.statements.compactMap(\.statementDays)) {
             guard let last = spans.last else {
                 spans.append(span)
                 continue
             }
-            if let gap = gap(after: last.upperBound, before: span.lowerBound, byDay) {
+            if let gap = gap(after: last.upperBound, before: span.lowerBound, lines) {
                 innerGaps.append(gap)
                 spans.append(span)
             } else {
@@ -68,14 +59,9 @@ struct StatementCoverage {
     }
 
     /// Returns nil if nothing can be missing between the last day of one file and the first day of the next.
-    private func gap(
-        after last: CalendarDate,
-        before next: CalendarDate,
-        _ lines: [CalendarDate: [LineDecision]]
-    ) -> StatementGap? {
-        // Banks list a day's lines in either order, so any of them may be the one at the edge.
-        let closing = Set(lines[last, default: []].flatMap(\.balances))
-        let opening = lines[next, default: []].flatMap { line in line.balances.map { $0 &- line.money.amount } }
+    private func gap(after last: CalendarDate, before next: CalendarDate, _ lines: [LineDecision]) -> StatementGap? {
+        let closing = lines.balances(after: last)
+        let opening = lines.balances(before: next)
         guard closing.isDisjoint(with: opening) else { return nil }
         let differ = !closing.isEmpty && !opening.isEmpty
         if last.adding(days: 1) == next {

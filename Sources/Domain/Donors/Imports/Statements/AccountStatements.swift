@@ -1,0 +1,109 @@
+internal import DomainCalendar
+internal import DomainCore
+internal import KVStore
+
+/// The statements of one bank account. Most files do not name their account, so their lines tell the accounts apart.
+///
+/// Files that share lines, or whose balances join, belong to one account. Two such series that run side by side belong
+/// to two accounts. Any other series continues an account after a gap.
+///
+///     current account   September ── October ── November
+///     savings account   September ┄┄┄┄ gap ┄┄┄┄ November
+struct AccountStatements {
+    /// In the order of their first days.
+    private let files: [StatementFile]
+    let days: ClosedRange<CalendarDate>
+
+    var statements: [GiftImport] { files.map(\.statement) }
+    var lines: [LineDecision] { files.flatMap(\.lines) }
+    /// Whether its last statement leaves no money in it.
+    var isEmptied: Bool { files.contains { $0.days.upperBound == days.upperBound && $0.closingBalances.contains(0) } }
+
+    /// - Parameter files: At least one.
+    private init(_ files: [StatementFile]) {
+        let sorted = files.sorted { $0.days.lowerBound < $1.days.lowerBound }
+        let lastDay = sorted.map(\.days.upperBound).reduce(sorted[0].days.upperBound, max)
+        self.files = sorted
+        days = sorted[0].days.lowerBound...lastDay
+    }
+
+    /// Divides the statements of one currency among their accounts, which are in the order of their first days.
+    static func accounts(of statements: [GiftImport], _ snapshot: Snapshot) async throws -> [AccountStatements] {
+        let lines = try await snapshot.lines(in: statements, limit: GiftImports.maxComparedLines)
+        var series: [AccountStatements] = []
+        for file in zip(statements, lines).compactMap({ StatementFile($0, lines: $1) }) {
+            let firstLinked = series.partition { $0.files.contains(where: file.isLinked) }
+            series[firstLinked...] = [AccountStatements(series[firstLinked...].flatMap(\.files) + [file])]
+        }
+        var accounts: [AccountStatements] = []
+        for next in series.sorted(by: { $0.days.lowerBound < $1.days.lowerBound }) {
+            if let index = accounts.firstIndex(where: { !$0.runsBeside(next) }) {
+                accounts[index] = AccountStatements(accounts[index].files + next.files)
+            } else {
+                accounts.append(next)
+            }
+        }
+        return accounts
+    }
+
+    /// Consecutive files of one account may overlap by a few days, if one has the value dates.
+    private func runsBeside(_ other: AccountStatements) -> Bool {
+        [self, other].allSatisfy { $0.files.contains { !$0.lines.isEmpty } }
+            && days.lowerBound.adding(days: MoneyMatcher.maxDays) < other.days.upperBound
+            && other.days.lowerBound.adding(days: MoneyMatcher.maxDays) < days.upperBound
+    }
+}
+
+private struct StatementFile {
+    let statement: GiftImport
+    let days: ClosedRange<CalendarDate>
+    let lines: [LineDecision]
+    let closingBalances: Set<Int64>
+    private let openingBalances: Set<Int64>
+
+    init?(_ statement: GiftImport, lines: [LineDecision]) {
+        guard let days = statement.statementDays else { return nil }
+        self.statement = statement
+        self.days = days
+        self.lines = lines
+        closingBalances = lines.balances(after: days.upperBound)
+        openingBalances = lines.balances(before: days.lowerBound)
+    }
+
+    func isLinked(to other: StatementFile) -> Bool {
+        precedes(other) || other.precedes(self) || sharesLines(with: other)
+    }
+
+    private func precedes(_ other: StatementFile) -> Bool {
+        days.upperBound <= other.days.lowerBound && !closingBalances.isDisjoint(with: other.openingBalances)
+    }
+
+    private func sharesLines(with other: StatementFile) -> Bool {
+        guard days.overlaps(other.days) else { return false }
+        let own = lines.filter { other.days.contains($0.date) }
+        let others = other.lines.filter { days.contains($0.date) }
+        if !Set(own.flatMap(\.balances)).isDisjoint(with: others.flatMap(\.balances)) { return true }
+        return other.hasMost(of: own) || hasMost(of: others)
+    }
+
+    /// One equal line is not enough, because two accounts may pay the same charge on the same day.
+    private func hasMost(of wanted: [LineDecision]) -> Bool {
+        let byMoney = Dictionary(grouping: lines, by: \.money)
+        let found = wanted.count { line in
+            byMoney[line.money, default: []].contains { own in
+                (own.balances.isEmpty || line.balances.isEmpty)
+                    && abs(own.date.daysSince1970 - line.date.daysSince1970) <= MoneyMatcher.maxDays
+            }
+        }
+        return 2 * found > wanted.count
+    }
+}
+
+/// Banks list a day's lines in either order, so any of them may be its first or its last.
+extension [LineDecision] {
+    func balances(after day: CalendarDate) -> Set<Int64> { Set(filter { $0.date == day }.flatMap(\.balances)) }
+
+    func balances(before day: CalendarDate) -> Set<Int64> {
+        Set(filter { $0.date == day }.flatMap { line in line.balances.map { $0 &- line.money.amount } })
+    }
+}

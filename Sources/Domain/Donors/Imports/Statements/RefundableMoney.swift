@@ -1,0 +1,34 @@
+internal import DomainCore
+
+/// The payments whose payer's account no statement shows, such as cheques and cash.
+///
+/// Their refund can go to any name and have any smaller amount, so its line looks like a transfer to a supplier. Such a
+/// line is preselected as left out, and listed when its month is closed. The list is derived each time, so it also finds
+/// the refund of a payment that is recorded later.
+struct RefundableMoney {
+    private let payments: [BankEntry]
+    /// The undecided lines that name no payer, which may be deposits of cheques that the books lack.
+    private let deposits: [LineDecision]
+
+    init(_ book: BankBook, undecided: [LineDecision]) {
+        payments = book.entries.filter { entry in
+            guard entry.action == .refund || entry.action == .deposit else { return false }
+            return entry.item.method?.account == .hand || book.lines(explaining: entry.item).isEmpty
+        }
+        deposits = undecided.filter { $0.money.amount > 0 && $0.facts.payer == nil }
+    }
+
+    func possibleRefunds(among decided: [LineDecision]) -> [LineDecision] {
+        decided.filter { $0.kind == .ignored && $0.money.amount < 0 && mayInclude($0) && !$0.facts.mentionsExpense }
+    }
+
+    private func mayInclude(_ line: LineDecision) -> Bool {
+        let isEnough = { (money: Money) in
+            money.currency == line.money.currency && abs(money.amount) >= abs(line.money.amount)
+        }
+        return deposits.contains { isEnough($0.money) }
+            || payments.contains {
+                isEnough($0.money) && $0.date <= line.date && $0.distance(to: line) <= BankBook.maxDays
+            }
+    }
+}
