@@ -1,3 +1,4 @@
+internal import APIFrame
 internal import APIGiving
 package import APIKit
 package import APIPlatform

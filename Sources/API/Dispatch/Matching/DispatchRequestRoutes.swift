@@ -1,3 +1,4 @@
+internal import APIGiving
 internal import APIKit
 package import APIPlatform
 package import DomainDispatch
@@ -105,7 +106,7 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
     }
 }
 
-/// Makes requests for routes and pages. Wrong promo codes count against the quota of ``PromoCodeLimit``.
+/// Makes requests for routes and pages. Wrong promo codes count against the same quota as for tickets.
 package struct DispatchRequestCreation: Sendable {
     private let requests: DispatchRequests
     private let wrongCodes: RateLimiter

@@ -100,6 +100,14 @@ package struct GuestAdmission: Sendable {
     }
 }
 
+extension APIServices {
+    /// Limits guests' tokens and sign-in links per client address.
+    package var guestVisits: RateLimiter {
+        let quota = Setting.guestsPerMinute.defaultValue
+        return limiter(.init(name: "guest", quota: quota, windowSeconds: 60), quotaFrom: .guestsPerMinute)
+    }
+}
+
 extension RateLimiter {
     /// Counts a request against its client address.
     package func require(for call: PageCall) throws(Problem) {

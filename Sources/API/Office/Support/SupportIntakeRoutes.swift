@@ -89,3 +89,8 @@ struct SupportIntakeRoutes: PlatformRouteGroup {
         ]
     }
 }
+
+extension APIServices {
+    /// Limits visitors' questions to support per client address.
+    var supportQuestions: RateLimiter { limiter(.init(name: "support-question", quota: 20, windowSeconds: 3_600)) }
+}

@@ -1,3 +1,4 @@
+internal import APIGiving
 package import APIKit
 package import APIPlatform
 
@@ -6,10 +7,9 @@ package import APIPlatform
 /// Only wrong codes use up the quota. Once it is used up, that user's correct codes get 429 too; otherwise the response
 /// would still tell them which guess is right.
 package struct PromoCodeLimit: Sendable {
-    package static let policy = RateLimiter.Policy(name: "wrong-promo-code", quota: 10, windowSeconds: 600)
     /// For all guests of one event in one network, because a new visit costs nothing. It refills every two seconds, so
     /// a hall's typing errors delay it only briefly.
-    package static let guestPolicy = RateLimiter.Policy(name: "wrong-guest-promo-code", quota: 30, windowSeconds: 60)
+    private static let guestPolicy = RateLimiter.Policy(name: "wrong-guest-promo-code", quota: 30, windowSeconds: 60)
 
     private let codes: PromoCodes
     private let wrongCodes: RateLimiter
@@ -18,7 +18,7 @@ package struct PromoCodeLimit: Sendable {
     package init(_ services: APIServices, _ platform: Platform) {
         codes = platform.tickets.promoCodes
         wrongCodes = services.wrongPromoCodes
-        wrongGuestCodes = services.wrongGuestPromoCodes
+        wrongGuestCodes = services.limiter(Self.guestPolicy)
     }
 
     /// Counts the draft's promo code if it is wrong. Call it before reserving, which reports the wrong code.

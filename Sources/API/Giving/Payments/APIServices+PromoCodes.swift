@@ -1,0 +1,7 @@
+package import APIKit
+package import APIPlatform
+
+extension APIServices {
+    /// Limits wrong promo codes per user. Tickets and dispatch share the quota.
+    package var wrongPromoCodes: RateLimiter { limiter(.init(name: "wrong-promo-code", quota: 10, windowSeconds: 600)) }
+}
