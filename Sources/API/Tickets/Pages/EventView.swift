@@ -30,7 +30,8 @@ struct EventView: Sendable {
     /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
     let admitsGuests: Bool
     let organizer: OrganizerByline?
-    /// What gifts have raised; nil if the event is cancelled.
+    /// What gifts have raised; nil if the event is cancelled, or if it has tickets and no gift yet. The total leaves
+    /// out ticket sales, so a zero would suggest that nothing has been sold.
     let progress: CauseProgress?
     /// The URL of the gift form; nil if the event takes no gifts.
     let giftForm: String?
@@ -79,7 +80,8 @@ struct EventView: Sendable {
         presentation = EventPresentation(event, site: platform.site, scene: picture)
         admitsGuests = !isSignedIn && (hasPrices ? platform.acceptsCards : platform.guests.hasMail)
         organizer = state.organizer
-        progress = isCancelled ? nil : CauseProgress(event, state.totals)
+        let hasGifts = state.totals.combined.amount > 0
+        progress = !isCancelled && (hasGifts || offered.isEmpty) ? CauseProgress(event, state.totals) : nil
         giftForm = event.acceptsDonations ? "/causes/\(event.id)#give" : nil
         desk = isOrganizer ? "/organize/\(event.id)" : nil
     }
