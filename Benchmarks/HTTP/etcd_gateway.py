@@ -41,7 +41,7 @@ class Gala(namespaces.Gala):
         return super().configuration(node, security) | {"etcd": listener}
 
 
-class Gateway:
+class EtcdGateway:
     """Gala's nodes, with the gateways' ports."""
 
     def __init__(self, gala: Gala) -> None:
@@ -138,7 +138,7 @@ def main() -> None:
     ):
         gala.call("POST", "/v1/namespaces", {"name": "bench", "quotaBytes": 1 << 40, "keyMetadata": True}, gala.token)
         gala.await_calm()
-        comparison = Comparison(options, {"etcd": etcd, "Gala": Gateway(gala)})
+        comparison = Comparison(options, {"etcd": etcd, "Gala": EtcdGateway(gala)})
         comparison.fill()
         for part in PARTS:
             if part in options.only:

@@ -17,36 +17,36 @@ extension Server {
 
 /// Follows the cluster's configuration until graceful shutdown.
 struct ConfigurationService: Service {
-    let follower: ConfigurationFollower
+    let poller: ConfigurationPoller
     let node: UInt64
 
     func run() async throws {
         let logger = Logger(label: "gala")
-        follower.settings.observe { settings in
+        poller.settings.observe { settings in
             guard settings.version > 0 else { return }
             logger.notice("Applied the configuration.", metadata: ["version": .stringConvertible(settings.version)])
         }
-        await cancelWhenGracefulShutdown { await follower.run(as: node) { try await Task.sleep(for: $0) } }
+        await cancelWhenGracefulShutdown { await poller.run(as: node) { try await Task.sleep(for: $0) } }
     }
 }
 
 /// Starts a service once the cluster's configuration has been read, so that it never acts on outdated values.
 struct AfterConfiguration: Service {
-    let follower: ConfigurationFollower
+    let poller: ConfigurationPoller
     let service: any Service
 
     func run() async throws {
         try? await cancelWhenGracefulShutdown {
-            while !follower.isLoaded { try await Task.sleep(for: ConfigurationFollower.startupInterval) }
+            while !poller.isLoaded { try await Task.sleep(for: ConfigurationPoller.startupInterval) }
         }
-        if follower.isLoaded { try await service.run() }
+        if poller.isLoaded { try await service.run() }
     }
 }
 
 /// Fails readiness until the cluster's configuration has been read.
 struct ConfigurationInspector: ClusterInspector {
     let node: any ClusterInspector
-    let follower: ConfigurationFollower?
+    let poller: ConfigurationPoller?
     let certificateLogins: CertificateLogins
 
     func report() async -> ClusterReport { await node.report() }
@@ -54,7 +54,7 @@ struct ConfigurationInspector: ClusterInspector {
     func metrics() async -> [MetricFamily] { await node.metrics() }
 
     func readiness() async -> [ReadinessCheck] {
-        guard follower?.isLoaded == false else { return await node.readiness() }
+        guard poller?.isLoaded == false else { return await node.readiness() }
         return await node.readiness() + [ReadinessCheck("configuration", holds: false, detail: "not read yet")]
     }
 }

@@ -76,8 +76,8 @@ extension Server {
         let jobs = DiskImageGuard(money, startedAt: Instant(milliseconds: UInt64(clamping: WallClock.now())))
         let background: [any Service] = [
             LeaseKeeper(source: ids), users.revocations, users.securityLog,
-            ConfigurationService(follower: money.configurationFollower, node: configuration.nodeID),
-            money.maintenance, AfterConfiguration(follower: money.configurationFollower, service: jobs),
+            ConfigurationService(poller: money.configurationPoller, node: configuration.nodeID),
+            money.maintenance, AfterConfiguration(poller: money.configurationPoller, service: jobs),
             money.backupMonitor, NamespaceRunner(service: money.namespaces),
         ]
         return PlatformParts(

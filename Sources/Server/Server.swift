@@ -67,12 +67,12 @@ struct Server {
                 gate: platform?.money.restoreGate,
                 siteGuard: platform?.siteGuard
             ),
-            follower: platform?.money.configurationFollower,
+            poller: platform?.money.configurationPoller,
             certificateLogins: certificateLogins
         )
         let checks = PasswordChecks()
         let operators = Operators(files.accounts)
-        let follower = AccountsFileWatcher(
+        let accountsWatcher = AccountsFileWatcher(
             path: configuration.accountsFile,
             operators: operators,
             text: files.accountsText,
@@ -105,7 +105,7 @@ struct Server {
         )
         var listeners: [any Service] = [http]
         if let options = configuration.etcd, let platform {
-            let gateway = Gateway(
+            let etcd = EtcdAPI(
                 options,
                 platform: platform.money,
                 authentication: sessions.authentication,
@@ -113,12 +113,12 @@ struct Server {
                 readiness: { await inspector.checks() }
             )
             listeners.append(
-                GatewayListener(gateway, sharing: http.resources, logger: logger) { port in
+                EtcdListener(etcd, sharing: http.resources, logger: logger) { port in
                     logger.notice("Serving the etcd gateway.", metadata: ["port": .stringConvertible(port)])
                 }
             )
         }
-        var watchers: [any Service] = [follower]
+        var watchers: [any Service] = [accountsWatcher]
         if let money = platform?.money {
             let monitor = http.findingMonitor(
                 money,

@@ -7,11 +7,11 @@ import Testing
 
 @testable import GalactlBackup
 
-/// Damages each kind of file of a history in each way, while its follower runs and while it is stopped.
+/// Damages each kind of file of a history in each way, while its continuous backup runs and while it is stopped.
 ///
 /// Ten minutes after a file has gone, six hours after one has changed, and at once after a restart, `doctor` names only
 /// times that a restore reaches. A few checkpoints later, it names the present. In the short tier, running and stopped
-/// followers take turns.
+/// continuous backups take turns.
 @Suite struct BackupDamageTests {
     enum Target: Int, CaseIterable {
         case header, settings, manifest, data, olderManifest, olderData, lastCheckpoint, middleCheckpoint, part
@@ -51,7 +51,7 @@ private struct DamageScene {
 
     private let target: BackupDamageTests.Target
     private let way: BackupDamageTests.Way
-    private let fixture: FollowerFixture
+    private let fixture: ContinuousBackupFixture
     private let files = FileManager.default
 
     /// Holds the history as it was one full backup earlier.
@@ -59,33 +59,34 @@ private struct DamageScene {
 
     init(_ target: BackupDamageTests.Target, _ way: BackupDamageTests.Way, seed: UInt64, isEncrypted: Bool) throws {
         (self.target, self.way) = (target, way)
-        fixture = try FollowerFixture(isEncrypted: isEncrypted, writes: 0)
+        fixture = try ContinuousBackupFixture(isEncrypted: isEncrypted, writes: 0)
         let name = "\(target) \(way) \(isEncrypted)"
         fixture.cluster.state.withLock { $0.random = name.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) } }
         fixture.cluster.write(10)
     }
 
     func play(isRunning: Bool) async throws {
-        var follower = try await makeHistory()
+        var backup = try await makeHistory()
         try require(fixture.health().state == .verified, "the intact history is not verified")
-        if !isRunning { try await stop(follower) }
+        if !isRunning { try await stop(backup) }
         let noticeSeconds = try damage()
         if isRunning {
             for _ in 0..<3 {
                 fixture.cluster.advance(seconds: noticeSeconds / 3)
-                _ = try? await fixture.step(follower, writes: 2)
+                _ = try? await fixture.step(backup, writes: 2)
             }
         } else {
-            follower = fixture.follower()
+            backup = fixture.makeBackup()
         }
         let present = fixture.cluster.now
         var last: UInt64 = 0
         for _ in 0..<Self.repairSteps {
-            last = try await fixture.step(follower, writes: 2)
+            last = try await fixture.step(backup, writes: 2)
             try checkDoctor()
         }
         try require(try claim() ?? 0 > present, "the present is not restorable")
-        // A header that has come to name another key or a newer format makes a follower begin a second history.
+        // A header that has come to name another key or a newer format makes a continuous backup begin a second
+        // history.
         let history = try fixture.record().history
         let restored = try fixture.restore("--history", history)
         try require(fixture.reaches(last, restored) && !restored.isDamaged, "a restore says: \(restored.said)")
@@ -95,22 +96,22 @@ private struct DamageScene {
     }
 
     /// Three full backups, each with settings of its own; the last has three checkpoints of several files.
-    private func makeHistory() async throws -> BackupFollower {
+    private func makeHistory() async throws -> ContinuousBackup {
         if fixture.key != nil { try fixture.changeSettings(to: "first") }
-        let follower = fixture.follower()
-        try await fixture.step(follower, writes: 0)
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup, writes: 0)
         for (secret, checkpoints) in [("second", 2), ("third", 3)] {
             if secret == "third" { try files.copyItem(atPath: fixture.history().storage.location, toPath: older) }
             if fixture.key != nil { try fixture.changeSettings(to: secret) }
-            try await fixture.makeFull(follower)
-            for _ in 0..<checkpoints { try await fixture.step(follower, writes: 14) }
+            try await fixture.makeFull(backup)
+            for _ in 0..<checkpoints { try await fixture.step(backup, writes: 14) }
         }
-        return follower
+        return backup
     }
 
-    private func stop(_ follower: BackupFollower) async throws {
+    private func stop(_ backup: ContinuousBackup) async throws {
         let isKilled = draw(2) == 0
-        if isKilled { fixture.cluster.advance(seconds: 33) } else { try await follower.step(isLast: true) }
+        if isKilled { fixture.cluster.advance(seconds: 33) } else { try await backup.step(isLast: true) }
         try require(fixture.health().state == .unverified, "a stopped follower's backup is not unverified")
     }
 
@@ -135,7 +136,7 @@ private struct DamageScene {
 
     private func draw(_ count: Int) -> Int { fixture.cluster.state.withLock { Int($0.draw(UInt64(count))) } }
 
-    /// Returns the number of seconds in which a running follower must notice it.
+    /// Returns the number of seconds in which a running continuous backup must notice it.
     private func damage() throws -> Int {
         let path = try path(in: fixture.history().storage)
         let contents = filesBelow(path)

@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    private func secondDestination(_ fixture: FollowerFixture) throws -> FolderStorage {
+    private func secondDestination(_ fixture: ContinuousBackupFixture) throws -> FolderStorage {
         try FileManager.default.createDirectory(atPath: fixture.root + "/offsite", withIntermediateDirectories: true)
         return FolderStorage(fixture.root + "/offsite").requiringFolder()
     }
@@ -40,42 +40,42 @@ import Testing
     // MARK: A destination that fails
 
     @Test func nothingIsWrittenUnderAnEmptyMountPoint() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        let first = try await fixture.step(follower)
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        let first = try await fixture.step(backup)
         let (folder, away) = (try fixture.history().storage.location, fixture.root + "/unmounted")
         try FileManager.default.moveItem(atPath: folder, toPath: away)
         for writes in [50, 1, 0] {
-            await expectThrows(Failure.self) { try await fixture.step(follower, writes: writes) }
+            await expectThrows(Failure.self) { try await fixture.step(backup, writes: writes) }
             expect(try fixture.destination.names().isEmpty)
             try expectEqual(fixture.health().state, .unverified)
         }
         try FileManager.default.moveItem(atPath: away, toPath: folder)
-        try await fixture.step(follower)
-        let last = try await fixture.step(follower)
+        try await fixture.step(backup)
+        let last = try await fixture.step(backup)
         try expectEqual(fixture.history().index().windows, [first...last])
         try expectEqual(fixture.health().state, .verified)
         expect(try fixture.reaches(last, fixture.restore()) && fixture.cluster.state.withLock { $0.damage.isEmpty })
     }
 
     @Test func theLossOfTheLastCheckpointIsReportedWithTheNextOne() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        for _ in 0..<2 { try await fixture.step(follower) }
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        for _ in 0..<2 { try await fixture.step(backup) }
         let history = try fixture.history()
         try history.log.remove(require(history.log.names().last { $0.hasSuffix(".log") }))
-        let repaired = try await fixture.step(follower)
+        let repaired = try await fixture.step(backup)
         try expectEqual(fixture.health().state, .damaged)
         try expectEqual(history.index().fulls.last, repaired)
-        try await fixture.step(follower)
+        try await fixture.step(backup)
         try expectEqual(fixture.health().state, .verified)
         expectEqual(fixture.cluster.state.withLock { $0.damage.count }, 1)
     }
 
     @Test(arguments: [false, true])
     func aRestartWithFewerBackupsFreesAFullDisk(isFullRequested: Bool) async throws {
-        let fixture = try FollowerFixture()
-        let before = fixture.follower()
+        let fixture = try ContinuousBackupFixture()
+        let before = fixture.makeBackup()
         for _ in 0..<3 { try await fixture.step(before) }
         try await fixture.makeFull(before)
         let (root, oldest) = (fixture.destination.location, try fixture.history().fulls()[0])
@@ -85,23 +85,23 @@ import Testing
         if isFullRequested { fixture.cluster.requestFullBackup() }
 
         fixture.options.keep = 1
-        let follower = fixture.follower(to: disk)
-        for _ in 0..<2 { _ = try? await fixture.step(follower, writes: 1) }
+        let backup = fixture.makeBackup(to: disk)
+        for _ in 0..<2 { _ = try? await fixture.step(backup, writes: 1) }
         expect(try !fixture.history().fulls().contains(oldest))
-        let last = try await fixture.step(follower, writes: 1)
+        let last = try await fixture.step(backup, writes: 1)
         expect(try fixture.reaches(last, fixture.restore()))
     }
 
     // MARK: Several destinations
 
     @Test func twoDestinationsAreFollowedAndJudgedSideBySide() async throws {
-        let fixture = try FollowerFixture()
+        let fixture = try ContinuousBackupFixture()
         let storages = [fixture.destination, try secondDestination(fixture)]
-        var followers = storages.map { fixture.follower(to: $0) }
+        var backups = storages.map { fixture.makeBackup(to: $0) }
         for round in 0..<4 {
-            if round == 2 { followers = storages.map { fixture.follower(to: $0) } }
-            for (follower, storage) in zip(followers, storages) {
-                let last = try await fixture.step(follower)
+            if round == 2 { backups = storages.map { fixture.makeBackup(to: $0) } }
+            for (backup, storage) in zip(backups, storages) {
+                let last = try await fixture.step(backup)
                 try expectEqual(
                     fixture.restored(at: last, from: fixture.history(in: storage)),
                     fixture.cluster.rows(at: last)
@@ -111,14 +111,14 @@ import Testing
         expect(try storages.allSatisfy { try $0.names().count == 1 && fixture.health(of: $0).state == .verified })
 
         fixture.cluster.advance(seconds: 700)
-        for _ in 0..<2 { try await fixture.step(followers[1]) }
+        for _ in 0..<2 { try await fixture.step(backups[1]) }
         try expectEqual(storages.map { try fixture.health(of: $0).state }, [.late, .verified])
     }
 
     @Test func aSecondDestinationWaitsForTheUpgrade() async throws {
-        let fixture = try FollowerFixture(level: 4)
+        let fixture = try ContinuousBackupFixture(level: 4)
         let offsite = try secondDestination(fixture)
-        let (first, second) = (fixture.follower(), fixture.follower(to: offsite))
+        let (first, second) = (fixture.makeBackup(), fixture.makeBackup(to: offsite))
         for _ in 0..<2 {
             let last = try await fixture.step(first)
             try await expectEqual(fixture.step(second), last)
@@ -126,7 +126,7 @@ import Testing
         }
         fixture.cluster.state.withLock { $0.level = BackupStatus.destinationsLevel }
         for _ in 0..<2 {
-            for follower in [first, second] { try await fixture.step(follower) }
+            for backup in [first, second] { try await fixture.step(backup) }
         }
         try expectEqual(fixture.health().state, .verified)
         try expectEqual(fixture.health(of: offsite).state, .verified)
@@ -136,11 +136,11 @@ import Testing
 
     @Test(arguments: [4, 5])
     func aSnapshotWithMemoryHoldsItsEffectsAndLeavesTheHistoryAlone(level: Int) async throws {
-        let fixture = try FollowerFixture(level: level)
-        let paused = fixture.follower()
+        let fixture = try ContinuousBackupFixture(level: level)
+        let paused = fixture.makeBackup()
         try await fixture.step(paused)
         var snapshot = fixture.cluster.state.withLock { $0 }
-        let (last, original) = (try await fixture.step(fixture.follower()), try fixture.history())
+        let (last, original) = (try await fixture.step(fixture.makeBackup()), try fixture.history())
         (snapshot.now, snapshot.random) = (last, 77)
         fixture.cluster.state.withLock { [snapshot] in $0 = snapshot }
 
@@ -151,20 +151,20 @@ import Testing
     }
 
     @Test func aCloneThatHoldsItsEffectsBeginsAHistoryOfItsOwn() async throws {
-        let fixture = try FollowerFixture()
-        let first = try await fixture.step(fixture.follower())
+        let fixture = try ContinuousBackupFixture()
+        let first = try await fixture.step(fixture.makeBackup())
         let (original, clone) = (try fixture.history(), FollowedModel())
         var image = fixture.cluster.state.withLock { $0 }
         (image.isHeld, image.random) = (true, 77)
         clone.state.withLock { [image] in $0 = image }
-        for follower in [fixture.follower(of: clone), fixture.follower(of: clone)] {
+        for backup in [fixture.makeBackup(of: clone), fixture.makeBackup(of: clone)] {
             clone.write(12)
-            try await fixture.step(follower, writes: 0)
+            try await fixture.step(backup, writes: 0)
         }
         try expectEqual(original.index().end, first)
         try expectEqual(fixture.histories().count, 2)
 
-        let last = try await fixture.step(fixture.follower())
+        let last = try await fixture.step(fixture.makeBackup())
         try expectEqual(fixture.history().id, original.id)
         expect(!fixture.cluster.state.withLock { $0.isHeld })
         try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))

@@ -12,7 +12,7 @@ final class FollowedModel: FollowedCluster {
         var now = Timestamp(milliseconds: 1_800_000_000_000).rawValue
         var writes: [(timestamp: UInt64, row: BackupRow)] = []
         var level = BackupStatus.destinationsLevel
-        var records: [String: FollowerRecord] = [:]
+        var records: [String: ContinuousBackupRecord] = [:]
         /// Every report of damage, in order.
         var damage: [String] = []
         /// How far the machines' clocks are ahead of the cluster's time.
@@ -97,7 +97,7 @@ final class FollowedModel: FollowedCluster {
         )
     }
 
-    private static func show(_ record: FollowerRecord, at now: UInt64) -> BackupStatus.Destination {
+    private static func show(_ record: ContinuousBackupRecord, at now: UInt64) -> BackupStatus.Destination {
         let health = record.health(at: Timestamp(now), continues: true)
         let text = { (timestamp: Timestamp) in String(timestamp.rawValue) }
         var shown = BackupStatus.Destination(
@@ -143,7 +143,7 @@ final class FollowedModel: FollowedCluster {
         return try BackupChangesPage(bytes)
     }
 
-    func record(_ progress: FollowerProgress) throws {
+    func record(_ progress: ContinuousBackupProgress) throws {
         let report = Self.report(progress)
         let isAcknowledged = state.withLock { state in
             if progress.behind { state.isHeld = true }
@@ -163,8 +163,8 @@ final class FollowedModel: FollowedCluster {
         guard isAcknowledged else { throw Failure.failed("not recorded") }
     }
 
-    private static func report(_ progress: FollowerProgress) -> FollowerRecord {
-        var record = FollowerRecord(
+    private static func report(_ progress: ContinuousBackupProgress) -> ContinuousBackupRecord {
+        var record = ContinuousBackupRecord(
             follower: progress.follower,
             history: progress.history,
             checkpoint: timestamp(progress.checkpoint) ?? .zero,

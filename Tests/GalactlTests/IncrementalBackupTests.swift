@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct IncrementalBackupTests {
     /// Makes a backup, checks it against the cluster, and returns the number of pages of all keys that it has read.
-    private func create(_ name: String, base: String?, _ fixture: FollowerFixture) async throws -> Int {
+    private func create(_ name: String, base: String?, _ fixture: ContinuousBackupFixture) async throws -> Int {
         func chain(_ name: String) throws -> BackupChain {
             try BackupChain(FolderStorage("\(fixture.root)/\(name)"), key: nil) { FolderStorage($0) }
         }
@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func onlyTheChangesAreRead() async throws {
-        let fixture = try FollowerFixture()
+        let fixture = try ContinuousBackupFixture()
         try await expectComparison(create("0", base: nil, fixture), >, 0)
         for (number, writes) in [5, 0, 200, 30].enumerated() {
             fixture.cluster.write(writes)
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test func expiredChangesAreFoundByComparison() async throws {
-        let fixture = try FollowerFixture()
+        let fixture = try ContinuousBackupFixture()
         _ = try await create("base", base: nil, fixture)
         fixture.cluster.write(40)
         fixture.cluster.state.withLock { $0.safePoint = $0.now }
@@ -42,7 +42,7 @@ import Testing
     }
 
     @Test func writesThatTheClusterHasLostAreRemoved() async throws {
-        let fixture = try FollowerFixture()
+        let fixture = try ContinuousBackupFixture()
         let image = fixture.cluster.state.withLock { $0 }
         fixture.cluster.write(40)
         _ = try await create("base", base: nil, fixture)

@@ -30,20 +30,20 @@ import Testing
         }
     }
 
-    private let fixture: FollowerFixture
+    private let fixture: ContinuousBackupFixture
     private var root: FolderStorage { FolderStorage(fixture.root) }
 
     init() throws {
-        fixture = try FollowerFixture(isEncrypted: true, writes: 10)
+        fixture = try ContinuousBackupFixture(isEncrypted: true, writes: 10)
         try fixture.changeSettings(to: "first")
     }
 
     /// Takes enough checkpoints to notice a change and to report it, and returns the last.
     @discardableResult
-    private func settle(_ follower: BackupFollower, after seconds: Int = 60) async throws -> UInt64 {
+    private func settle(_ backup: ContinuousBackup, after seconds: Int = 60) async throws -> UInt64 {
         fixture.cluster.advance(seconds: seconds)
-        try await fixture.step(follower, writes: 1)
-        return try await fixture.step(follower, writes: 1)
+        try await fixture.step(backup, writes: 1)
+        return try await fixture.step(backup, writes: 1)
     }
 
     private func isUnverified(naming words: String) throws -> Bool {
@@ -51,16 +51,16 @@ import Testing
     }
 
     @Test func oversizedSettingsAreReportedWhileTheDataGoesOn() async throws {
-        let (running, restarted) = (fixture.follower(), fixture.follower())
+        let (running, restarted) = (fixture.makeBackup(), fixture.makeBackup())
         try await settle(running)
         try root.folder("settings").write([UInt8](repeating: 0, count: 9 << 20), to: "core")
         try fixture.changeSettings(to: "second")
-        for follower in [running, restarted] {
-            let last = try await settle(follower)
+        for backup in [running, restarted] {
+            let last = try await settle(backup)
             expect(try isUnverified(naming: "move core") && fixture.reaches(last, fixture.restore()))
         }
-        for follower in [running, restarted, running] { try await settle(follower, after: 35) }
-        try await expectEqual(fixture.record().follower, restarted.id)
+        for backup in [running, restarted, running] { try await settle(backup, after: 35) }
+        try await expectEqual(fixture.record().backup, restarted.id)
         try root.folder("settings").remove("core")
         try await settle(restarted)
         try expectEqual(fixture.health().state, .verified)
@@ -69,39 +69,39 @@ import Testing
 
     @Test(arguments: [nil, 10, 64])
     func aRemovedCutOrReplacedKeyFileIsReported(digits: Int?) async throws {
-        let follower = fixture.follower()
-        try await settle(follower)
+        let backup = fixture.makeBackup()
+        try await settle(backup)
         let original = try root.read("key", limit: 100) ?? []
         try root.remove("key")
         if let digits { try root.write([UInt8](repeating: UInt8(ascii: "a"), count: digits), to: "key") }
-        try await settle(follower)
+        try await settle(backup)
         expect(try isUnverified(naming: "no longer holds"))
         try root.write(original, to: "key")
-        let last = try await settle(follower)
+        let last = try await settle(backup)
         try expectEqual(fixture.health().state, .verified)
         expect(try fixture.reaches(last, fixture.restore()))
     }
 
     @Test func theNextCheckpointHasChangedSettings() async throws {
-        let follower = fixture.follower()
-        try await settle(follower)
+        let backup = fixture.makeBackup()
+        try await settle(backup)
         try fixture.changeSettings(to: "second")
-        try await fixture.step(follower, writes: 1)
+        try await fixture.step(backup, writes: 1)
         try expectEqual(fixture.restoreSettings(), "second")
     }
 
     @Test func aReplacedKeyOpensNoLaterSettings() async throws {
-        let follower = fixture.follower()
-        try await settle(follower)
+        let backup = fixture.makeBackup()
+        try await settle(backup)
         try root.write([UInt8](repeating: UInt8(ascii: "a"), count: 64), to: "key")
         try fixture.changeSettings(to: "second")
-        try await settle(follower)
-        try await follower.step(isLast: true)
+        try await settle(backup)
+        try await backup.step(isLast: true)
         try expectEqual(fixture.restoreSettings(), "first")
     }
 
     @Test func verifyNamesACutFileOfSettings() async throws {
-        try await settle(fixture.follower())
+        try await settle(fixture.makeBackup())
         let verify = try BackupVerify.parse(fixture.arguments)
         try verify.point.checkSettings(verify.backup)
         let path = try fixture.paths(in: fixture.history().settingsFolder)[0]
@@ -112,15 +112,15 @@ import Testing
 
     @Test func aRefusedReadIsNoDamage() async throws {
         let folder = fixture.destination
-        let follower = fixture.follower(
+        let backup = fixture.makeBackup(
             to: Remote(inner: folder, location: folder.location, capFile: root.path(of: "cap"))
         )
-        try await settle(follower)
+        try await settle(backup)
         try root.write([], to: "cap")
-        let last = try await settle(follower, after: 6 * 3_600)
+        let last = try await settle(backup, after: 6 * 3_600)
         expect(try isUnverified(naming: "403") && fixture.reaches(last, fixture.restore()))
         try root.remove("cap")
-        try await settle(follower, after: 600)
+        try await settle(backup, after: 600)
         try expectEqual(fixture.health().state, .verified)
         try expectEqual(fixture.history().fulls().count, 1)
         expect(fixture.cluster.state.withLock { $0.damage.isEmpty })
@@ -135,11 +135,11 @@ import Testing
     }
 
     @Test func aReportedDrillTakesTheClustersOwnHistory() async throws {
-        try await settle(fixture.follower())
+        try await settle(fixture.makeBackup())
         let other = FollowedModel()
         other.write(10)
         other.advance(seconds: 3_600)
-        try await fixture.step(fixture.follower(of: other))
+        try await fixture.step(fixture.makeBackup(of: other))
         let (drill, own) = (try BackupDrill.parse(fixture.arguments), try fixture.history())
         try expectComparison(drill.point.choose(in: fixture.destination, prefersNewest: true)?.0.id, !=, own.id)
         expectEqual(drill.ownHistory(fixture.cluster.status()), own.id)
@@ -149,14 +149,14 @@ import Testing
 
     @Test(arguments: [false, true])
     func aCopyUnderTheSamePathBecomesASecondDestination(isStale: Bool) async throws {
-        let original = fixture.follower()
+        let original = fixture.makeBackup()
         try await settle(original)
         let path = fixture.destination.location
         try FileManager.default.copyItem(atPath: path, toPath: root.path(of: "copy"))
         if isStale { try await settle(original) }
-        let second = fixture.follower(to: Remote(inner: root.folder("copy"), location: path), host: "other")
+        let second = fixture.makeBackup(to: Remote(inner: root.folder("copy"), location: path), host: "other")
         for _ in 0..<3 {
-            for follower in [second, original] { try await settle(follower, after: 10) }
+            for backup in [second, original] { try await settle(backup, after: 10) }
         }
         let state = fixture.cluster.state.withLock { $0 }
         expectEqual(state.records.count, 2)
@@ -165,9 +165,9 @@ import Testing
     }
 
     @Test func twoMachinesWithOneSharedFolderHaveOneHistory() async throws {
-        let (first, second) = (fixture.follower(), fixture.follower(host: "other"))
+        let (first, second) = (fixture.makeBackup(), fixture.makeBackup(host: "other"))
         for _ in 0..<3 {
-            for follower in [first, second] { try await settle(follower, after: 20) }
+            for backup in [first, second] { try await settle(backup, after: 20) }
         }
         try expectEqual(fixture.histories().count, 1)
     }

@@ -13,20 +13,20 @@ import Testing
         expectThrows(Failure.self) { try work() }?.description ?? ""
     }
 
-    private func clock(_ fixture: FollowerFixture) -> String {
+    private func clock(_ fixture: ContinuousBackupFixture) -> String {
         BackupTime.text(milliseconds: fixture.cluster.clockMilliseconds)
     }
 
     // MARK: Time
 
     @Test func atMeansTheTimeOnTheClockAfterAnOutage() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        try await fixture.step(follower)
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup)
         fixture.cluster.state.withLock { $0.clockLeadMilliseconds = 40_000 }
-        let (before, noted) = (try await fixture.step(follower), clock(fixture))
+        let (before, noted) = (try await fixture.step(backup), clock(fixture))
         fixture.cluster.advance(seconds: 10)
-        let mistake = try await fixture.step(follower)
+        let mistake = try await fixture.step(backup)
 
         let restored = try fixture.restore("--at", noted)
         #expect(fixture.reaches(before, restored) && restored.said.contains("as of \(noted)"))
@@ -34,22 +34,22 @@ import Testing
     }
 
     @Test func aClockThatWasOnceFarBehindDoesNotPassOffLaterData() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        try await fixture.step(follower)
-        let (before, noted) = (try await fixture.step(follower), clock(fixture))
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup)
+        let (before, noted) = (try await fixture.step(backup), clock(fixture))
         for lead: Int64 in [0, -86_400_000, 0] {
             fixture.cluster.state.withLock { $0.clockLeadMilliseconds = lead }
-            try await fixture.step(follower)
+            try await fixture.step(backup)
         }
         expect(try fixture.reaches(before, fixture.restore("--at", noted)))
     }
 
     @Test func aTimeAfterTheEndIsAnnouncedAndConfirmed() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        try await fixture.step(follower)
-        let last = try await fixture.step(follower)
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup)
+        let last = try await fixture.step(backup)
         expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: false)))
 
         fixture.cluster.advance(seconds: 86_400)
@@ -60,23 +60,23 @@ import Testing
     }
 
     @Test func eachListedEndChoosesItsHistoryAndCheckpoint() async throws {
-        let fixture = try FollowerFixture()
+        let fixture = try ContinuousBackupFixture()
         var ends: [UInt64] = []
         for _ in 0..<2 {
             fixture.cluster.state.withLock { $0.records = [:] }
-            let follower = fixture.follower()
-            try await fixture.step(follower)
-            ends.append(try await fixture.step(follower))
+            let backup = fixture.makeBackup()
+            try await fixture.step(backup)
+            ends.append(try await fixture.step(backup))
         }
         let listed = try BackupList.entries(in: fixture.destination)
         try expectEqual(listed.map { try fixture.restore("--at", $0.to).timestamp }, ends)
     }
 
     @Test func theSizeIncludesTheChanges() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        let full = try await fixture.step(follower)
-        try await fixture.step(follower, writes: 50)
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        let full = try await fixture.step(backup)
+        try await fixture.step(backup, writes: 50)
         let log = try fixture.history().log
         let sizes = try log.names(after: "\(full.padded(to: 20))~").map { try log.read($0, limit: .max)?.count ?? 0 }
         try expectEqual(fixture.restore().bytes, fixture.restore("--at", "\(full)").bytes + sizes.reduce(0, +))
@@ -85,10 +85,10 @@ import Testing
     // MARK: Bad files
 
     @Test func aBadFullBackupIsAvoidedWithoutAQuestion() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        try await fixture.step(follower)
-        let (full, last) = (try await fixture.makeFull(follower), try await fixture.step(follower))
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup)
+        let (full, last) = (try await fixture.makeFull(backup), try await fixture.step(backup))
         let file = try fixture.paths(in: fixture.history().full(at: full))[0]
         try fixture.cut(file)
         let restored = try fixture.restore(answer: false)
@@ -96,11 +96,11 @@ import Testing
     }
 
     @Test func anEarlierCheckpointNeedsAConfirmationOrAFlag() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        try await fixture.step(follower)
-        let intact = try await fixture.step(follower)
-        try await fixture.step(follower)
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup)
+        let intact = try await fixture.step(backup)
+        try await fixture.step(backup)
         try fixture.cut(require(fixture.paths(in: fixture.history().log).last { $0.hasSuffix(".log") }))
 
         #expect(refusal { try fixture.restore() }.hasSuffix("add --allow-earlier, or --at \(intact)"))
@@ -111,10 +111,10 @@ import Testing
     }
 
     @Test func aBadHeaderHidesNoHistory() async throws {
-        let fixture = try FollowerFixture(isEncrypted: true)
-        let (early, damaged) = (try await fixture.step(fixture.follower()), try fixture.history())
+        let fixture = try ContinuousBackupFixture(isEncrypted: true)
+        let (early, damaged) = (try await fixture.step(fixture.makeBackup()), try fixture.history())
         fixture.cluster.state.withLock { $0.records = [:] }
-        let (late, intact) = (try await fixture.step(fixture.follower()), try fixture.history())
+        let (late, intact) = (try await fixture.step(fixture.makeBackup()), try fixture.history())
         try fixture.cut(damaged.storage.path(of: BackupHistory.headerName))
 
         try expectEqual(BackupList.entries(in: fixture.destination).map(\.history), [damaged.id, intact.id])
@@ -123,9 +123,9 @@ import Testing
     }
 
     @Test func pruneRemovesNothingWhileTheOlderBackupsAreNeeded() async throws {
-        let fixture = try FollowerFixture()
-        let follower = fixture.follower()
-        let (first, second) = (try await fixture.step(follower), try await fixture.makeFull(follower))
+        let fixture = try ContinuousBackupFixture()
+        let backup = fixture.makeBackup()
+        let (first, second) = (try await fixture.step(backup), try await fixture.makeFull(backup))
         let history = try fixture.history()
         let file = try fixture.paths(in: history.full(at: second))[0]
         try fixture.cut(file)
@@ -133,7 +133,7 @@ import Testing
         expectContains(refusal { try prune.run() }, file)
         try expectEqual(history.index().fulls, [first, second])
 
-        let (third, last) = (try await fixture.makeFull(follower), try await fixture.step(follower))
+        let (third, last) = (try await fixture.makeFull(backup), try await fixture.step(backup))
         try prune.run()
         try expectEqual(history.index().windows, [third...last])
         try expectEqual(history.fulls(), [third])
@@ -143,17 +143,17 @@ import Testing
     // MARK: Settings
 
     @Test func settingsAreKeptAsLongAsTheDataOfTheirTime() async throws {
-        let fixture = try FollowerFixture(isEncrypted: true)
+        let fixture = try ContinuousBackupFixture(isEncrypted: true)
         fixture.options.keep = 2
         try fixture.changeSettings(to: "first")
-        let follower = fixture.follower()
-        try await fixture.step(follower)
+        let backup = fixture.makeBackup()
+        try await fixture.step(backup)
         var checkpoints: [UInt64] = []
         for secret in ["second", "third", "deleted"] {
             fixture.cluster.advance(seconds: 86_400)
-            checkpoints.append(try await fixture.step(follower))
+            checkpoints.append(try await fixture.step(backup))
             try fixture.changeSettings(to: secret)
-            checkpoints.append(try await fixture.step(follower))
+            checkpoints.append(try await fixture.step(backup))
         }
         let history = try fixture.history()
         let secrets = try checkpoints[2...].map { try fixture.restoreSettings("--at", "\($0)") }

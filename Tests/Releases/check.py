@@ -16,7 +16,7 @@ import sys
 import time
 import typing
 
-from promises import (
+from compatibility import (
     administration,
     backups,
     books,
@@ -36,12 +36,12 @@ from promises import (
     surface,
     symbols,
 )
-from promises.comparison import Comparison
-from promises.contents import play_all
-from promises.folder import Folder, label
-from promises.story import Story
+from compatibility.comparison import Comparison
+from compatibility.contents import play_all
+from compatibility.folder import Folder, label
+from compatibility.story import Story
 
-from harness import Failed  # isort: skip (`promises` puts it on the path)
+from harness import Failed  # isort: skip (`compatibility` puts it on the path)
 
 HERE = pathlib.Path(__file__).resolve().parent
 # How long a response may differ while leaders change.
@@ -178,12 +178,12 @@ def check_orders(folder, player):
     return report(folder, "orders", breaks), compared
 
 
-def check_follower(folder, player):
+def check_continuous_backup(folder, player):
     with backups.following(player):
         histories = [each for each in (player.deployment.directory / "backups").iterdir() if each.is_dir()]
     yield
     breaks = [("galactl backup follow", "histories", "does not continue the stored one")] if len(histories) > 1 else []
-    return report(folder, "follower", breaks), "the continued history"
+    return report(folder, "continuous", breaks), "the continued history"
 
 
 def check_operator(folder, player):
@@ -235,7 +235,7 @@ SEPARATE = {
 # These share one cluster, in this order. Each yields once, and continues when the upgrade has been finalized.
 SHARED = {
     "openapi": (check_openapi, "openapi.json.xz"),
-    "follower": (check_follower, "start.json"),
+    "continuous": (check_continuous_backup, "start.json"),
     "operator": (check_operator, "options.json.xz"),
     "books": (check_books, "start.json"),
     "imports": (check_imports, "start.json"),
@@ -277,7 +277,7 @@ def applies(folder, name):
     if name == "imports":
         return folder.path.name in reimports.RELEASES
     # Only a record of additions has a continuous backup, and its books need no backfill.
-    excluded = "books" if folder.has_additions else "follower"
+    excluded = "books" if folder.has_additions else "continuous"
     return name != excluded and folder.has(CHECKS[name][1])
 
 
@@ -287,7 +287,7 @@ def short_selection(folder, selected):
         return []
     if folder.path.name in LATEST_BACKUPS:
         return selected
-    return [name for name in selected if name not in ("backup", "follower")]
+    return [name for name in selected if name not in ("backup", "continuous")]
 
 
 def jobs_of(folder, selected, programs):
@@ -303,7 +303,7 @@ def outcomes(folder, names, programs):
         return
     with folder.signed_in(programs) as player:
         if folder.has_additions:
-            # While effects are held, imports wait, and a follower takes the cluster for a copy.
+            # While effects are held, imports wait, and a continuous backup takes the cluster for a copy.
             story = Story()
             administration.run_effects(story)
             play_all(player, story)

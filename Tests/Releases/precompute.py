@@ -3,8 +3,8 @@
 import argparse
 import pathlib
 
-from promises import cached_scrypt
-from promises.folder import Folder
+from compatibility import cached_scrypt
+from compatibility.folder import Folder
 
 HERE = pathlib.Path(__file__).resolve().parent
 

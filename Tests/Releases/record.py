@@ -14,7 +14,7 @@ import sys
 import tarfile
 import time
 
-from promises import (
+from compatibility import (
     backups,
     bookings,
     closed,
@@ -31,18 +31,18 @@ from promises import (
     topics,
     unfinished,
 )
-from promises.accounts import PASSWORD
-from promises.actor import read_clock
-from promises.books import Books
-from promises.comparison import Comparison, Expectations
-from promises.contents import play_all
-from promises.deployment import deployed
-from promises.folder import Folder, label
-from promises.player import Player
-from promises.story import Story
-from promises.treasury import USERS
+from compatibility.accounts import PASSWORD
+from compatibility.actor import read_clock
+from compatibility.books import Books
+from compatibility.comparison import Comparison, Expectations
+from compatibility.contents import play_all
+from compatibility.deployment import deployed
+from compatibility.folder import Folder, label
+from compatibility.player import Player
+from compatibility.story import Story
+from compatibility.treasury import USERS
 
-from harness import Failed, say  # isort: skip (`promises` puts it on the path)
+from harness import Failed, say  # isort: skip (`compatibility` puts it on the path)
 
 HERE = pathlib.Path(__file__).resolve().parent
 # Cluster time never goes back. So on every day before this one, the stored data is as old as it was at the kill.

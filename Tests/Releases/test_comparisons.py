@@ -8,8 +8,8 @@ import subprocess
 import tempfile
 import unittest
 
-from promises import libraries, openapi, symbols, texts
-from promises.folder import Folder
+from compatibility import libraries, openapi, symbols, texts
+from compatibility.folder import Folder
 
 REMOVED = object()
 BODY = "/post/requestBody/content/json/schema"

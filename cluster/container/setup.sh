@@ -15,7 +15,7 @@ fail() { echo "setup: $*" >&2; exit 1; }
 random_digits() { od -An -v -tx1 -N"$1" /dev/urandom | tr -d ' \n'; }
 
 # Root may have no rights on a network share.
-as_follower() { setpriv --reuid gala --regid gala --clear-groups "$@"; }
+as_backup_user() { setpriv --reuid gala --regid gala --clear-groups "$@"; }
 
 has_cluster() {
     for path in /etc/gala/node.json /settings/*/node.json /data/*/log; do
@@ -30,7 +30,7 @@ require_no_cluster() {
 
 # Whoever has lost all volumes must not get an empty site unasked.
 require_no_backup() {
-    histories=$(as_follower galactl backup list "$destination" --output json) || fail "check the destination in .env"
+    histories=$(as_backup_user galactl backup list "$destination" --output json) || fail "check the destination in .env"
     case $histories in *'"history"'*)
         fail "the volumes are empty, but $destination has backups. Run 'docker compose run --rm setup restore' to" \
             "restore them, or 'docker compose run --rm setup new' to begin an empty site"
@@ -56,7 +56,7 @@ recover_settings() {
     work=$(mktemp -d)
     cp $key "$work/key"
     chown -R gala:gala "$work"
-    as_follower galactl backup restore-settings "$destination" --key-file "$work/key" --to "$work/saved" "$@" >/dev/null
+    as_backup_user galactl backup restore-settings "$destination" --key-file "$work/key" --to "$work/saved" "$@" >/dev/null
     mkdir -p /project/secrets
     cd "$work/saved"
     for file in settings.env secrets/*; do
@@ -102,7 +102,7 @@ hand_out_secrets() {
 
 # The folder keeps its owner.
 open_destination() {
-    if [ "$destination" != /var/backups/gala ] || as_follower test -w "$destination"; then return; fi
+    if [ "$destination" != /var/backups/gala ] || as_backup_user test -w "$destination"; then return; fi
     { chgrp gala "$destination" && chmod g+rwx "$destination"; } || fail "the user 7001 must be able to write to BACKUP_FOLDER"
 }
 

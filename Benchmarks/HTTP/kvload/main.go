@@ -43,7 +43,7 @@ var (
 	duration  = flag.Duration("duration", 2*time.Second, "of the measurement")
 )
 
-var systems = map[string]func(address string) client{"gala": newGala, "etcd": newEtcd, "gateway": newGateway}
+var systems = map[string]func(address string) client{"gala": newGala, "etcd": newEtcd, "gateway": newEtcdGateway}
 
 var workloads = map[string]func() figures{
 	"fill": fill, "put": puts, "hot": putsToOneKey, "get": gets, "watch": watchers, "lock": handovers, "hold": hold,

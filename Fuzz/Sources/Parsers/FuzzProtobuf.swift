@@ -3,7 +3,7 @@ import NIOCore
 
 @testable import EtcdGateway
 
-/// The gateway's requests fail only with its own errors, and their fields survive a new encoding.
+/// The etcd gateway's requests fail only with its own errors, and their fields survive a new encoding.
 enum FuzzProtobuf: FuzzTarget {
     static func seeds() -> [[UInt8]] {
         let range = Answer().with(1, "key", text: "a").with(2, "range_end", text: "b").with(3, "limit", integer: -1)

@@ -59,8 +59,8 @@ struct HandlerBuilder {
     private var platform: Platform? { services.platform }
 
     /// Nil if requests need not wait until the node has read the cluster's configuration.
-    private var awaitedConfiguration: ConfigurationFollower? {
-        options.awaitsConfiguration ? platform?.configurationFollower : nil
+    private var awaitedConfiguration: ConfigurationPoller? {
+        options.awaitsConfiguration ? platform?.configurationPoller : nil
     }
 
     /// Returns the middleware of every routed request, outermost first.

@@ -9,7 +9,7 @@ package protocol CorePlatform: AnyObject, Sendable {
     var effects: Effects { get }
     var incidents: Incidents { get }
     var configuration: ConfigurationStore { get }
-    var configurationFollower: ConfigurationFollower { get }
+    var configurationPoller: ConfigurationPoller { get }
     /// The cluster's name, `cluster.id`.
     var cluster: String { get }
     var siteHooks: any SiteHooks { get }

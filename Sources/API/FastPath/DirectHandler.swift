@@ -20,7 +20,7 @@ package struct DirectHandler: Sendable {
     let proxies: TrustedProxies
     /// If set, donations and positions take the router path, and thus ``ConfigurationGate``, until it has read the
     /// configuration.
-    private let follower: ConfigurationFollower?
+    private let poller: ConfigurationPoller?
     /// While it is closed, all requests take the router path, and thus ``RestoreMiddleware``.
     private let gate: RestoreGate?
 
@@ -30,7 +30,7 @@ package struct DirectHandler: Sendable {
         positions: DirectPositionHandler?,
         responseWriter: DirectResponseWriter,
         proxies: TrustedProxies,
-        awaiting follower: ConfigurationFollower?,
+        awaiting poller: ConfigurationPoller?,
         gate: RestoreGate?
     ) {
         self.keys = keys
@@ -38,7 +38,7 @@ package struct DirectHandler: Sendable {
         self.positions = positions
         self.responseWriter = responseWriter
         self.proxies = proxies
-        self.follower = follower
+        self.poller = poller
         self.gate = gate
     }
 
@@ -55,8 +55,8 @@ package struct DirectHandler: Sendable {
         case .get: keys.begin(request, of: &client, reply)
         case .put:
             keys.begin(request, of: &client, reply)
-                ?? (follower?.isLoaded == false ? nil : positions?.begin(request, of: &client, reply))
-        case .post: follower?.isLoaded == false ? nil : gifts?.begin(request, of: &client, reply)
+                ?? (poller?.isLoaded == false ? nil : positions?.begin(request, of: &client, reply))
+        case .post: poller?.isLoaded == false ? nil : gifts?.begin(request, of: &client, reply)
         case .other: nil
         }
     }

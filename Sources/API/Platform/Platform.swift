@@ -34,7 +34,7 @@ public final class Platform: Sendable {
     package let effects: Effects
     package let configuration: ConfigurationStore
     /// Polls the cluster's settings. Unless it is run, this node applies only the changes that it makes itself.
-    package let configurationFollower: ConfigurationFollower
+    package let configurationPoller: ConfigurationPoller
     /// The cluster's name, `cluster.id`.
     package let cluster: String
     let siteCache = SiteCache()
@@ -92,6 +92,6 @@ public final class Platform: Sendable {
         jobs = registry[Jobs.self]
         requests = Requests(services)
         configuration = ConfigurationStore(services, settings: registry[ClusterSettings.self], effects: effects)
-        configurationFollower = ConfigurationFollower(services.database, settings: configuration.settings)
+        configurationPoller = ConfigurationPoller(services.database, settings: configuration.settings)
     }
 }

@@ -13,7 +13,7 @@ package protocol BackupSource: Sendable {
 }
 
 package struct BackupStatus: Decodable {
-    struct Follower: Decodable, Equatable {
+    struct Progress: Decodable, Equatable {
         let follower: String
         let history: String
         let checkpoint: String
@@ -22,7 +22,7 @@ package struct BackupStatus: Decodable {
     /// The cluster's record of a destination that it expects to be followed.
     package struct Destination: Codable, Equatable {
         package var id = ""
-        /// See ``BackupFollower/Options/name``.
+        /// See ``ContinuousBackup/Options/name``.
         package var destination: String?
         var follower: String
         package var history: String
@@ -43,10 +43,10 @@ package struct BackupStatus: Decodable {
         package var isVerified: Bool { state == "verified" }
         /// The folder or the S3 address, without the host.
         package var location: String? { name.map(Self.location) }
-        /// Nil for the follower of an earlier release.
+        /// Nil for the continuous backup of an earlier release.
         package var name: String? { destination?.isEmpty == false ? destination : nil }
-        var progress: Follower? {
-            continues ? Follower(follower: follower, history: history, checkpoint: checkpoint) : nil
+        var progress: Progress? {
+            continues ? Progress(follower: follower, history: history, checkpoint: checkpoint) : nil
         }
 
         package static func name(location: String, host: String) -> String { "\(location) on \(host)" }
@@ -58,7 +58,7 @@ package struct BackupStatus: Decodable {
 
     /// From this feature level on, a cluster has several destinations, and checkpoints have the clock's time.
     package static let destinationsLevel = 5
-    /// From this feature level on, all nodes have the routes for ranges and for followers.
+    /// From this feature level on, all nodes have the routes for ranges and for continuous backups.
     package static let continuousLevel = 4
 
     package let cluster: String
@@ -68,7 +68,7 @@ package struct BackupStatus: Decodable {
     let time: String
     /// The keys between the partitions, in hexadecimal.
     var cuts: [String]?
-    var follower: Follower?
+    var follower: Progress?
     /// The time of a failed verification.
     package var brokenAt: String?
     /// The time of a recovery after which no verification has passed.

@@ -4,9 +4,9 @@ package import KVStore
 /// The cluster's judgement of one destination. Only a verified one names a time that can be restored.
 package struct BackupHealth: Hashable, Sendable {
     package enum State: String, CaseIterable, Sendable {
-        /// A running follower has read back everything that a restore needs.
+        /// A running continuous backup has read back everything that a restore needs.
         case verified
-        /// Nothing is known to be wrong, but no follower vouches for the destination.
+        /// Nothing is known to be wrong, but no continuous backup vouches for the destination.
         case unverified
         case late
         case damaged
@@ -17,7 +17,7 @@ package struct BackupHealth: Hashable, Sendable {
     package let detail: String
 }
 
-extension FollowerRecord {
+extension ContinuousBackupRecord {
     static let maxLag = Duration.seconds(600)
     private static let maxLagWithoutReadBack = Duration.seconds(300)
     private static let maxCopyTime = Duration.seconds(86_400)
@@ -73,7 +73,7 @@ extension FollowerRecord {
         return BackupHealth(state: .verified, detail: detail)
     }
 
-    /// The follower of an earlier release reports only what it has written.
+    /// The continuous backup of an earlier release reports only what it has written.
     private func healthWithoutReadBack(lag: Duration) -> BackupHealth {
         if lag <= Self.maxLagWithoutReadBack {
             return restorable == .zero

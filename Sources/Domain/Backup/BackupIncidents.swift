@@ -49,11 +49,11 @@ extension Incident.Kind {
 /// Turns the state of the backups into incidents, which are mailed to the admins. Each node reviews it periodically.
 ///
 /// On a copy of the data, a review raises nothing. A copy must stay silent, and the mail would wait for the release
-/// of its effects, by which time the operator may have started the follower.
+/// of its effects, by which time the operator may have started the continuous backup.
 package actor BackupIncidents {
     /// One nightly backup may fail.
     package static let maxBackupAge = Duration.seconds(48 * 3_600)
-    /// Lets a follower catch up after the whole cluster was off.
+    /// Lets a continuous backup catch up after the whole cluster was off.
     package static let gracePeriod = Duration.seconds(60)
     /// How old the text of an open incident may become.
     private static let refreshInterval = Duration.seconds(3_600)
@@ -66,29 +66,29 @@ package actor BackupIncidents {
         var gracePeriod = BackupIncidents.gracePeriod
     }
 
-    private let followers: BackupFollowers
+    private let continuousBackups: ContinuousBackups
     /// When each problem that this node sees becomes an incident, by subject.
     private var deadlines: [String: Instant] = [:]
 
-    package init(_ followers: BackupFollowers) { self.followers = followers }
+    package init(_ continuousBackups: ContinuousBackups) { self.continuousBackups = continuousBackups }
 
     /// Raises and resolves incidents. It writes only if something has changed.
     package func review(isCopy: Bool) async throws {
-        guard followers.hasDestinations else { return }
-        let snapshot = try await followers.database.snapshot()
+        guard continuousBackups.hasDestinations else { return }
+        let snapshot = try await continuousBackups.database.snapshot()
         let now = snapshot.timestamp
-        let problems = try await Self.findings(followers, in: snapshot, at: now).filter { $0.detail != nil }
+        let problems = try await Self.findings(continuousBackups, in: snapshot, at: now).filter { $0.detail != nil }
         let pairs = problems.map { ($0.subject, deadlines[$0.subject] ?? now.instant.advanced(by: $0.gracePeriod)) }
         deadlines = Dictionary(pairs) { first, _ in first }
         let due = Set(deadlines.filter { !isCopy && now.instant >= $0.value }.keys)
-        try await Self.apply(followers, raising: due)
+        try await Self.apply(continuousBackups, raising: due)
     }
 
-    private static func apply(_ followers: BackupFollowers, raising due: Set<String>) async throws {
-        _ = try await followers.database.transact { txn in
+    private static func apply(_ continuousBackups: ContinuousBackups, raising due: Set<String>) async throws {
+        _ = try await continuousBackups.database.transact { txn in
             txn.allowDiskReserve()
             let now = try await txn.startTimestamp()
-            for finding in try await findings(followers, in: txn, at: now) {
+            for finding in try await findings(continuousBackups, in: txn, at: now) {
                 guard let detail = finding.detail else {
                     try await txn.resolve(finding.kind, subject: finding.subject)
                     continue
@@ -103,11 +103,11 @@ package actor BackupIncidents {
     }
 
     private static func findings(
-        _ followers: BackupFollowers,
+        _ continuousBackups: ContinuousBackups,
         in view: some RecordView,
         at now: Timestamp
     ) async throws(TransactionError) -> [Finding] {
-        let destinations = try await followers.destinations(in: view)
+        let destinations = try await continuousBackups.destinations(in: view)
         let age = destinations.isEmpty ? try await excessiveAge(in: view, at: now) : nil
         return [Finding(kind: .backupOld, subject: "", detail: age)]
             + destinations.flatMap { destination in
@@ -115,7 +115,7 @@ package actor BackupIncidents {
                 var record = destination.record
                 record.damage = nil
                 let health = record.health(at: now, continues: destination.continues)
-                let isLate = health.state == .late && record.lag(at: now) > FollowerRecord.maxLag
+                let isLate = health.state == .late && record.lag(at: now) > ContinuousBackupRecord.maxLag
                 let isFailing = health.state == .unverified && record.error != nil
                 return [
                     Finding(
@@ -123,7 +123,7 @@ package actor BackupIncidents {
                         subject: record.unverifiedSubject,
                         detail: isFailing ? health.sentence : nil,
                         // A destination that takes no checkpoints either is late before this time is over.
-                        gracePeriod: FollowerRecord.maxLag + gracePeriod
+                        gracePeriod: ContinuousBackupRecord.maxLag + gracePeriod
                     ),
                     Finding(kind: .backupLate, subject: record.lateSubject, detail: isLate ? health.sentence : nil),
                     Finding(kind: .backupDamaged, subject: record.damageSubject, detail: destination.record.damageText),
@@ -158,8 +158,8 @@ package actor BackupIncidents {
     }
 
     private func record(_ kind: Incident.Kind, subject: String, _ detail: String?) async throws {
-        guard followers.hasDestinations else { throw DomainError.upgradeNotFinished }
-        _ = try await followers.database.transact { txn in
+        guard continuousBackups.hasDestinations else { throw DomainError.upgradeNotFinished }
+        _ = try await continuousBackups.database.transact { txn in
             txn.allowDiskReserve()
             guard let detail else { return try await txn.resolve(kind, subject: subject) }
             try await txn.raise(Incident(kind, subject: subject, detail, at: txn.now()))
@@ -171,7 +171,7 @@ extension BackupHealth {
     fileprivate var sentence: String { detail.prefix(1).uppercased() + detail.dropFirst() }
 }
 
-extension FollowerRecord {
+extension ContinuousBackupRecord {
     fileprivate var lateSubject: String { "late \(id)" }
     fileprivate var unverifiedSubject: String { "unverified \(id)" }
     fileprivate var damageSubject: String { "damaged \(id)" }
@@ -180,14 +180,14 @@ extension FollowerRecord {
 
 extension Transaction {
     /// Raises or resolves the incident about a destination's damage.
-    func reportDamage(of record: FollowerRecord) async throws {
+    func reportDamage(of record: ContinuousBackupRecord) async throws {
         guard let text = record.damageText else {
             return try await resolve(.backupDamaged, subject: record.damageSubject)
         }
         try await raise(Incident(.backupDamaged, subject: record.damageSubject, text, at: now()))
     }
 
-    func resolveIncidents(of record: FollowerRecord) async throws(TransactionError) {
+    func resolveIncidents(of record: ContinuousBackupRecord) async throws(TransactionError) {
         try await resolve(.backupLate, subject: record.lateSubject)
         try await resolve(.backupUnverified, subject: record.unverifiedSubject)
         try await resolve(.backupDamaged, subject: record.damageSubject)

@@ -30,7 +30,7 @@ extension Backups {
     /// Returns writes after a cursor. A copy of the range at the cursor that applies all parts equals the range at the
     /// checkpoint, with its versions.
     ///
-    /// It pins nothing, so a follower that cannot store its changes costs no disk space.
+    /// It pins nothing, so a continuous backup that cannot store its changes costs no disk space.
     ///
     /// - Parameters:
     ///   - checkpoint: A timestamp that the cluster has issued, after the cursor.

@@ -15,7 +15,7 @@ struct LockAttempt: Sendable {
     /// How long a waiting call outlives its API key.
     private static let wait = Duration.seconds(2)
 
-    let gateway: Gateway
+    let etcd: EtcdAPI
     let view: NamespaceView
     let caller: Caller?
     /// The name and a slash.
@@ -82,7 +82,7 @@ struct LockAttempt: Sendable {
             while true {
                 let page = try await retryingDuringOutage { try await watch.nextEnvelopes(wait: Self.wait) }
                 try Task.checkCancellation()
-                if let caller, await gateway.authentication.isRevoked(caller) { throw EtcdError.invalidToken }
+                if let caller, await etcd.authentication.isRevoked(caller) { throw EtcdError.invalidToken }
                 if !page.commits.isEmpty { return }
             }
         } catch let error where EtcdError(error) == .compacted {

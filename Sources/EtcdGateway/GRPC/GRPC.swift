@@ -22,9 +22,9 @@ enum GRPC {
         /// JSON's clients send any content type, or none.
         var isJSON: Bool { !contentType.utf8.starts(with: "application/grpc".utf8) }
 
-        var endpoint: GatewayEndpoint? {
-            guard isJSON else { return GatewayEndpoint(grpcPath: path) }
-            return HTTPRequest.Method(method).flatMap { GatewayEndpoint($0, path: path) }
+        var endpoint: EtcdEndpoint? {
+            guard isJSON else { return EtcdEndpoint(grpcPath: path) }
+            return HTTPRequest.Method(method).flatMap { EtcdEndpoint($0, path: path) }
         }
 
         init(_ headers: HPACKHeaders) {

@@ -5,7 +5,7 @@ internal import NIOHTTP2
 
 /// Serves the gRPC calls of one connection.
 ///
-///     socket ─ TLS ─ FrameWriter ─ NIOHTTP2Handler ─ GRPCConnection ─ GRPCStream ─ task ─ Gateway
+///     socket ─ TLS ─ FrameWriter ─ NIOHTTP2Handler ─ GRPCConnection ─ GRPCStream ─ task ─ EtcdAPI
 ///
 /// It handles frames itself, because most calls are too short to be worth a channel. All calls share one timer, and the
 /// responses of one turn of the event loop share a flush.
@@ -18,8 +18,8 @@ final class GRPCConnection: ChannelInboundHandler {
     /// The time for the client to close first. Closing a socket with unread bytes may lose the last responses.
     private static let linger = TimeAmount.milliseconds(250)
 
-    let gateway: Gateway
-    let observer: GatewayObserver
+    let etcd: EtcdAPI
+    let observer: EtcdObserver
     let peer: Peer
     let executor: EventLoopExecutor
     var runningCalls = 0
@@ -38,13 +38,13 @@ final class GRPCConnection: ChannelInboundHandler {
     private var closesAt = NIODeadline.distantFuture
 
     init(
-        _ gateway: Gateway,
-        _ observer: GatewayObserver,
+        _ etcd: EtcdAPI,
+        _ observer: EtcdObserver,
         _ peer: Peer,
         _ resources: ListenerResources,
         on loop: any EventLoop
     ) {
-        (self.gateway, self.observer, self.peer, self.resources) = (gateway, observer, peer, resources)
+        (self.etcd, self.observer, self.peer, self.resources) = (etcd, observer, peer, resources)
         executor = EventLoopExecutor(loop)
     }
 

@@ -3,10 +3,10 @@ internal import DomainAPIKeys
 internal import KVService
 internal import NIOCore
 
-/// The task of one call: it passes the requests to the gateway, and the responses to the stream's event loop.
+/// The task of one call: it passes the requests to the etcd gateway, and the responses to the stream's event loop.
 struct GRPCResponder: Sendable {
-    let gateway: Gateway
-    let call: Gateway.Call
+    let etcd: EtcdAPI
+    let call: EtcdAPI.Call
     let stream: NIOLoopBound<GRPCStream>
 
     /// Serves a unary call.
@@ -25,10 +25,10 @@ struct GRPCResponder: Sendable {
         do {
             try Task.checkCancellation()
             if call.endpoint == .watch {
-                try await JSONWatch(gateway, call, body).run { try await send($0.line) }
+                try await JSONWatch(etcd, call, body).run { try await send($0.line) }
                 return complete(.success(nil))
             }
-            let response = try await gateway.respond(to: call, target: json.target, body)
+            let response = try await etcd.respond(to: call, target: json.target, body)
             onLoop { $0.complete(response, of: json) }
         } catch {
             complete(.failure(EtcdError(error)))
@@ -39,16 +39,16 @@ struct GRPCResponder: Sendable {
     func serve(_ inbox: Inbox) async {
         do {
             if call.endpoint == .healthWatch {
-                try await inbox.forEachBatch { try await gateway.health.watch($0[0]) { try await send([$0]) } }
+                try await inbox.forEachBatch { try await etcd.health.watch($0[0]) { try await send([$0]) } }
                 return complete(.success(nil))
             }
-            let (view, _) = try await gateway.open(call, for: [call.endpoint == .watch ? .read : .write])
+            let (view, _) = try await etcd.open(call, for: [call.endpoint == .watch ? .read : .write])
             onLoop { $0.writeHeaders() }
             if call.endpoint == .watch {
-                try await WatchSession(gateway, call, in: view) { try await send($0) }.run(inbox)
+                try await WatchSession(etcd, call, in: view) { try await send($0) }.run(inbox)
             } else {
                 try await inbox.forEachBatch { requests in
-                    try await send(retryingDuringOutage { try await gateway.keepAlive(call, requests) })
+                    try await send(retryingDuringOutage { try await etcd.keepAlive(call, requests) })
                 }
             }
             complete(.success(nil))
@@ -62,7 +62,7 @@ struct GRPCResponder: Sendable {
     /// Waits until the namespace may receive a large request, and then lets the client send it.
     func admitRequest(bytes: Int) async {
         do {
-            let credit = try await gateway.waitForBodyCredit(bytes: bytes, of: call)
+            let credit = try await etcd.waitForBodyCredit(bytes: bytes, of: call)
             onLoop { $0.completeAdmission(.success(credit)) }
         } catch {
             let refusal = EtcdError(error)
@@ -72,7 +72,7 @@ struct GRPCResponder: Sendable {
 
     /// Completes the call, or else sends the first keys of its response, frees them, and returns the remainder.
     private func respond(to body: Body) async throws -> RangeRemainder? {
-        let reply = try await gateway.reply(to: call, body)
+        let reply = try await etcd.reply(to: call, body)
         let message = GRPC.message(reply.answer, followingBytes: reply.remainder?.sizeBytes ?? 0)
         guard let remainder = reply.remainder else {
             complete(.success(message), keeping: reply.memory)

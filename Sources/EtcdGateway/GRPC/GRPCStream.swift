@@ -22,7 +22,7 @@ final class GRPCStream {
     private static let windowUpdateBytes = 16 << 10
 
     private let id: HTTP2StreamID
-    private let call: Gateway.Call
+    private let call: EtcdAPI.Call
     /// Nil for gRPC.
     private let json: JSONExchange?
     private let connection: GRPCConnection
@@ -56,7 +56,7 @@ final class GRPCStream {
     init(_ id: HTTP2StreamID, _ head: GRPC.Head, on connection: GRPCConnection) {
         (self.id, self.connection) = (id, connection)
         json = JSONExchange(head)
-        call = Gateway.Call(
+        call = EtcdAPI.Call(
             endpoint: head.endpoint,
             token: head.token,
             isFromBrowser: head.isFromBrowser,
@@ -179,7 +179,7 @@ final class GRPCStream {
     }
 
     private func makeResponder() -> GRPCResponder {
-        GRPCResponder(gateway: connection.gateway, call: call, stream: NIOLoopBound(self, eventLoop: loop))
+        GRPCResponder(etcd: connection.etcd, call: call, stream: NIOLoopBound(self, eventLoop: loop))
     }
 
     // MARK: The response

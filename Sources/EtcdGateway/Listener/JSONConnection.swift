@@ -13,7 +13,7 @@ final class JSONConnection: ChannelInboundHandler {
     typealias OutboundOut = HTTPResponsePart
 
     private struct Request {
-        let call: Gateway.Call
+        let call: EtcdAPI.Call
         let target: String
         var body = ByteBuffer()
         var reservations: [MemoryBudget.Reservation] = []
@@ -37,22 +37,22 @@ final class JSONConnection: ChannelInboundHandler {
         case responding(Task<Void, Never>, isLongLived: Bool)
     }
 
-    private let gateway: Gateway
-    private let observer: GatewayObserver
+    private let etcd: EtcdAPI
+    private let observer: EtcdObserver
     private let peer: Peer
     private var state = State.idle
     private var closesAfterResponse = false
     private var isQuiescing = false
 
-    init(_ gateway: Gateway, _ observer: GatewayObserver, _ peer: Peer) {
-        (self.gateway, self.observer, self.peer) = (gateway, observer, peer)
+    init(_ etcd: EtcdAPI, _ observer: EtcdObserver, _ peer: Peer) {
+        (self.etcd, self.observer, self.peer) = (etcd, observer, peer)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch (unwrapInboundIn(data), exchange(&state, with: .idle)) {
         case (.head(let head), .idle):
-            let call = Gateway.Call(
-                endpoint: GatewayEndpoint(head.method, path: head.path ?? ""),
+            let call = EtcdAPI.Call(
+                endpoint: EtcdEndpoint(head.method, path: head.path ?? ""),
                 token: head.headerFields[.authorization],
                 isFromBrowser: head.headerFields.contains(.origin),
                 peer: peer
@@ -112,9 +112,9 @@ final class JSONConnection: ChannelInboundHandler {
         }
         let bytes = min(request.announcedBytes ?? .max, Body.maxJSONBytes)
         _ = channel.setOption(.autoRead, value: false)
-        return Task { [gateway, call = request.call] in
+        return Task { [etcd, call = request.call] in
             // A refused login is reported once the body has arrived.
-            let credit = try? await gateway.waitForBodyCredit(bytes: bytes, of: call)
+            let credit = try? await etcd.waitForBodyCredit(bytes: bytes, of: call)
             try? await channel.setOption(.autoRead, value: true).get()
             return credit
         }
@@ -127,16 +127,16 @@ final class JSONConnection: ChannelInboundHandler {
         if isLongLived, isQuiescing { request.refusal = .stopped }
         let ending = context.eventLoop.makePromise(of: Ending.self)
         ending.futureResult.assumeIsolated().whenSuccess { self.finish($0, context) }
-        let task = Task { [request, gateway, observer, channel = context.channel] in
-            ending.succeed(await JSONConnection.serve(request, gateway, observer, channel))
+        let task = Task { [request, etcd, observer, channel = context.channel] in
+            ending.succeed(await JSONConnection.serve(request, etcd, observer, channel))
         }
         state = .responding(task, isLongLived: isLongLived)
     }
 
     private static func serve(
         _ request: Request,
-        _ gateway: Gateway,
-        _ observer: GatewayObserver,
+        _ etcd: EtcdAPI,
+        _ observer: EtcdObserver,
         _ channel: any Channel
     ) async -> Ending {
         let (start, call) = (WallClock.monotonicNanoseconds(), request.call)
@@ -144,12 +144,12 @@ final class JSONConnection: ChannelInboundHandler {
         do {
             if let refusal = request.refusal { throw refusal }
             if call.endpoint == .watch {
-                let watch = try await JSONWatch(gateway, call, .json(request.body))
+                let watch = try await JSONWatch(etcd, call, .json(request.body))
                 observer.record(call, status: 200, since: start)
                 await stream(watch, to: channel)
                 return Ending(parts: [.end(nil)])
             }
-            response = try await gateway.respond(to: call, target: request.target, .json(request.body))
+            response = try await etcd.respond(to: call, target: request.target, .json(request.body))
         } catch {
             response = .failure(EtcdError(error), of: call.endpoint)
         }

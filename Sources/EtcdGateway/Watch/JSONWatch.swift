@@ -7,11 +7,11 @@ internal import KVStore
 struct JSONWatch {
     private let watcher: Watcher
 
-    init(_ gateway: Gateway, _ call: Gateway.Call, _ body: Body) async throws {
+    init(_ etcd: EtcdAPI, _ call: EtcdAPI.Call, _ body: Body) async throws {
         let request = try body.read { try $0.message(1, "create_request") { try WatchRequest(&$0) } }
         guard let request else { throw EtcdError.invalid("create_request", "is required") }
         guard request.start != .zero else { throw EtcdError.invalid("start_revision", "must not be negative") }
-        watcher = try await Watcher(request, gateway, call, in: nil)
+        watcher = try await Watcher(request, etcd, call, in: nil)
     }
 
     /// Runs until the watch fails or the task is cancelled.

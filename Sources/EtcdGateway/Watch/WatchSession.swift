@@ -20,8 +20,8 @@ final class WatchSession: Sendable {
     /// With a value of 1.5 MiB and its predecessor, a message stays below the 4 MiB that most clients take.
     private static let batchBytes = 512 << 10
 
-    private let gateway: Gateway
-    private let call: Gateway.Call
+    private let etcd: EtcdAPI
+    private let call: EtcdAPI.Call
     /// The namespace and its epoch when the stream began.
     private let origin: WatchCursor
     private let output: Send
@@ -31,8 +31,8 @@ final class WatchSession: Sendable {
     private let progressRequests = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let failures = AsyncStream.makeStream(of: EtcdError.self, bufferingPolicy: .bufferingOldest(1))
 
-    init(_ gateway: Gateway, _ call: Gateway.Call, in view: NamespaceView, send: @escaping Send) {
-        (self.gateway, self.call, output) = (gateway, call, send)
+    init(_ etcd: EtcdAPI, _ call: EtcdAPI.Call, in view: NamespaceView, send: @escaping Send) {
+        (self.etcd, self.call, output) = (etcd, call, send)
         origin = view.cursor(at: .zero)
     }
 
@@ -76,7 +76,7 @@ final class WatchSession: Sendable {
         request.id = id
         let watcher: Watcher
         do {
-            watcher = try await retryingDuringOutage { try await Watcher(request, gateway, call, in: group) }
+            watcher = try await retryingDuringOutage { try await Watcher(request, etcd, call, in: group) }
         } catch let error as ServiceError where error.code == .outsidePrefix {
             return try await refuse(because: "rpc error: code = PermissionDenied desc = \(EtcdError(error).message)")
         } catch let error as ServiceError where error.code == .invalid {
@@ -121,26 +121,26 @@ final class WatchSession: Sendable {
 
     private func confirmCancellation(of id: Int64, in view: NamespaceView) async {
         guard !state.withLock({ $0.hasEnded }) else { return }
-        let header = await gateway.promptHeader(of: view)
+        let header = await etcd.promptHeader(of: view)
         try? await send([header.with(2, "watch_id", integer: id).with(4, "canceled", flag: true)])
     }
 
     private func reportProgress() async throws {
         try await retryingDuringOutage {
-            let view = try await gateway.open(call, for: [.read]).view
+            let view = try await etcd.open(call, for: [.read]).view
             // An idle watch may not have noticed yet that it has lost writes.
             guard view.cursor(at: .zero) == origin else {
                 throw EtcdError(.unavailable, "gala: the namespace was restored, recovered or replaced")
             }
             try await group.reportProgress(of: view) { revision in
-                try await send([gateway.header(revision).with(2, "watch_id", integer: WatchRequest.noID)])
+                try await send([etcd.header(revision).with(2, "watch_id", integer: WatchRequest.noID)])
             }
         }
     }
 
     private func refuse(because reason: String) async throws {
-        let view = try await gateway.open(call, for: [.read]).view
-        try await send([gateway.promptHeader(of: view).refusingWatch(because: reason)])
+        let view = try await etcd.open(call, for: [.read]).view
+        try await send([etcd.promptHeader(of: view).refusingWatch(because: reason)])
     }
 
     private func send(_ answers: [Answer]) async throws {

@@ -18,7 +18,7 @@ struct Watcher: Sendable {
     let view: NamespaceView
     /// The first messages: that it was created, and that it has ended if it cannot run.
     private(set) var confirmation: [Answer] = []
-    private let gateway: Gateway
+    private let etcd: EtcdAPI
     private let request: WatchRequest
     private let caller: Caller?
     private let createdAt: Timestamp
@@ -26,15 +26,15 @@ struct Watcher: Sendable {
 
     var canRun: Bool { watch != nil }
 
-    init(_ request: WatchRequest, _ gateway: Gateway, _ call: Gateway.Call, in group: WatchGroup?) async throws {
-        (self.request, self.gateway) = (request, gateway)
-        (view, caller) = try await gateway.open(call, for: [.read])
+    init(_ request: WatchRequest, _ etcd: EtcdAPI, _ call: EtcdAPI.Call, in group: WatchGroup?) async throws {
+        (self.request, self.etcd) = (request, etcd)
+        (view, caller) = try await etcd.open(call, for: [.read])
         if request.span.isOneKey { try view.scope.check(request.span.key) }
         let present = try await view.present()
         createdAt = present.revision
         guard !request.span.isEmpty, request.start != .zero else {
             let reason = request.span.isEmpty ? "mvcc: watcher range is empty" : EtcdError.compacted.message
-            confirmation = [gateway.header(present.revision).refusingWatch(because: reason)]
+            confirmation = [etcd.header(present.revision).refusingWatch(because: reason)]
             return
         }
         confirmation = [header(present.revision).with(3, "created", flag: true)]
@@ -84,7 +84,7 @@ struct Watcher: Sendable {
             return page
         }
         try Task.checkCancellation()
-        if let caller, await gateway.authentication.isRevoked(caller) { throw EtcdError.invalidToken }
+        if let caller, await etcd.authentication.isRevoked(caller) { throw EtcdError.invalidToken }
         return page
     }
 
@@ -117,7 +117,7 @@ struct Watcher: Sendable {
     }
 
     private func header(_ revision: Timestamp) -> Answer {
-        gateway.header(revision).with(2, "watch_id", integer: request.id)
+        etcd.header(revision).with(2, "watch_id", integer: request.id)
     }
 }
 

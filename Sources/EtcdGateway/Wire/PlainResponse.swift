@@ -15,7 +15,7 @@ struct PlainResponse: Sendable {
         PlainResponse(status: status, contentType: "text/plain; charset=utf-8", body: ByteBuffer(string: text))
     }
 
-    static func failure(_ error: EtcdError, of endpoint: GatewayEndpoint?) -> PlainResponse {
+    static func failure(_ error: EtcdError, of endpoint: EtcdEndpoint?) -> PlainResponse {
         let body = endpoint?.isStream == true ? error.streamed.line : error.json.text
         return PlainResponse(status: error.code.status, body: body)
     }

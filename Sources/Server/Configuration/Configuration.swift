@@ -90,7 +90,7 @@ struct Configuration: Equatable {
     /// False if the node serves only the key-value service and the cluster's administration.
     var hasSite = true
     /// Nil unless the node serves etcd's clients.
-    var etcd: GatewayOptions?
+    var etcd: EtcdOptions?
     /// Nil for the limit of the cgroup, or else the memory of the machine.
     var memoryBytes: Int?
 }

@@ -3,8 +3,8 @@ import KVService
 import NIOCore
 
 extension SettingsValidator {
-    /// Returns nil if the gateway is off.
-    mutating func etcd(of configuration: Configuration) -> GatewayOptions? {
+    /// Returns nil if the etcd gateway is off.
+    mutating func etcd(of configuration: Configuration) -> EtcdOptions? {
         guard settings.value(.etcdListen) != nil else {
             for name in [SettingName.etcdNamespace, .etcdURLs, .etcdClientAuthority] where settings.value(name) != nil {
                 reject(name, "must be set together with etcd.listen")
@@ -12,7 +12,7 @@ extension SettingsValidator {
             return nil
         }
         guard let listen = address(.etcdListen) else { return nil }
-        var options = GatewayOptions(host: listen.host, port: listen.port)
+        var options = EtcdOptions(host: listen.host, port: listen.port)
         (options.cluster, options.node) = (configuration.clusterID, configuration.nodeID)
         options.namespace = text(.etcdNamespace)
         if let name = options.namespace {

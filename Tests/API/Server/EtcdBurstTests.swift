@@ -54,12 +54,12 @@ import Testing
     }
 
     @Test func aLargeJSONBodyWaitsInItsClient() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            let view = try await gateway.service.open("etcd")
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            let view = try await etcd.service.open("etcd")
             let held = try await view.shares.waitForBodyCredit(bytes: .max)
             let body = #"{"key": "YQ==", "value": "\#(String(repeating: "v", count: 1 << 20))"}"#
             let request = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
-            let response = try await GatewayScene.serve(gateway, scene) { port, _ in
+            let response = try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await RawConnection.with(port: port, sending: request) { connection in
                     while view.load.queuedRequests == 0 { try await RawConnection.awaitEventLoops() }
                     held.shrink(to: 0)
@@ -89,8 +89,8 @@ import Testing
     }
 
     @Test func onlyARangeInTheReadSetMakesContendersTakeTurns() async throws {
-        try await GatewayScene.run(namespace: "etcd") { _, gateway in
-            let view = try await gateway.service.open("etcd")
+        try await EtcdScene.run(namespace: "etcd") { _, etcd in
+            let view = try await etcd.service.open("etcd")
             let mutex = try Self.step(Self.contender("lock/1"))
             expectEqual(DeferredRange(mutex, in: view)?.transaction.contendedKey, Array("lock/1".utf8))
             let semaphore = try Self.step(Self.contender("lock/1", limit: 0))
@@ -146,9 +146,9 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (GRPCTestClient, NamespaceView) async throws -> Void) async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            let view = try await gateway.service.open("etcd")
-            try await GatewayScene.serve(gateway, scene) { port, _ in
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            let view = try await etcd.service.open("etcd")
+            try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await GRPCTestClient.with(port: port) { try await script($0, view) }
             }
         }

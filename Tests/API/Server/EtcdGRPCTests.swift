@@ -10,7 +10,7 @@ import Testing
 @testable import APITestSupport
 @testable import EtcdGateway
 
-/// The gateway's gRPC transport and streams. The trials in `Tests/EndToEnd/Etcd` use etcd's own clients.
+/// The etcd gateway's gRPC transport and streams. The trials in `Tests/EndToEnd/Etcd` use etcd's own clients.
 @Suite(.timeLimit(.minutes(2))) struct EtcdGRPCTests {
     private static let progress = Answer().with(3, "progress_request", message: Answer())
 
@@ -65,8 +65,8 @@ import Testing
     }
 
     @Test func aShutdownEndsStreamsAndFinishesAcceptedCalls() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, group in
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, group in
                 try await GRPCTestClient.with(port: port) { client in
                     let (watch, put) = (client.start("Watch/Watch", .watch(.key("a"))), client.open("KV/Put"))
                     try await client.ping()
@@ -83,8 +83,8 @@ import Testing
     // MARK: Keys
 
     @Test func aLargeResponseIsStreamedFromOneRevision() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, _ in
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await GRPCTestClient.with(port: port, windowBytes: 1_000) { client in
                     let value = String(repeating: "v", count: ServiceLimits.largeValueBytes)
                     let keys = (10..<24).map { "k\($0)" }
@@ -96,7 +96,7 @@ import Testing
                     try await client.awaitFirstBytes(on: range)
                     let deletion = try await client.call("KV/DeleteRange", .key("k20", "l"))
                     try await client.call("KV/Compact", Answer().with(1, "revision", integer: deletion.revision))
-                    try await expectComparison(gateway.service.open("etcd").load.heldBytes, <, Holding.maxBytes)
+                    try await expectComparison(etcd.service.open("etcd").load.heldBytes, <, Holding.maxBytes)
                     client.write(.windowUpdate(windowSizeIncrement: 1 << 30), on: range)
                     let found = try await client.next(on: range)
                     #expect(found.list(2).map { $0.text(1) } == keys.dropLast())
@@ -210,13 +210,13 @@ import Testing
     }
 
     @Test func noProgressIsReportedAcrossARecovery() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, _ in
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     let stream = client.open("Watch/Watch")
                     client.send(.watch(.key("a")), on: stream)
                     _ = try await client.next(on: stream)
-                    scene.server.backend.recoveredAt = try await gateway.service.database.snapshot().timestamp
+                    scene.server.backend.recoveredAt = try await etcd.service.database.snapshot().timestamp
                     client.send(Self.progress, on: stream)
                     try await expectEqual(client.end(of: stream)?.code, .unavailable)
                 }
@@ -259,9 +259,9 @@ import Testing
     }
 
     @Test func aStreamNeedsAKeyAndEndsWithItOrWithAReset() async throws {
-        try await GatewayScene.run { scene, gateway in
+        try await EtcdScene.run { scene, etcd in
             let key = try await scene.key("read", "write", prefix: "a/", of: "etcd")
-            try await GatewayScene.serve(gateway, scene) { port, _ in
+            try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     try await expectEqual(client.end(of: client.open("Watch/Watch")), .noUser)
                     client.token = try await client.call("Auth/Authenticate", .key("name", key.secret)).text(2)
@@ -273,7 +273,7 @@ import Testing
                         try await expectEqual(client.next(on: stream)[2], 0)
                     }
                     client.write(.rstStream(.cancel), on: reset)
-                    while try await gateway.service.open("etcd").load.waiters != 1 {
+                    while try await etcd.service.open("etcd").load.waiters != 1 {
                         try await client.call("KV/Put", .key("a/2"))
                     }
                     try await scene.revoke(key)
@@ -285,8 +285,8 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (GRPCTestClient) async throws -> Void) async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
             }
         }
     }

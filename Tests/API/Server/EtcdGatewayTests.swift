@@ -20,23 +20,23 @@ import Testing
     private static let everything = #"{"key": "AA==", "range_end": "AA=="}"#
 
     @Test func aLoginIsAnAPIKeyWithItsScopesAndPrefix() async throws {
-        try await GatewayScene.run { scene, gateway in
+        try await EtcdScene.run { scene, etcd in
             let (key, reader) = (
                 try await scene.key("read", "write", prefix: "a/", of: "etcd"), try await scene.key("read", of: "etcd")
             )
             let writer = try await scene.key("write", of: "etcd")
-            let login = await gateway.send(.authenticate, #"{"name": "a", "password": "\#(key.secret)"}"#)
+            let login = await etcd.send(.authenticate, #"{"name": "a", "password": "\#(key.secret)"}"#)
             expectEqual(login.json["token"].string, key.secret)
-            await expectEqual(gateway.send(.authenticate, #"{"name": "a", "password": "b"}"#).error, .wrongPassword)
-            await expectEqual(gateway.send(.range, Self.inside).error, .noUser)
+            await expectEqual(etcd.send(.authenticate, #"{"name": "a", "password": "b"}"#).error, .wrongPassword)
+            await expectEqual(etcd.send(.range, Self.inside).error, .noUser)
             await expectEqual(
-                gateway.send(.range, Self.inside, as: try await scene.server.adminToken()).error,
+                etcd.send(.range, Self.inside, as: try await scene.server.adminToken()).error,
                 .invalidToken
             )
-            await expectNil(gateway.send(.put, Self.inside, as: key.secret).error)
-            await expectNil(gateway.send(.put, Self.outside, as: writer.secret).error)
-            await expectEqual(gateway.send(.range, Self.everything, as: key.secret).json["count"].string, "1")
-            let refused: [(GatewayEndpoint, String, NamespaceScene.Key)] = [
+            await expectNil(etcd.send(.put, Self.inside, as: key.secret).error)
+            await expectNil(etcd.send(.put, Self.outside, as: writer.secret).error)
+            await expectEqual(etcd.send(.range, Self.everything, as: key.secret).json["count"].string, "1")
+            let refused: [(EtcdEndpoint, String, NamespaceScene.Key)] = [
                 (.put, Self.outside, key), (.range, Self.outside, key), (.deleteRange, Self.outside, key),
                 (.watch, #"{"create_request": \#(Self.outside)}"#, key), (.put, Self.inside, reader),
                 (.grant, #"{"TTL": 5}"#, reader),
@@ -46,65 +46,65 @@ import Testing
                 (.watch, #"{"create_request": {}}"#, writer),
             ]
             for (endpoint, body, key) in refused {
-                await expectEqual(gateway.send(endpoint, body, as: key.secret).error, .permissionDenied, "\(body)")
+                await expectEqual(etcd.send(endpoint, body, as: key.secret).error, .permissionDenied, "\(body)")
             }
             let plain = try await scene.key("read", of: "shop")
             await expectEqual(
-                gateway.send(.range, Self.inside, as: plain.secret).error?.message.contains("--key-metadata"),
+                etcd.send(.range, Self.inside, as: plain.secret).error?.message.contains("--key-metadata"),
                 true
             )
             try await scene.revoke(key)
-            await expectEqual(gateway.send(.range, Self.inside, as: key.secret).error, .invalidToken)
+            await expectEqual(etcd.send(.range, Self.inside, as: key.secret).error, .invalidToken)
         }
     }
 
     @Test func nothingIsSilentlyIgnored() async throws {
-        try await GatewayScene.run(namespace: "etcd") { _, gateway in
-            let unimplemented: [(GatewayEndpoint?, String)] = [
+        try await EtcdScene.run(namespace: "etcd") { _, etcd in
+            let unimplemented: [(EtcdEndpoint?, String)] = [
                 (nil, "{}"), (.put, #"{"key": "Yg==", "ttl": 5}"#), (.grant, #"{"TTL": 5, "ID": 7}"#),
                 (.transaction, #"{"success": [{"request_put": {"key": "Yg==", "ttl": 5}}]}"#),
                 (.watch, #"{"progress_request": {}}"#), (.keepAlive, #"{"ID": 1} {"ID": 2}"#),
             ]
             for (endpoint, body) in unimplemented {
-                await expectEqual(gateway.send(endpoint, body).error?.code, .unimplemented, "\(body)")
+                await expectEqual(etcd.send(endpoint, body).error?.code, .unimplemented, "\(body)")
             }
             let mismatched = #"{"compare": [{"key": "Yg==", "target": "MOD", "version": 1}]}"#
-            await expectEqual(gateway.send(.transaction, mismatched).error?.code, .invalidArgument)
-            await expectEqual(gateway.send(.range, #"{"key": "Yg==", "sort_order": 3}"#).error?.code, .invalidArgument)
-            await expectEqual(gateway.send(.authenticate, #"{"name": "a", "password": "b"}"#).error, .noLogin)
-            await expectNil(gateway.send(.range, Self.everything).json["count"].string)
+            await expectEqual(etcd.send(.transaction, mismatched).error?.code, .invalidArgument)
+            await expectEqual(etcd.send(.range, #"{"key": "Yg==", "sort_order": 3}"#).error?.code, .invalidArgument)
+            await expectEqual(etcd.send(.authenticate, #"{"name": "a", "password": "b"}"#).error, .noLogin)
+            await expectNil(etcd.send(.range, Self.everything).json["count"].string)
         }
     }
 
     @Test func aRecoveryCompactsAllEarlierRevisions() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            let revision = try require(await gateway.send(.put, Self.inside).json["header"]["revision"].string)
-            scene.server.backend.recoveredAt = try await gateway.service.database.snapshot().timestamp
-            await expectEqual(gateway.send(.range, #"{"key": "YS8x", "revision": \#(revision)}"#).error, .compacted)
-            let watch = await gateway.send(
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            let revision = try require(await etcd.send(.put, Self.inside).json["header"]["revision"].string)
+            scene.server.backend.recoveredAt = try await etcd.service.database.snapshot().timestamp
+            await expectEqual(etcd.send(.range, #"{"key": "YS8x", "revision": \#(revision)}"#).error, .compacted)
+            let watch = await etcd.send(
                 .watch,
                 #"{"create_request": {"key": "YS8x", "start_revision": \#(revision)}}"#
             )
             expect(watch.json["result"]["compact_revision"].string != nil)
-            await expectEqual(gateway.send(.range, Self.inside).json["count"].string, "1")
+            await expectEqual(etcd.send(.range, Self.inside).json["count"].string, "1")
         }
     }
 
     @Test func aWatchHasAChunkForEachMessageAndEndsWithItsKey() async throws {
-        try await GatewayScene.run { scene, gateway in
+        try await EtcdScene.run { scene, etcd in
             let (key, writer) = (try await scene.key("read", of: "etcd"), try await scene.key("write", of: "etcd"))
             let request = Self.post(
                 "/v3alpha/watch",
                 #"{"create_request": \#(Self.everything)}"#,
                 "Authorization: \(key.secret)"
             )
-            let stream = try await GatewayScene.serve(gateway, scene) { port, _ in
+            let stream = try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await RawConnection.with(port: port, sending: request) { connection in
                     _ = try await connection.receive(until: "\"created\":true}}\n\r\n")
-                    _ = await gateway.send(.put, Self.inside, as: writer.secret)
+                    _ = await etcd.send(.put, Self.inside, as: writer.secret)
                     _ = try await connection.receive(until: "}]}}\n\r\n")
                     try await scene.revoke(key)
-                    _ = await gateway.send(.put, Self.outside, as: writer.secret)
+                    _ = await etcd.send(.put, Self.outside, as: writer.secret)
                     return try await connection.receive(until: "\r\n0\r\n\r\n")
                 }
             }
@@ -115,8 +115,8 @@ import Testing
     }
 
     @Test func withoutALoginBrowsersAreRefusedAndAShutdownEndsWatches() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, group in
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, group in
                 let request = Self.post("/v3/kv/put", Self.inside, "Origin: https://example.org")
                 let refusal = try await RawConnection.with(port: port, sending: request) {
                     try await $0.receive(until: "}")
@@ -138,14 +138,14 @@ import Testing
     }
 }
 
-extension Gateway {
+extension EtcdAPI {
     /// Of a watch, it returns the last message.
     fileprivate func send(
-        _ endpoint: GatewayEndpoint?,
+        _ endpoint: EtcdEndpoint?,
         _ body: String,
         as token: String? = nil
     ) async -> (json: ReadJSON, error: EtcdError?) {
-        let call = Gateway.Call(endpoint: endpoint, token: token, isFromBrowser: false, peer: Peer(nil, budget: budget))
+        let call = EtcdAPI.Call(endpoint: endpoint, token: token, isFromBrowser: false, peer: Peer(nil, budget: budget))
         var (last, failure) = (JSON.null, EtcdError?.none)
         do {
             if endpoint == .watch {

@@ -65,8 +65,8 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (GRPCTestClient) async throws -> Void) async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
             }
         }
     }

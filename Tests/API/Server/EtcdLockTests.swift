@@ -10,13 +10,13 @@ import Testing
 /// The Lock service. A trial lets Rust's client contend with Go's.
 @Suite(.timeLimit(.minutes(2))) struct EtcdLockTests {
     @Test func contendersGetTheLockInTheOrderOfTheirKeys() async throws {
-        try await Self.run { client, gateway, _ in
+        try await Self.run { client, etcd, _ in
             let (second, first) = (try await client.grant(), try await client.grant())
             try await client.call("KV/Put", .key("job/mutex"))
             let firstCall = client.lock(first)
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             let secondCall = client.lock(second)
-            try await client.awaitWaiters(2, of: gateway)
+            try await client.awaitWaiters(2, of: etcd)
 
             let released = try await client.unlock("job/mutex")
             let held = try await client.next(on: firstCall)
@@ -29,29 +29,29 @@ import Testing
     }
 
     @Test func aCancelledContenderLeavesWithoutPassingTheLockOn() async throws {
-        try await Self.run { client, gateway, _ in
+        try await Self.run { client, etcd, _ in
             let held = try await client.next(on: client.lock(0))
             let cancelled = client.lock(try await client.grant())
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             let last = client.lock(try await client.grant())
-            try await client.awaitWaiters(2, of: gateway)
+            try await client.awaitWaiters(2, of: etcd)
             client.write(.rstStream(.cancel), on: cancelled)
             while try await client.call("KV/Range", .key("job/", "job0"))[4] != 2 {}
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             let released = try await client.unlock(held.text(2))
             try await expectComparison(client.next(on: last).revision, >=, released)
         }
     }
 
     @Test func aCancelledCallSparesTheKeyOfItsRepetition() async throws {
-        try await Self.run { client, gateway, _ in
+        try await Self.run { client, etcd, _ in
             let (held, lease) = (try await client.next(on: client.lock(0)), try await client.grant())
             let cancelled = client.lock(lease)
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             let repeated = client.lock(lease)
-            try await client.awaitWaiters(2, of: gateway)
+            try await client.awaitWaiters(2, of: etcd)
             client.write(.rstStream(.cancel), on: cancelled)
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             try await client.unlock(held.text(2))
             let key = try await client.next(on: repeated).text(2)
             try await expectEqual(client.call("KV/Range", .key(key))[4], 1)
@@ -59,10 +59,10 @@ import Testing
     }
 
     @Test func aContenderWhoseLeaseHasEndedGetsNoLock() async throws {
-        try await Self.run { client, gateway, _ in
+        try await Self.run { client, etcd, _ in
             let (held, lease) = (try await client.next(on: client.lock(0)), try await client.grant())
             let call = client.lock(lease)
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             try await client.revoke(lease)
             try await client.unlock(held.text(2))
             try await expectEqual(client.end(of: call), .sessionExpired)
@@ -71,23 +71,23 @@ import Testing
     }
 
     @Test func aShutdownEndsAWaitingCall() async throws {
-        try await Self.run { client, gateway, group in
+        try await Self.run { client, etcd, group in
             try await client.call("KV/Put", .key("job/mutex"))
             let call = client.lock(0)
-            try await client.awaitWaiters(1, of: gateway)
+            try await client.awaitWaiters(1, of: etcd)
             await group.triggerGracefulShutdown()
             try await expectEqual(client.end(of: call), .stopped)
         }
     }
 
     @Test func aLockNeedsBothScopesOnAllItsKeys() async throws {
-        try await GatewayScene.run { scene, gateway in
+        try await EtcdScene.run { scene, etcd in
             let refused = [
                 try await scene.key("read", of: "etcd"), try await scene.key("write", of: "etcd"),
                 try await scene.key("read", "write", prefix: "job/1", of: "etcd"),
             ]
             let allowed = try await scene.key("read", "write", prefix: "job/", of: "etcd")
-            try await GatewayScene.serve(gateway, scene) { port, _ in
+            try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     for key in refused {
                         client.token = key.secret
@@ -103,11 +103,11 @@ import Testing
     }
 
     private static func run(
-        _ script: @Sendable (GRPCTestClient, Gateway, ServiceGroup) async throws -> Void
+        _ script: @Sendable (GRPCTestClient, EtcdAPI, ServiceGroup) async throws -> Void
     ) async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, group in
-                try await GRPCTestClient.with(port: port) { try await script($0, gateway, group) }
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, group in
+                try await GRPCTestClient.with(port: port) { try await script($0, etcd, group) }
             }
         }
     }
@@ -132,7 +132,7 @@ extension GRPCTestClient {
         try await call("/v3lockpb.Lock/Unlock", .key(key)).revision
     }
 
-    fileprivate func awaitWaiters(_ count: Int, of gateway: Gateway) async throws {
-        while try await gateway.service.open("etcd").load.waiters != count { try await call("KV/Range", .key("a")) }
+    fileprivate func awaitWaiters(_ count: Int, of etcd: EtcdAPI) async throws {
+        while try await etcd.service.open("etcd").load.waiters != count { try await call("KV/Range", .key("a")) }
     }
 }

@@ -12,8 +12,8 @@ import Testing
     @Test func healthFollowsTheNodesReadinessWithoutALogin() async throws {
         let isReady = NIOLockedValueBox(true)
         let readiness = { @Sendable in [ReadinessCheck("disk", holds: isReady.withLockedValue { $0 })] }
-        try await GatewayScene.run(readiness: readiness) { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, _ in
+        try await EtcdScene.run(readiness: readiness) { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     let check = "/grpc.health.v1.Health/Check"
                     let watch = client.start("/grpc.health.v1.Health/Watch", Answer())
@@ -37,8 +37,8 @@ import Testing
     }
 
     @Test func jsonAndGRPCShareAConnection() async throws {
-        try await GatewayScene.run(namespace: "etcd") { scene, gateway in
-            try await GatewayScene.serve(gateway, scene) { port, group in
+        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+            try await EtcdScene.serve(etcd, scene) { port, group in
                 try await GRPCTestClient.with(port: port) { client in
                     let watch = client.start("POST", "/v3/watch", json: #"{"create_request": {"key": "YQ=="}}"#)
                     expect(try await client.response(on: watch, upTo: "\n").contains(#""created":true"#))

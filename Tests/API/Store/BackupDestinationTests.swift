@@ -37,7 +37,7 @@ import Testing
 
         func states() async throws -> [String?] { try await destinations().map { $0["state"].string } }
 
-        /// Reports a new checkpoint as a follower does. `NOW` in the members stands for it.
+        /// Reports a new checkpoint as a continuous backup does. `NOW` in the members stands for it.
         @discardableResult
         func report(
             _ id: String,
@@ -77,7 +77,7 @@ import Testing
 
     private static let late = "The continuous backup is late"
 
-    @Test func aFollowerThatStoresButCannotVerifyIsAnIncident() async throws {
+    @Test func aContinuousBackupThatStoresButCannotVerifyIsAnIncident() async throws {
         try await Scene.run { scene async throws in
             for minute in 0...12 {
                 if minute == 10 { await expectEqual(scene.incidents(), []) }
@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    @Test func onlyALongStopBesideAFollowerMayBeADiskImage() async throws {
+    @Test func onlyALongStopBesideAContinuousBackupMayBeADiskImage() async throws {
         try await Scene.run { scene async throws in
             let platform = scene.server.platform
             func mayBeImage(afterSeconds seconds: Int) async throws -> Bool {
@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func aStoppedFollowerIsUnverifiedAndThenAnIncidentWhileAnotherGoesOn() async throws {
+    @Test func aStoppedContinuousBackupIsUnverifiedAndThenAnIncidentWhileAnotherGoesOn() async throws {
         try await Scene.run { scene async throws in
             for id in ["a", "b"] { try await scene.report(id) }
             try await expectEqual(scene.checks(), ["ok", "ok"])
@@ -146,7 +146,7 @@ import Testing
         }
     }
 
-    @Test func aFollowerThatCatchesUpAfterAnOutageOfTheClusterCausesNoIncident() async throws {
+    @Test func aContinuousBackupThatCatchesUpAfterAnOutageOfTheClusterCausesNoIncident() async throws {
         try await Scene.run { scene async throws in
             try await scene.report("a")
             scene.server.backend.advance(by: .seconds(3_600))
@@ -180,7 +180,7 @@ import Testing
         }
     }
 
-    @Test func aRecoveredClusterMissesItsFollowerOnceEffectsRun() async throws {
+    @Test func aRecoveredClusterMissesItsContinuousBackupOnceEffectsRun() async throws {
         try await Scene.run { scene async throws in
             let (backend, platform) = (scene.server.backend, scene.server.platform)
             try await scene.report("")
@@ -219,7 +219,7 @@ import Testing
 
     @Test func unfollowingEndsExpectationsAndTheirIncidents() async throws {
         try await Scene.run { scene async throws in
-            for id in [""] + (1..<BackupFollowers.maxDestinations).map(String.init) { try await scene.report(id) }
+            for id in [""] + (1..<ContinuousBackups.maxDestinations).map(String.init) { try await scene.report(id) }
             try await expectEqual(scene.report("more").code, "too-many-destinations")
             try await scene.pass(601)
             for (query, left) in [("?id=", 15), ("?id=unknown", 15), ("?id=7", 14), ("", 0)] {
@@ -230,7 +230,7 @@ import Testing
         }
     }
 
-    @Test func aRequestForAFullBackupOutlivesTheFollowersReports() async throws {
+    @Test func aRequestForAFullBackupOutlivesTheContinuousBackupsReports() async throws {
         try await Scene.run { scene async throws in
             let (path, body) = ("/v1/backup/full-requests", #"{"id": "b"}"#)
             try await expectEqual(scene.client.send(.post, path, body: body).code, "no-destination")
@@ -252,7 +252,7 @@ import Testing
         }
     }
 
-    @Test func anOldOrdinaryBackupIsAnIncidentUnlessAFollowerIsExpected() async throws {
+    @Test func anOldOrdinaryBackupIsAnIncidentUnlessAContinuousBackupIsExpected() async throws {
         try await Scene.run { scene async throws in
             try await scene.pass(3 * 86_400)
             let body = #"{"timestamp": "\#(try require(try await scene.status()["timestamp"].string))"}"#

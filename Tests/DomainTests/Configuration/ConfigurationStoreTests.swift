@@ -23,12 +23,12 @@ import Testing
         let services: Services
         let settings = ClusterSettings(ConfigurationCapability.settings + [ConfigurationStoreTests.hours])
         let store: ConfigurationStore
-        let follower: ConfigurationFollower
+        let poller: ConfigurationPoller
 
         init(_ backend: ModelBackend, cluster: String = "one") {
             services = Services(database: Database(backend), ids: CountingIDs())
             store = ConfigurationStore(services, settings: settings, effects: Effects(services, cluster: cluster))
-            follower = ConfigurationFollower(services.database, settings: settings)
+            poller = ConfigurationPoller(services.database, settings: settings)
         }
 
         @discardableResult
@@ -56,14 +56,14 @@ import Testing
         try await first.set("log.level", "debug")
         expectEqual(first.settings[.logLevel], "debug")
         expectEqual(second.settings[.logLevel], "warning")
-        try await second.follower.refresh()
+        try await second.poller.refresh()
         expectEqual(second.settings[.logLevel], "debug")
-        try await second.follower.report(as: 2)
+        try await second.poller.report(as: 2)
         try await first.set("log.level", nil)
-        try await first.follower.refresh()
-        expectEqual(first.follower.version(of: 1, askedAt: 1), 2)
-        expectEqual(first.follower.version(of: 2, askedAt: 1), 1)
-        try await second.follower.refresh()
+        try await first.poller.refresh()
+        expectEqual(first.poller.version(of: 1, askedAt: 1), 2)
+        expectEqual(first.poller.version(of: 2, askedAt: 1), 1)
+        try await second.poller.refresh()
         expectEqual(first.settings[.logLevel], "info")
         expectEqual(second.settings[.logLevel], "warning")
         try await expectEqual(second.store.status(of: "log.level").source, .node)

@@ -238,13 +238,13 @@ import Testing
     @Test func anImageThatIsBehindItsBackupWarnsOfPayouts() async throws {
         try await old.give(old.gift(90_000, to: event))
         let image = try await old.backUp()
-        let known = FollowerRecord(follower: "a", history: "a", checkpoint: image.timestamp, restorable: .zero)
+        let known = ContinuousBackupRecord(follower: "a", history: "a", checkpoint: image.timestamp, restorable: .zero)
         let new = old.boot(image)
-        let followers = BackupFollowers(new.services.database, cluster: "harness")
-        try await followers.advance(to: known, from: nil)
+        let continuousBackups = ContinuousBackups(new.services.database, cluster: "harness")
+        try await continuousBackups.advance(to: known, from: nil)
         let now = try await new.services.database.snapshot().timestamp
-        let next = FollowerRecord(follower: "b", history: "b", checkpoint: now, restorable: .zero)
-        for _ in 0..<2 { try await followers.advance(to: next, from: known.checkpoint, isBehind: true) }
+        let next = ContinuousBackupRecord(follower: "b", history: "b", checkpoint: now, restorable: .zero)
+        for _ in 0..<2 { try await continuousBackups.advance(to: next, from: known.checkpoint, isBehind: true) }
         try await expectEqual(
             new.services.database.snapshot().dataGaps().recent.map(\.since),
             [image.timestamp.instant]

@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-from Backup.following import Follower
+from Backup.following import ContinuousBackup
 from harness import ROOT, Failed, reserve_port, wait_for
 
 sys.path.append(str(ROOT / "Benchmarks/HTTP"))
@@ -113,23 +113,23 @@ def measure_following(donors, destination, seconds):
     nodes = [node.process for node in cluster]
     destination.mkdir()
     alone, seen = cost_of_a_gift(donors, nodes)
-    yield f"without a follower: {alone:.3f} ms of processor time for a donation; {seen}"
-    follower = Follower(cluster, f"galactl backup follow {destination}")
-    follower.await_line("is complete", seconds=86_400)
-    follower.await_checkpoint()
-    followed, seen = cost_of_a_gift(donors, [*nodes, follower.process])
-    yield f"with a follower, including its own: {followed:.3f} ms, {followed / alone - 1:+.0%}; {seen}"
-    follower.process.terminate()
-    follower.process.wait()
+    yield f"without a continuous backup: {alone:.3f} ms of processor time for a donation; {seen}"
+    continuous = ContinuousBackup(cluster, f"galactl backup follow {destination}")
+    continuous.await_line("is complete", seconds=86_400)
+    continuous.await_checkpoint()
+    followed, seen = cost_of_a_gift(donors, [*nodes, continuous.process])
+    yield f"with a continuous backup, including its own: {followed:.3f} ms, {followed / alone - 1:+.0%}; {seen}"
+    continuous.process.terminate()
+    continuous.process.wait()
     count, files = donors.count(), set(destination.glob("*/log/*.log"))
     donors.fill(count + count // 100)
     added, began = donors.count() - count, time.monotonic()
-    follower.start()
+    continuous.start()
     wait_for(lambda: set(destination.glob("*/log/*.log")) - files, "a checkpoint", seconds=3_600, interval=0.02)
     seconds["checkpoint of 1 %"] = time.monotonic() - began
     yield f"a checkpoint of {added} donations after {count}: {seconds['checkpoint of 1 %']:.1f} s"
-    follower.process.terminate()
-    follower.process.wait()
+    continuous.process.terminate()
+    continuous.process.wait()
 
 
 def measure_incremental(donors, folder, seconds):

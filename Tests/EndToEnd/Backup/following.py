@@ -6,7 +6,7 @@ import time
 from harness import wait_for
 
 
-class Follower:
+class ContinuousBackup:
     def __init__(self, cluster, command, name="follower"):
         self.cluster, self.command = cluster, command
         self.log = cluster.directory / f"{name}.log"
@@ -21,7 +21,7 @@ class Follower:
         assert self.process.wait(30) == 0, self.log.read_text()
 
     def await_line(self, words, count=1, seconds=120):
-        wait_for(lambda: self.log.read_text().count(words) >= count, f"the follower says {words!r}", seconds)
+        wait_for(lambda: self.log.read_text().count(words) >= count, f"the continuous backup says {words!r}", seconds)
 
     def await_checkpoint(self):
         """Returns once everything that was written before the call is stored, but for an idle cluster's own."""

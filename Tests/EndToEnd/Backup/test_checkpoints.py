@@ -1,6 +1,6 @@
 """Three nodes take donations and sell tickets without a pause.
 
-A continuous backup goes through a split, a merge, a killed leader and a killed follower. Random checkpoints must then
+A continuous backup goes through a split, a merge, a killed leader and a killed continuous backup. Random checkpoints must then
 equal the source.
 """
 
@@ -8,27 +8,27 @@ import json
 import random
 
 from Backup import history
-from Backup.following import Follower
+from Backup.following import ContinuousBackup
 from harness import Cluster, check, wait_for
 from Nodes.load import Load
 
 
 def follow_through_changes(cluster, load, destination, count):
-    follower = Follower(cluster, f"galactl backup follow {destination} --interval 1")
-    follower.await_line("is complete")
+    backup = ContinuousBackup(cluster, f"galactl backup follow {destination} --interval 1")
+    backup.await_line("is complete")
     for command in ("galactl partition split 3", "galactl partition merge 3"):
         cluster.run(command)
-        follower.await_checkpoint()
+        backup.await_checkpoint()
     leader = cluster.leader_of(load.cause)
     leader.kill()
-    follower.await_checkpoint()
-    follower.process.kill()
+    backup.await_checkpoint()
+    backup.process.kill()
     leader.start()
-    follower.start()
-    follower.await_checkpoint()
+    backup.start()
+    backup.await_checkpoint()
     wait_for(lambda: len(list(destination.glob("*/log/*.log"))) >= count, f"{count} checkpoints", seconds=120 + count)
-    follower.process.terminate()
-    check(follower.process.wait(30) == 0, "the follower has gone through a split, a merge and two kills")
+    backup.process.terminate()
+    check(backup.process.wait(30) == 0, "the continuous backup has gone through a split, a merge and two kills")
 
 
 def compare_checkpoints(cluster, destination, count):

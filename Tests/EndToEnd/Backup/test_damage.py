@@ -1,6 +1,6 @@
-"""Damages a sample of each kind of file in each way, while the follower runs and while it is stopped.
+"""Damages a sample of each kind of file in each way, while the continuous backup runs and while it is stopped.
 
-After the follower's next read-back, `verify` must reach the time that `doctor` names. The last history is restored.
+After the continuous backup's next read-back, `verify` must reach the time that `doctor` names. The last history is restored.
 """
 
 import itertools
@@ -37,7 +37,7 @@ TARGETS = {
     "the history": lambda history: history,
 }
 WAYS = ("removed", "cut", "changed", "put back")
-# The follower waits a minute for a history that has disappeared.
+# The continuous backup waits a minute for a history that has disappeared.
 MAX_REPAIR_SECONDS = 120
 
 
@@ -73,15 +73,15 @@ def make_history(destination):
 
 def play(destination, target, way, is_running, generator):
     """Returns the timestamp that doctor names after the repair."""
-    older, follower = make_history(destination), destination.follower
+    older, backup = make_history(destination), destination.backup
     if is_running:
-        follower.process.send_signal(signal.SIGSTOP)
+        backup.process.send_signal(signal.SIGSTOP)
     else:
-        follower.stop()
+        backup.stop()
         assert "is unverified" in (line := destination.doctor()) and "can be restored" not in line, line
     damage(TARGETS[target](destination.history), way, TARGETS[target](older), generator)
     began = time.monotonic()
-    follower.process.send_signal(signal.SIGCONT) if is_running else follower.start()
+    backup.process.send_signal(signal.SIGCONT) if is_running else backup.start()
     claim = destination.await_read_back(MAX_REPAIR_SECONDS)
     seconds = time.monotonic() - began
     assert destination.verified(f"--at {claim}") == claim and destination.verified() >= claim

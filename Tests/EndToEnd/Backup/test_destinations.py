@@ -70,7 +70,7 @@ def test_a_restart_with_fewer_backups_frees_a_full_disk(cluster):
         nas.make_full()
     disk.fill()
     check("is unverified" in nas.await_doctor("No space left"), "doctor names the full disk")
-    nas.follower.stop()
+    nas.backup.stop()
     disk.fill()
     claim = nas.follow("--keep 1").await_read_back()
     kept = list(disk.files.glob("*/full/*"))
@@ -94,18 +94,18 @@ def test_two_destinations_are_expected_side_by_side(cluster):
     cluster.run("galactl backup full")
     nas.make_full()
     counts = [len(list(destination.history.glob("full/*"))) for destination in both]
-    check(counts == [3, 2], "`full` asks both followers, or one", counts)
+    check(counts == [3, 2], "`full` asks both continuous backups, or one", counts)
 
     nas.run("prune", "--keep 1 --dry-run", words="would remove 2 full backups")
     before = windows(cluster, nas.folder)[0]["from"]
     nas.run("prune", "--keep 1", words="Removed 2 full backups")
     claim = nas.await_read_back()
     is_intact = nas.verified(f"--at {claim}") == claim and not nas.has_reported_damage()
-    check(is_intact and windows(cluster, nas.folder)[0]["from"] > before, "`prune` works beside a follower")
+    check(is_intact and windows(cluster, nas.folder)[0]["from"] > before, "`prune` works beside a continuous backup")
 
-    nas.follower.process.kill()
+    nas.backup.process.kill()
     nas.await_doctor("is unverified")
-    check(states(cluster, code=1) == {"nas": "unverified", "offsite": "verified"}, "a killed follower is missed")
+    check(states(cluster, code=1) == {"nas": "unverified", "offsite": "verified"}, "a killed continuous backup is missed")
     cluster.run(f"galactl backup unfollow {nas.folder}")
     check(states(cluster, code=0) == {"offsite": "verified"}, "`unfollow` ends one expectation")
 

@@ -9,14 +9,14 @@ import secrets
 import shutil
 import time
 
-from Backup.following import Follower, finding, seconds_ago, windows
+from Backup.following import ContinuousBackup, finding, seconds_ago, windows
 from Backup.payers import Payer
 from Backup.test_backup import start_s3
 from harness import Client, Cluster, Sandbox, check, eventually, manual, say, wait_for
 
 EXAMPLE = "s3://backups/gala"
 MAX_LOSS_SECONDS = 10
-# Most of the follower's default interval.
+# Most of the continuous backup's default interval.
 SECONDS_AFTER_CHECKPOINT = 4
 
 
@@ -42,10 +42,10 @@ def commands(host, heading, destination):
     return [line.replace(" /etc/", f" {host.directory}/etc/") for line in lines]
 
 
-def copy_disk(cluster, follower):
-    """Stops the follower and the node cleanly, and copies the node."""
+def copy_disk(cluster, backup):
+    """Stops the continuous backup and the node cleanly, and copies the node."""
     host = cluster.host
-    follower.stop()
+    backup.stop()
     cluster.stop()
     image = Cluster(host, "lost", 1, directory=host.directory / "image")
     shutil.copytree(cluster.security, image[1].directory, ignore=shutil.ignore_patterns("node.json"))
@@ -55,20 +55,20 @@ def copy_disk(cluster, follower):
     (image.directory / "var").mkdir()
     image[1].configure(image.identity(image[1]))
     cluster.start()
-    follower.start()
-    follower.await_line("Continuing history")
+    backup.start()
+    backup.await_line("Continuing history")
     return image
 
 
 def check_image(image, destination, key):
     before = windows(image, destination)
     image.start()
-    follower = Follower(image, f"galactl backup follow {destination} --key-file {key}")
-    follower.await_line("started from an older copy")
-    follower.await_line("is complete")
+    backup = ContinuousBackup(image, f"galactl backup follow {destination} --key-file {key}")
+    backup.await_line("started from an older copy")
+    backup.await_line("is complete")
     check(image.operator.must("GET", "/v1/backup")["holdsEffects"], "an old disk image holds its effects")
     check(windows(image, destination)[:-1] == before, "it leaves the history alone, and begins its own")
-    follower.process.kill()
+    backup.process.kill()
     image.kill()
 
 
@@ -82,20 +82,20 @@ def test_a_lost_machine_serves_again(host, options):
         cluster.run(follow, code=1, words="mount its disk")
         destination.mkdir()
     key = shutil.copy(cluster.security / "backup/key", cluster.directory / "key")
-    payer, follower = Payer(cluster), Follower(cluster, follow)
+    payer, backup = Payer(cluster), ContinuousBackup(cluster, follow)
     with payer.paying():
-        follower.await_line("is complete")
+        backup.await_line("is complete")
     eventually(lambda: finding(cluster, "continuous-backup")[0] == "ok", "doctor knows the continuous backup")
     check(("same disk" in finding(cluster, "backup")[1]) != bool(options.weed), "doctor knows the backup's disk")
-    image = copy_disk(cluster, follower)
+    image = copy_disk(cluster, backup)
     # Renewals fall due before the last checkpoint, in the gap, and while the machine is lost.
     payer.schedule_renewals(MAX_LOSS_SECONDS)
     with payer.paying():
         time.sleep(MAX_LOSS_SECONDS)
-        last = follower.checkpoint(after=0)
-        wait_for(lambda: follower.checkpoint(after=last), "the next checkpoint")
+        last = backup.checkpoint(after=0)
+        wait_for(lambda: backup.checkpoint(after=last), "the next checkpoint")
         time.sleep(SECONDS_AFTER_CHECKPOINT)
-        follower.process.kill()
+        backup.process.kill()
         cluster.kill()
         lost = time.time()
     for folder in ("etc/gala", "var/lib/gala"):

@@ -1,14 +1,14 @@
 """A backup that has stopped is mailed to the admins, through a private Exim. Both cases share one wait.
 
-    stopped      one node with two destinations, one of whose followers is killed
-    recovered    three nodes that lose their majority together with their follower
+    stopped      one node with two destinations, one of whose continuous backups is killed
+    recovered    three nodes that lose their majority together with their continuous backup
 """
 
 import email.policy
 import json
 import time
 
-from Backup.following import Follower
+from Backup.following import ContinuousBackup
 from Edge.exim import Exim
 from harness import Client, Cluster, check, eventually, faketime, manual, say, wait_for
 
@@ -28,9 +28,9 @@ def start(host, exim, name, size):
 
 def follow(cluster, name):
     (cluster.directory / name).mkdir(exist_ok=True)
-    follower = Follower(cluster, f"galactl backup follow {cluster.directory / name} --interval 1")
+    backup = ContinuousBackup(cluster, f"galactl backup follow {cluster.directory / name} --interval 1")
     eventually(lambda: states(cluster).get(name) == "verified", f"{cluster.name}: {name} is verified", seconds=120)
-    return follower
+    return backup
 
 
 def states(cluster):
@@ -52,13 +52,13 @@ def recover(cluster):
     cluster.run(release)
 
 
-def test_a_missing_follower_is_mailed(host, options):
+def test_a_missing_continuous_backup_is_mailed(host, options):
     exim = Exim(host)
     with exim.running():
         stopped, recovered = start(host, exim, "stopped", 1), start(host, exim, "recovered", 3)
         follow(stopped, "offsite")
-        for follower in (follow(stopped, "nas"), follow(recovered, "nas")):
-            follower.process.kill()
+        for backup in (follow(stopped, "nas"), follow(recovered, "nas")):
+            backup.process.kill()
         since = time.time()
         recovered[2].kill()
         recovered[3].kill()

@@ -57,12 +57,12 @@ def test_a_refused_read_names_the_refusal(cluster, single):
         server.shutdown()
 
 
-def test_after_a_long_stop_mail_waits_for_the_followers_verdict(host, cluster):
+def test_after_a_long_stop_mail_waits_for_the_continuous_backups_verdict(host, cluster):
     node, nas, image = cluster[1], Destination(cluster, "nas"), cluster.directory / "image"
 
     def stop():
         nas.await_doctor("can be restored")
-        nas.follower.stop()
+        nas.backup.stop()
         node.stop()
 
     def count_mails():

@@ -39,7 +39,7 @@ def test_only_an_earlier_checkpoint_needs_an_answer(own_host):
         nas.await_doctor("can be restored")
         nas.make_full()
         nas.await_read_back()
-        nas.follower.stop()
+        nas.backup.stop()
     *_, previous, last = sorted(nas.history.glob("log/*.log"))
 
     cut(file := min(max(nas.history.glob("full/*")).glob("*.lz4")))
@@ -103,7 +103,7 @@ def test_at_is_the_time_on_the_clock_after_an_outage(own_host):
         before = cluster.operator.must("GET", "/v1/backup")["timestamp"]
         cluster.operator.must("PUT", "/v1/kv/key", value)
         after = cluster.operator.must("GET", "/v1/backup")["timestamp"]
-        nas.follower.await_checkpoint()
+        nas.backup.await_checkpoint()
         return int(before), int(after)
 
     good, noted, moment = write("good"), clock(), time.time()

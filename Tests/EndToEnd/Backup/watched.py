@@ -1,4 +1,4 @@
-"""A cluster that keeps changing, and followers whose checks are seconds apart instead of hours."""
+"""A cluster that keeps changing, and continuous backups whose checks are seconds apart instead of hours."""
 
 import contextlib
 import itertools
@@ -7,7 +7,7 @@ import re
 import secrets
 import threading
 
-from Backup.following import Follower
+from Backup.following import ContinuousBackup
 from harness import Cluster, wait_for
 
 FAST = "--interval-milliseconds 300 --list-every-seconds 2 --verify-every-seconds 4"
@@ -37,13 +37,13 @@ def ticking(cluster):
 
 
 class Destination:
-    """A folder and its follower. An encrypted one includes settings."""
+    """A folder and its continuous backup. An encrypted one includes settings."""
 
     def __init__(self, cluster, name, is_encrypted=False, prefix=""):
         self.cluster, self.name, self.prefix = cluster, name, prefix
         self.folder, self.settings = cluster.directory / name, cluster.directory / f"{name}-settings"
         self.folder.mkdir(exist_ok=True)
-        self.key = self.follower = None
+        self.key = self.backup = None
         if is_encrypted:
             self.key = cluster.directory / f"{name}.key"
             self.key.write_text(secrets.token_hex(32))
@@ -68,18 +68,18 @@ class Destination:
 
     def follow(self, options=""):
         settings = f"--settings {self.settings}" if self.key else ""
-        self.follower = Follower(self.cluster, self.command("follow", f"{FAST} {settings} {options}"), self.name)
+        self.backup = ContinuousBackup(self.cluster, self.command("follow", f"{FAST} {settings} {options}"), self.name)
         return self
 
     def unfollow(self):
-        self.follower.stop()
+        self.backup.stop()
         self.cluster.run(f"galactl backup unfollow {self.folder}", words="no longer expects")
 
     def make_full(self):
         self.cluster.run(f"galactl backup full {self.folder}", words="has a full backup")
 
     def set_secret(self, secret):
-        """Returns once the follower has stored the new settings."""
+        """Returns once the continuous backup has stored the new settings."""
         versions = set(self.history.glob("settings/*.enc"))
         (self.settings.parent / "secret").write_text(secret)
         (self.settings.parent / "secret").rename(self.settings / "secret")
@@ -114,4 +114,4 @@ class Destination:
         return int(json.loads(self.run("verify", f"--output json {options}", **expectations).stdout)["timestamp"])
 
     def has_reported_damage(self):
-        return "is damaged" in self.follower.log.read_text()
+        return "is damaged" in self.backup.log.read_text()

@@ -1,6 +1,6 @@
 """Three nodes take gifts while their credentials are replaced as the manual describes.
 
-Donors give at each node and through the set-up's Caddy, and never retry. A follower with the operator's password, one
+Donors give at each node and through the set-up's Caddy, and never retry. A continuous backup with the operator's password, one
 with an API key, and a watch of `GalaClient` run throughout. The tests continue from one another.
 """
 
@@ -91,7 +91,7 @@ class Site:
             ]
             return backups == [True, True] and mark in (self.host.directory / "watch.log").read_text()
 
-        eventually(have_caught_up, "both followers and the watch continue")
+        eventually(have_caught_up, "both continuous backups and the watch continue")
 
     def update_clients(self):
         for node in self.cluster:

@@ -4,7 +4,7 @@
   - every option and setting that they use exists, and the manual documents every setting;
   - the secret files of docs/operating/setup-by-hand.md reach each Kubernetes pod, and only a pod with data or a
     permission starts its node;
-  - Compose and Kubernetes each run a follower with a key, and no file of theirs has --bootstrap;
+  - Compose and Kubernetes each run a continuous backup with a key, and no file of theirs has --bootstrap;
   - every metric in the rules, dashboard and manuals is exported by a running node, and the reference has all of its metrics;
   - every alert has a row in docs/operating/troubleshooting.md.
 
@@ -119,7 +119,7 @@ def scripts():
             pod = document.get("spec", {}).get("template", {}).get("spec", {})
             for container in pod.get("containers", []) + pod.get("initContainers", []):
                 yield file.name, "\n".join(container.get("command", []))
-    yield "setup.sh", (CLUSTER / "container/setup.sh").read_text().replace("as_follower ", "")
+    yield "setup.sh", (CLUSTER / "container/setup.sh").read_text().replace("as_backup_user ", "")
     for page in ("containers.md", "logs.md"):
         for block in (ROOT / "docs/operating" / page).read_text().replace("\\\n", " ").split("```")[1::2]:
             yield page, re.sub(r"(?m)^(docker|kubectl) .*? (?=galactl )", "", block)
@@ -223,19 +223,19 @@ def check_first_start():
         expect("--bootstrap" not in file.read_text(), f"{file.name}: --bootstrap would count at every start")
 
 
-def check_followers():
+def check_continuous_backups():
     service, (container,) = compose_services()["backup"], pod_of("backup.yaml")["containers"]
-    followers = {
+    backups = {
         "compose.yaml": (service["entrypoint"], service["environment"]),
         "backup.yaml": (container["command"], [variable["name"] for variable in container["env"]]),
     }
     script = (CLUSTER / "package/backup").read_text()
-    for file, (command, variables) in followers.items():
-        expect("/usr/libexec/gala/backup follow" in " ".join(command), f"{file} runs no follower")
+    for file, (command, variables) in backups.items():
+        expect("/usr/libexec/gala/backup follow" in " ".join(command), f"{file} runs no continuous backup")
         expect("BACKUP_KEY_FILE" in variables, f"{file}: the backup is not encrypted")
     # Only Compose reads BACKUP_FOLDER.
     for name in set(re.findall(r"\bBACKUP_[A-Z_]+", (ROOT / "docs/operating/containers.md").read_text())):
-        expect(name in script or name == "BACKUP_FOLDER", f"containers.md: the follower does not read {name}")
+        expect(name in script or name == "BACKUP_FOLDER", f"containers.md: the continuous backup does not read {name}")
     resources = yaml.safe_load((CLUSTER / "kubernetes/gala/kustomization.yaml").read_text())["resources"]
     for file in CLUSTER.glob("kubernetes/gala/*.yaml"):
         expect(file.name in [*resources, "kustomization.yaml"], f"kustomization.yaml leaves out {file.name}")
@@ -353,7 +353,7 @@ def main():
     check_variables(settings)
     check_secrets_reach_pods()
     check_first_start()
-    check_followers()
+    check_continuous_backups()
     metrics = measured(programs)
     check_metrics(metrics)
     have_tools_say(programs, metrics)

@@ -43,8 +43,8 @@ label=apps.kubernetes.io/pod-index
 pods() { ask get pods --no-headers --output "custom-columns=A:.metadata.name,B:.metadata.labels.${label//./\\.}" 2>/dev/null; }
 for _ in $(seq 60); do if [ "$(pods | wc -l)" = 4 ]; then break; else sleep 0.5; fi; done
 expected=$'gala-1 1\ngala-2 2\ngala-3 3\ngala-backup-0 0'
-[ "$(pods | tr -s ' ' | sort)" = "$expected" ] || fail "the pods are $(pods), not three nodes and a follower with their indices"
-[ "$(ask get pods --selector app.kubernetes.io/name=gala --output name | wc -l)" = 3 ] || fail "the services select the follower"
+[ "$(pods | tr -s ' ' | sort)" = "$expected" ] || fail "the pods are $(pods), not three nodes and a continuous backup with their indices"
+[ "$(ask get pods --selector app.kubernetes.io/name=gala --output name | wc -l)" = 3 ] || fail "the services select the continuous backup"
 
 # No kubelet runs, so the pods' states are written here, and `exec` is only recorded.
 mkdir "$place/bin"

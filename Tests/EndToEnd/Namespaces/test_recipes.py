@@ -66,35 +66,35 @@ def kills(cluster):
         node.start()
 
 
-def test_a_follower_sees_every_configuration_whole(cluster, start):
+def test_a_watcher_sees_every_configuration_whole(cluster, start):
     follow, change = commands("configuration.py")
-    follower, expected = start(follow), ["{}"]
-    follower.expect(*expected)
+    watcher, expected = start(follow), ["{}"]
+    watcher.expect(*expected)
     for node in kills(cluster):
         assert start(change.replace("db2", f"db{node.id}").replace("5433", f"543{node.id}")).process.wait(60) == 0
         expected.append(json.dumps({"host": f"db{node.id}.internal", "port": f"543{node.id}"}))
-        follower.expect(*expected)
+        watcher.expect(*expected)
     start(follow).expect(expected[-1])
 
 
 def test_an_instance_is_registered_while_it_lives(cluster, start):
     follow, register = commands("registry.py")
     one, both = '["10.0.0.7:8080"]', '["10.0.0.7:8080", "10.0.0.8:8080"]'
-    follower = start(follow)
-    follower.expect("[]")
+    watcher = start(follow)
+    watcher.expect("[]")
     first = start(register)
-    follower.expect("[]", one)
+    watcher.expect("[]", one)
     second = start(register.replace("0.7", "0.8"))
-    follower.expect("[]", one, both)
+    watcher.expect("[]", one, both)
     for _ in kills(cluster):
         time.sleep(TTL_SECONDS / 2)
-    assert follower.lines == ["[]", one, both] and first.lines == second.lines == ["registered"]
+    assert watcher.lines == ["[]", one, both] and first.lines == second.lines == ["registered"]
     second.process.kill()
-    follower.expect("[]", one, both, one)
+    watcher.expect("[]", one, both, one)
     first.process.terminate()
     assert first.process.wait(TTL_SECONDS) == 0
     assert not start.app.must("GET", "/kv?prefix=services/")["items"]
-    follower.expect("[]", one, both, one, "[]")
+    watcher.expect("[]", one, both, one, "[]")
 
 
 def test_one_candidate_leads_at_a_time(cluster, start):

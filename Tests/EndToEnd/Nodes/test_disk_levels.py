@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from Backup.following import Follower, finding
+from Backup.following import ContinuousBackup, finding
 from harness import Client, wait_for
 from Namespaces.application import Application
 from Nodes.procedures import await_health, configure_three, join, mount_tmpfs
@@ -130,12 +130,12 @@ def test_backups_and_changes_of_nodes_go_on_at_the_reserve(cluster):
     assert finding(cluster, "backup") != before
 
     (cluster.directory / "history").mkdir()
-    follower = Follower(cluster, "galactl backup follow history --interval 1")
-    follower.await_checkpoint()
+    backup = ContinuousBackup(cluster, "galactl backup follow history --interval 1")
+    backup.await_checkpoint()
     cluster.operator.must("DELETE", "/v1/kv/old", final=[503])
-    follower.await_checkpoint()
-    follower.stop()
-    assert "disk-full" not in follower.log.read_text()
+    backup.await_checkpoint()
+    backup.stop()
+    assert "disk-full" not in backup.log.read_text()
 
     join(cluster, 4)
 

@@ -25,7 +25,7 @@ SUITE = re.search(r"^FROM debian:(\w+)-slim$", CONTAINERFILE, re.MULTILINE)[1]
 LINES = [line for line in CONTAINERFILE.replace("\\\n", " ").splitlines() if not line.startswith("#")]
 INSTRUCTIONS = [line.split(" ", 1) for line in LINES]
 IMAGE = dict(INSTRUCTIONS)
-# Three nodes, the follower, and the operator or a single command.
+# Three nodes, the continuous backup, and the operator or a single command.
 NETWORK = Network("gala-image", 5)
 VISITOR = 5
 

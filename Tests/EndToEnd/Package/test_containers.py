@@ -62,7 +62,7 @@ def check_settings(operator, sites):
 
 
 def await_backup(operator, galactl):
-    """Waits until the follower has read back its history, and has stored everything up to now."""
+    """Waits until the continuous backup has read back its history, and has stored everything up to now."""
 
     def checkpoint():
         # An idle cluster's checkpoints are stored only once a minute.
@@ -172,7 +172,7 @@ def test_setup_never_creates_a_second_cluster(options, image, engine):
     kept.append(engine.volumes / "gala_operator/backup/key")
     before = [file.read_text() for file in kept]
 
-    # This is also the state of a project from before the follower.
+    # This is also the state of a project from before the continuous backup.
     do(operator, f"docker volume rm gala_operator gala_data1 gala_data2 gala_data3; {setup}")
     assert [file.read_text() for file in kept] == before
     assert not list(engine.volumes.glob("gala_data*/*")), "a node could bootstrap again"

@@ -5,7 +5,7 @@ import secrets
 import shlex
 
 from Backup.donors import Donors
-from Backup.following import Follower, windows
+from Backup.following import ContinuousBackup, windows
 from harness import Cluster, check, say, wait_for
 from machine import ENVIRONMENT, base_system, run
 from s3 import BUCKET, start_recorded_s3
@@ -52,10 +52,10 @@ def check_paging(requests, what, action):
     return result
 
 
-def stop(follower):
-    follower.await_checkpoint()
-    follower.process.terminate()
-    check(follower.process.wait(60) == 0, "the follower ends cleanly")
+def stop(backup):
+    backup.await_checkpoint()
+    backup.process.terminate()
+    check(backup.process.wait(60) == 0, "the continuous backup ends cleanly")
 
 
 def books(cluster):
@@ -80,29 +80,29 @@ def test_a_long_history_is_listed_pruned_and_restored(host, cache, package, weed
 
     (host.directory / "key").write_text(secrets.token_hex(32))
     key, donors = f"--key-file {host.directory}/key", Donors(cluster, 2)
-    follower = Follower(cluster, f"galactl backup follow {DESTINATION} {key} --interval-milliseconds 20")
-    follower.await_line("can be restored")
+    backup = ContinuousBackup(cluster, f"galactl backup follow {DESTINATION} {key} --interval-milliseconds 20")
+    backup.await_line("can be restored")
     with donors.giving(pause=0.1) as statuses:
         wait_for(lambda: len(log_files(requests, "PUT")) > CHECKPOINTS, f"{CHECKPOINTS} checkpoints", 1_800, 2)
     check(set(statuses) == {201}, f"{len(log_files(requests, 'PUT'))} checkpoints hold {len(statuses)} gifts")
-    stop(follower)
+    stop(backup)
 
     def restart():
-        follower.start()
-        follower.await_line("Continuing history")
-        follower.await_line("can be restored", count=2, seconds=900)
+        backup.start()
+        backup.await_line("Continuing history")
+        backup.await_line("can be restored", count=2, seconds=900)
 
-    follower.command = f"galactl backup follow {DESTINATION} {key} --interval 1"
-    check_paging(requests, "a restarted follower continues the history, and reads it back", restart)
+    backup.command = f"galactl backup follow {DESTINATION} {key} --interval 1"
+    check_paging(requests, "a restarted continuous backup continues the history, and reads it back", restart)
     check(log_files(requests, "GET") >= set(sorted(log_files(requests, "PUT"))[1:CHECKPOINTS]), "file by file")
     [window] = check_paging(requests, "the history is listed", lambda: windows(cluster, DESTINATION))
-    check(follower.log.read_text().count("is complete") == 1, "a restore needs all of it, from one full backup")
+    check(backup.log.read_text().count("is complete") == 1, "a restore needs all of it, from one full backup")
     check_paging(requests, "it is restored", lambda: restore_and_compare(cluster, "whole", key))
 
     cluster.run("galactl backup full")
     with donors.giving(pause=0.1):
-        follower.await_checkpoint()
-    stop(follower)
+        backup.await_checkpoint()
+    stop(backup)
     prune = f"galactl backup prune {DESTINATION} {key} --keep 1"
     say(check_paging(requests, "it is pruned", lambda: cluster.run(prune)).stdout)
     start = len(requests)
@@ -112,4 +112,4 @@ def test_a_long_history_is_listed_pruned_and_restored(host, cache, package, weed
     check(len(removed) > CHECKPOINTS and left == len(log_files(requests, "PUT") - removed), f"{left} files are left")
     check(pruned["history"] == window["history"] and pruned["from"] >= window["to"], "it begins later", pruned)
     restore_and_compare(cluster, "pruned", key)
-    check("damaged" not in follower.log.read_text(), "the follower has seen no damage")
+    check("damaged" not in backup.log.read_text(), "the continuous backup has seen no damage")

@@ -1,4 +1,4 @@
-"""Prints the table of docs/operating/backup-s3.md: what a follower with `--verify-every 6` costs in 30 days.
+"""Prints the table of docs/operating/backup-s3.md: what a continuous backup with `--verify-every 6` costs in 30 days.
 
 The checkpoints are counted at their real pace. A listing, a read-back and a full backup are counted once each, without
 their requests for the log, which grow through the day. Those follow from the measured sizes of a file and of an entry.
@@ -13,12 +13,12 @@ import time
 
 import pytest
 from Backup.donors import Donors
-from Backup.following import Follower
+from Backup.following import ContinuousBackup
 from harness import Cluster, Sandbox, check, gift, say, wait_for
 from s3 import BUCKET, start_recorded_s3
 
 DAYS, DAY, PAGE = 30, 86_400, 1_000
-# The follower's settings
+# The continuous backup's settings
 KEEP, LIST_SECONDS, VERIFY_SECONDS = 7, 600, 6 * 3_600
 GIFT_SECONDS = 4
 
@@ -54,7 +54,7 @@ def between(requests, is_mark, count=1, seconds=300):
     def marks():
         return [index for index in range(start, len(requests)) if is_mark(requests[index])]
 
-    wait_for(lambda: len(marks()) > count, "the follower's next requests", seconds, 1)
+    wait_for(lambda: len(marks()) > count, "the continuous backup's next requests", seconds, 1)
     return requests[marks()[0] : marks()[count]]
 
 
@@ -67,24 +67,24 @@ def is_pruning(request):
 
 
 def measure(cluster, requests, command, seconds):
-    follower = Follower(cluster, command)
+    backup = ContinuousBackup(cluster, command)
 
     def restart(options):
-        follower.process.terminate()
-        follower.process.wait(60)
-        count = follower.log.read_text().count("can be restored")
-        follower.command = f"{command} {options}"
-        follower.start()
-        follower.await_line("can be restored", count + 1)
-        follower.await_checkpoint()
+        backup.process.terminate()
+        backup.process.wait(60)
+        count = backup.log.read_text().count("can be restored")
+        backup.command = f"{command} {options}"
+        backup.start()
+        backup.await_line("can be restored", count + 1)
+        backup.await_checkpoint()
 
-    follower.await_line("can be restored")
+    backup.await_line("can be restored")
     for _ in range(KEEP - 1):
         cluster.run("galactl backup full")
-    follower.await_checkpoint()
+    backup.await_checkpoint()
     start = len(requests)
     cluster.run("galactl backup full")
-    follower.await_checkpoint()
+    backup.await_checkpoint()
     full = requests[start:]
 
     # The next listing is then ten minutes away.
@@ -98,7 +98,7 @@ def measure(cluster, requests, command, seconds):
     read_back = between(requests, is_pruning)
     restart("--list-every-seconds 10")
     listing = between(requests, lambda each: each.name.endswith("/history.json"))
-    follower.process.kill()
+    backup.process.kill()
 
     stored = [each.sent for each in steady if each.kind == "PUT"]
     files_per_second, file_bytes = len(stored) / seconds, sum(stored) / len(stored)

@@ -431,10 +431,10 @@ def test_backups(own_host, base, package, weed):
         check_drills(machine)
         check_service_keys(machine)
 
-        # A follower that cannot start is tried again, beyond systemd's usual five starts.
+        # A continuous backup that cannot start is tried again, beyond systemd's usual five starts.
         do(machine, "mv /srv/one /srv/away && systemctl restart gala-backup-follow")
         restarts = "systemctl show --property NRestarts --value gala-backup-follow"
-        eventually(lambda: int(do(machine, restarts)) > 5, "the follower is started again and again")
+        eventually(lambda: int(do(machine, restarts)) > 5, "the continuous backup is started again and again")
         do(machine, "mv /srv/away /srv/one")
         machine.call("systemctl kill --signal=KILL gala-backup-follow@second")
         expect_backups(machine, "/srv/one", bucket)

@@ -1,4 +1,4 @@
-"""The previous release's galactl, credentials, API key and running follower outlast an upgrade, all unchanged."""
+"""The previous release's galactl, credentials, API key and running continuous backup outlast an upgrade, all unchanged."""
 
 import json
 
@@ -19,14 +19,14 @@ SCRIPT = """
 """
 
 
-def test_scripts_tokens_and_the_follower_outlast_an_upgrade(own_host, options):
+def test_scripts_tokens_and_the_continuous_backup_outlast_an_upgrade(own_host, options):
     old, new = [options.old, *options.via][-1], options.programs
     settings = {"store": {"partitions": 2}, "http": {"metrics": "token", "trustedProxies": ["127.0.0.1"]}}
     cluster = Cluster(own_host, programs=old).configure(settings, certificates=True).bootstrap()
     app = Application.create(cluster, "shop")
     cluster.run("mkdir continuous")
     command = [old / "galactl", "backup", "follow", "continuous", "--interval", "1"]
-    follower = own_host.spawn(command, cluster.directory, log=own_host.directory / "follower.log")
+    backup = own_host.spawn(command, cluster.directory, log=own_host.directory / "follower.log")
     certificate = (cluster.security / "node-1.pem").read_bytes()
 
     def await_checkpoint():
@@ -34,11 +34,11 @@ def test_scripts_tokens_and_the_follower_outlast_an_upgrade(own_host, options):
         app.must("PUT", "/kv/mark", b"1")
 
         def is_restorable():
-            assert follower.poll() is None
+            assert backup.poll() is None
             destinations = cluster.operator.must("GET", "/v1/backup")["destinations"]
             return any(int(each.get("restorable", 0)) > now for each in destinations)
 
-        eventually(is_restorable, "the old follower stores a checkpoint")
+        eventually(is_restorable, "the old continuous backup stores a checkpoint")
 
     def old_warnings():
         """These make `doctor --strict` fail."""

@@ -19,7 +19,7 @@ package struct PaymentNode: Sendable {
     package let workers: JobWorkers
     package let jobs: Jobs
     package let configuration: ConfigurationStore
-    package let configurationFollower: ConfigurationFollower
+    package let configurationPoller: ConfigurationPoller
     private let books: LedgerBooks
 
     /// - Parameters:
@@ -70,7 +70,7 @@ package struct PaymentNode: Sendable {
         workers = JobWorkers(services, handlers, .init(sleep: sleep), effects: effects)
         jobs = Jobs(services, handlers, effects: effects)
         configuration = ConfigurationStore(services, settings: registry[ClusterSettings.self], effects: effects)
-        configurationFollower = ConfigurationFollower(database, settings: configuration.settings)
+        configurationPoller = ConfigurationPoller(database, settings: configuration.settings)
         books = LedgerBooks(services)
     }
 

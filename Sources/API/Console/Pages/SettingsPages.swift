@@ -11,13 +11,13 @@ struct SettingsPages: PlatformPageGroup {
     static let path = "/console/settings"
 
     private let store: ConfigurationStore
-    private let follower: ConfigurationFollower
+    private let poller: ConfigurationPoller
     private let inspector: any ClusterInspector
     private let hasSite: Bool
 
     init(_ services: PageServices, _ platform: Platform) {
         store = platform.configuration
-        follower = platform.configurationFollower
+        poller = platform.configurationPoller
         inspector = services.inspector
         hasSite = services.api.hasSite
     }
@@ -81,7 +81,7 @@ struct SettingsPages: PlatformPageGroup {
             hasHistory: store.hasHistory,
             wasRestored: call.query["restored"] != nil,
             nodes: report.nodes.map { node in
-                let applied = follower.version(of: node.id, askedAt: report.answeredBy)
+                let applied = poller.version(of: node.id, askedAt: report.answeredBy)
                 return NodeRow(
                     id: node.id,
                     applied: applied,

@@ -18,7 +18,7 @@ package actor SingleFlight<Key: Hashable & Sendable, Value: Sendable> {
     }
 }
 
-/// Identifies an event's state at a timestamp, which all of the event's followers share.
+/// Identifies an event's state at a timestamp, which all of the event's viewers share.
 package struct EventSnapshotKey: Hashable, Sendable {
     package let event: EventID
     package let moment: Timestamp

@@ -85,7 +85,7 @@ final class PendingRendering: Sendable {
     }
 
     /// The first request's duty. If it is released unfulfilled, the others render their own page.
-    final class Promise: Sendable {
+    final class Duty: Sendable {
         private let pending: PendingRendering
 
         init(_ pending: PendingRendering) { self.pending = pending }

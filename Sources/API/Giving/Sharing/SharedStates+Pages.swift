@@ -46,7 +46,7 @@ extension SharedStates {
         if !state.event.isHidden, let audience = PageAudience(of: call, sessions),
             let (pending, isFirst) = rendering(of: state, for: audience)
         {
-            if isFirst { return Self.render(content, for: call, PendingRendering.Promise(pending)) }
+            if isFirst { return Self.render(content, for: call, PendingRendering.Duty(pending)) }
             if let rendering = await pending.value() { return rendering.reply(for: call.form) }
         }
         return PageReply(kind: .content(content(call.form)))
@@ -56,7 +56,7 @@ extension SharedStates {
     private static func render(
         _ content: (Form) -> PageContent,
         for call: PageCall,
-        _ promise: PendingRendering.Promise
+        _ duty: PendingRendering.Duty
     ) -> PageReply {
         let attempt = call.form.attempt
         if call.isSignedIn {
@@ -64,14 +64,14 @@ extension SharedStates {
             let brand = PageBrand(PageScope.current.site, host: PageScope.current.host)
             let text = PageFrame(own, brand: brand, isSignedIn: true).contentText
             let rendering = SharedRendering(text, .content(own), attempt: attempt, secret: call.form.token)
-            promise.fulfil(rendering)
+            duty.fulfil(rendering)
             return rendering.reply(for: call.form)
         }
         var form = call.form
         let nonce = form.guestNonce
         form.put(nonce, for: GuestAdmission.nonceField)
         var own = content(form)
-        own.didRender = { promise.fulfil(SharedRendering($0, .page($1), attempt: attempt, secret: nonce)) }
+        own.didRender = { duty.fulfil(SharedRendering($0, .page($1), attempt: attempt, secret: nonce)) }
         return PageReply(kind: .content(own))
     }
 }

@@ -21,13 +21,13 @@ final class APIKeyVerifier: Sendable {
     /// The keys of client certificates. They are not in ``verified``, where a bearer token could find them.
     private let certified = NIOLockedValueBox<[APIKeyID: Caller]>([:])
     private let keys: APIKeys
-    private let revocations: RevocationFollower
+    private let revocations: RevocationPoller
     private let failures: RateLimiter
     /// Until when each secret is known to be invalid. A program that retries with a revoked key would otherwise use up
     /// the failures of its address, and lock out its successor.
     private let rejections = NIOLockedValueBox<[String: Int64]>([:])
 
-    init(_ keys: APIKeys, _ revocations: RevocationFollower, now: @escaping @Sendable () -> UInt64) {
+    init(_ keys: APIKeys, _ revocations: RevocationPoller, now: @escaping @Sendable () -> UInt64) {
         self.keys = keys
         usage = APIKeyUsage(keys)
         self.revocations = revocations
@@ -105,7 +105,7 @@ final class APIKeyVerifier: Sendable {
         return (try? await keys.standing(of: key.id)) ?? .valid != .valid
     }
 
-    private func verdict(on key: APIKeyGrant) -> RevocationFollower.Verdict? {
+    private func verdict(on key: APIKeyGrant) -> RevocationPoller.Verdict? {
         revocations.knownVerdict(on: key.id.session.id, of: key.id.session.user, epoch: 0)
     }
 

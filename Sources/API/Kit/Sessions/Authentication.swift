@@ -11,7 +11,7 @@ package struct Authentication: RouterMiddleware {
     package let tokens: AccessTokens
     let operators: Operators
     /// Tracks revoked tokens. Nil on a node without users.
-    package let revocations: RevocationFollower?
+    package let revocations: RevocationPoller?
     /// Holds the records of guests. Nil on a node without users.
     let database: Database?
     /// Nil on a node without users.

@@ -7,7 +7,7 @@ public struct UserAccounts: Sendable {
     package let accounts: Accounts
     package let organizations: Organizations
     /// Run it as one of the process's services.
-    public let revocations: RevocationFollower
+    public let revocations: RevocationPoller
     /// Run it as one of the process's services.
     package let securityLog: SecurityMonitor
     let keys: APIKeyVerifier
@@ -33,7 +33,7 @@ public struct UserAccounts: Sendable {
         self.accounts = accounts
         securityLog = SecurityMonitor(services)
         organizations = Organizations(services)
-        revocations = RevocationFollower(
+        revocations = RevocationPoller(
             RevocationLog(services.database),
             accounts,
             longestToken: longestToken,

@@ -8,7 +8,7 @@ package struct NamespaceAPIKeys: Sendable {
     package static let prefixBytes = ServiceLimits.prefixBytes
 
     private let platform: any CorePlatform
-    private let revocations: RevocationFollower?
+    private let revocations: RevocationPoller?
 
     /// Returns nil on a node without transactions.
     package init?(_ services: CoreServices) {

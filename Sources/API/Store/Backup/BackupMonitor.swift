@@ -23,8 +23,8 @@ package final class BackupMonitor: Service {
         /// The timestamp of the latest backup, if the cluster still has all of its writes.
         var base: Timestamp? { latest.flatMap { $0.timestamp >= recoveredAt ? $0.timestamp : nil } }
 
-        /// The only record that the follower of an earlier release knows.
-        var follower: FollowerRecord? { destinations.first { $0.record.id.isEmpty && $0.continues }?.record }
+        /// The only record that the continuous backup of an earlier release knows.
+        var follower: ContinuousBackupRecord? { destinations.first { $0.record.id.isEmpty && $0.continues }?.record }
 
         /// How far the worst destination is behind; nil if none is expected.
         var lag: Duration? { destinations.map { $0.record.lag(at: now) }.max() }
@@ -33,7 +33,7 @@ package final class BackupMonitor: Service {
     private static let interval = Duration.seconds(30)
 
     let backups: Backups
-    let followers: BackupFollowers
+    let continuousBackups: ContinuousBackups
     let incidents: BackupIncidents
     private let services: Services
     private let effects: Effects
@@ -46,8 +46,8 @@ package final class BackupMonitor: Service {
         self.jobs = jobs
         effects = Effects(services, cluster: cluster)
         backups = Backups(services.database)
-        followers = BackupFollowers(services.database, cluster: cluster)
-        incidents = BackupIncidents(followers)
+        continuousBackups = ContinuousBackups(services.database, cluster: cluster)
+        incidents = BackupIncidents(continuousBackups)
     }
 
     /// Lets the node recognize a backup on its own disk.
@@ -69,7 +69,7 @@ package final class BackupMonitor: Service {
         let recovery = services.database.recoveredAt
         if recovery > .zero {
             _ = try await services.database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
-            try await followers.endHistoriesAfterRecovery()
+            try await continuousBackups.endHistoriesAfterRecovery()
         }
         _ = try await read()
         // A cluster that cannot write is still read at the usual pace.
@@ -101,7 +101,7 @@ package final class BackupMonitor: Service {
         let reading = Reading(
             now: snapshot.timestamp,
             latest: try await backups.latest(in: snapshot),
-            destinations: try await followers.destinations(in: snapshot),
+            destinations: try await continuousBackups.destinations(in: snapshot),
             holdsEffects: try await holdsEffects(),
             failure: try await FailedVerification.read(in: snapshot),
             unverifiedSince: try await RecoveryHold.since(in: snapshot, of: services.database),

@@ -15,7 +15,7 @@ package struct BackupRoutes: CoreRouteGroup {
         in the accounts file may call them, or create a key that does. \
         Until a restore is complete, all other routes respond with 503 `restoring`.
         """
-    static let problems: [ProblemKind] = [refused] + FollowerRoutes.problems
+    static let problems: [ProblemKind] = [refused] + ContinuousBackupRoutes.problems
 
     private static let refused = ProblemKind("restore-refused", 409, "The request conflicts with the current state.")
     private static let mediaType = "application/octet-stream"
@@ -34,7 +34,7 @@ package struct BackupRoutes: CoreRouteGroup {
     private static let backup = QueryParameter("backup", FormRule<DecimalTimestamp>(), "The backup's timestamp.")
 
     private let monitor: BackupMonitor
-    private let following: FollowerRoutes
+    private let following: ContinuousBackupRoutes
     private let incidents: Incidents
     private let securityLog: SecurityMonitor
     private let gate: RestoreGate
@@ -45,7 +45,7 @@ package struct BackupRoutes: CoreRouteGroup {
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         monitor = platform.backupMonitor
-        following = FollowerRoutes(monitor: monitor, effects: platform.effects)
+        following = ContinuousBackupRoutes(monitor: monitor, effects: platform.effects)
         incidents = platform.incidents
         securityLog = services.sessions.securityLog
         gate = platform.restoreGate
@@ -149,7 +149,7 @@ package struct BackupRoutes: CoreRouteGroup {
                 "idleKeys",
                 ResponseSchema<[String]>.list(of: .text),
                 "The prefixes of the keys that an idle cluster keeps writing, in hexadecimal."
-            ) { _ in BackupFollowers.idleKeys.map(\.hexadecimal) },
+            ) { _ in ContinuousBackups.idleKeys.map(\.hexadecimal) },
             .time("brokenAt", .orAbsent, "The time of a failed verification that no later one has passed.") {
                 $0.reading.failure?.timestamp.instant
             },
@@ -159,7 +159,7 @@ package struct BackupRoutes: CoreRouteGroup {
         ]
     )
 
-    private static let follower = ResponseSchema<FollowerRecord>(
+    private static let follower = ResponseSchema<ContinuousBackupRecord>(
         "BackupFollower",
         [
             .text("follower", "Identifies the process.") { $0.follower }, .text("history") { $0.history },
@@ -168,7 +168,7 @@ package struct BackupRoutes: CoreRouteGroup {
     )
 
     private struct Destination: Sendable {
-        let record: FollowerRecord
+        let record: ContinuousBackupRecord
         let continues: Bool
         let health: BackupHealth
 

@@ -3,23 +3,24 @@ internal import DomainBackup
 internal import KVStore
 internal import ServiceLifecycle
 
-/// Runs the jobs, but after a long stop, delays their outbound calls until a follower has reported.
+/// Runs the jobs, but after a long stop, delays their outbound calls until a continuous backup has reported.
 ///
-/// Only a follower can tell an old disk image from a machine that was off: its history is ahead of the image, and its
-/// first report then holds the effects. The delay is limited, because a failed backup must not stop the site's mail.
+/// Only a continuous backup can tell an old disk image from a machine that was off: its history is ahead of the image,
+/// and its first report then holds the effects. The delay is limited, because a failed backup must not stop the site's
+/// mail.
 package struct DiskImageGuard: Service {
     /// An ordinary restart takes less.
     private static let minSilence = Duration.seconds(120)
     private static let maxDelaySeconds = 60
 
-    private let followers: BackupFollowers
+    private let continuousBackups: ContinuousBackups
     private let database: Database
     private let jobs: JobService
     private let startedAt: Instant
 
     /// - Parameter startedAt: By the machine's clock, because cluster time may have stood still in the image.
     package init(_ platform: any CorePlatform, startedAt: Instant) {
-        followers = platform.backupMonitor.followers
+        continuousBackups = platform.backupMonitor.continuousBackups
         database = platform.services.database
         jobs = platform.work
         self.startedAt = startedAt
@@ -48,8 +49,8 @@ package struct DiskImageGuard: Service {
         checkpoints.max().map { $0.instant.advanced(by: Self.minSilence) < startedAt } ?? false
     }
 
-    /// Returns the checkpoint that each follower has last recorded.
+    /// Returns the checkpoint that each continuous backup has last recorded.
     func checkpoints() async throws -> [Timestamp] {
-        try await followers.destinations(in: database.snapshot()).filter(\.continues).map(\.record.checkpoint)
+        try await continuousBackups.destinations(in: database.snapshot()).filter(\.continues).map(\.record.checkpoint)
     }
 }

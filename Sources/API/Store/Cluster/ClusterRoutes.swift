@@ -12,7 +12,7 @@ package struct ClusterRoutes: Sendable {
     package let bodies: RequestBodies
     /// Nil on a node without a platform.
     private let site: (any SiteHooks)?
-    private let follower: ConfigurationFollower?
+    private let poller: ConfigurationPoller?
 
     package init(
         inspector: any ClusterInspector,
@@ -24,7 +24,7 @@ package struct ClusterRoutes: Sendable {
         self.cluster = cluster
         self.bodies = bodies
         site = platform?.siteHooks
-        follower = platform?.configurationFollower
+        poller = platform?.configurationPoller
     }
 
     static let bodyBytesLimit = 4 << 10
@@ -50,7 +50,7 @@ package struct ClusterRoutes: Sendable {
     private func status(_ request: Request, _ context: APIContext) async throws -> Response {
         let report = await inspector.report()
         let json = report.json(isTestMode: await site?.isTestMode == true) { node in
-            follower?.version(of: node, askedAt: report.answeredBy) ?? 0
+            poller?.version(of: node, askedAt: report.answeredBy) ?? 0
         }
         return .json(json, headers: [.cacheControl: "no-store"])
     }

@@ -22,13 +22,13 @@ package struct RecoveryRoutes: CoreRouteGroup {
 
     private let database: Database
     private let effects: Effects
-    private let followers: BackupFollowers
+    private let continuousBackups: ContinuousBackups
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         database = platform.services.database
         effects = platform.effects
-        followers = platform.backupMonitor.followers
+        continuousBackups = platform.backupMonitor.continuousBackups
     }
 
     var routes: [Route] {
@@ -49,7 +49,7 @@ package struct RecoveryRoutes: CoreRouteGroup {
                 let report = try Self.check(result)
                 guard report.state == .done else { return report }
                 try await effects.holdAfterRecovery()
-                try await followers.endHistoriesAfterRecovery()
+                try await continuousBackups.endHistoriesAfterRecovery()
                 return report
             }
         ]

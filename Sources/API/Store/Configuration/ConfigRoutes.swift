@@ -19,13 +19,13 @@ package struct ConfigRoutes: CoreRouteGroup {
     private static let name = QueryParameter("name", .bytes(1...100, example: "log.level"), "Only this setting.")
 
     private let store: ConfigurationStore
-    private let follower: ConfigurationFollower
+    private let poller: ConfigurationPoller
     private let site: any SiteHooks
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         store = platform.configuration
-        follower = platform.configurationFollower
+        poller = platform.configurationPoller
         site = platform.siteHooks
     }
 
@@ -33,7 +33,7 @@ package struct ConfigRoutes: CoreRouteGroup {
 
     func metrics() async -> [MetricFamily] {
         let help = "The version of the cluster's configuration that this node has applied."
-        return [MetricFamily("gala_config_version", .gauge, help: help, value: Double(follower.settings.version))]
+        return [MetricFamily("gala_config_version", .gauge, help: help, value: Double(poller.settings.version))]
     }
 
     private var ofAll: [Route] {

@@ -16,13 +16,13 @@ package struct ConfigurationGate: RouterMiddleware {
         "/docs", "/openapi.json", "/assets", "/sign-in", "/console", "/v1/restore",
     ]
 
-    private let follower: ConfigurationFollower
+    private let poller: ConfigurationPoller
 
-    package init(_ follower: ConfigurationFollower) { self.follower = follower }
+    package init(_ poller: ConfigurationPoller) { self.poller = poller }
 
     package func handle(_ request: Request, context: APIContext, next: NextResponder) async throws -> Response {
-        if !follower.isLoaded, !Self.isExempt(request.uri.path) {
-            do { try await follower.refresh() } catch {
+        if !poller.isLoaded, !Self.isExempt(request.uri.path) {
+            do { try await poller.refresh() } catch {
                 throw Problem(KeyValueError.noLeader, location: request.uri.path)
             }
         }

@@ -36,7 +36,7 @@ extension DoorPages {
     /// Returns the codes in a JPEG picture from `door.js`, which is sent in base64url.
     @Sendable private func decode(_ call: PageCall) async throws -> PageReply {
         try await platform.tickets.doors.requireStaff(call.user(), of: call.id("event"))
-        let codes = try await FrameDecoder.shared.codes(inBase64: call.form.text("frame") ?? "")
+        let codes = try await QRCodeReader.shared.codes(inBase64: call.form.text("frame") ?? "")
         let json = JSON.object([("codes", .array(codes.map { .string($0) }))])
         return .other(.json(json, headers: [.cacheControl: "no-store"]))
     }

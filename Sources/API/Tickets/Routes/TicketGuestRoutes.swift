@@ -10,7 +10,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
         `PUT /v1/reservations/{reservation}/attendees` before paying. If an event has questions or requires names, \
         free places are held too, and are issued by a payment without a source.
         """
-    package static let problems = [attendeesMissing, notChangeable, noTicketTypes, FrameDecoder.notInstalled]
+    package static let problems = [attendeesMissing, notChangeable, noTicketTypes, QRCodeReader.notInstalled]
 
     package static let attendeesMissing = ProblemKind("attendees-missing", 409, "Names or answers are missing.")
     static let notChangeable = ProblemKind("not-changeable", 409, "The ticket cannot be changed.")
@@ -162,10 +162,10 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
                 bodyBytesLimit: 64 << 10,
                 body: TicketGuestSchemas.readFrame,
                 reply: .value(TicketGuestSchemas.frame),
-                problems: [FrameDecoder.notInstalled]
+                problems: [QRCodeReader.notInstalled]
             ) { call in
                 try await tickets.doors.requireStaff(call.user(), of: call.id("event"))
-                return try await FrameDecoder.shared.codes(inBase64: call.body)
+                return try await QRCodeReader.shared.codes(inBase64: call.body)
             },
         ]
     }

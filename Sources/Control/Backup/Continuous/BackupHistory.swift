@@ -54,7 +54,7 @@ package struct BackupHistory: Sendable {
         needsNewerRelease = header?.format ?? 0 > Self.latestFormat
     }
 
-    /// Opens a history for its follower. Nothing that it writes creates the history's folder again.
+    /// Opens a history for its continuous backup. Nothing that it writes creates the history's folder again.
     init(_ id: String, in destination: any BackupStorage, cluster: String) {
         (self.id, self.cluster, encryptions) = (id, cluster, [])
         storage = destination.folder(Self.folderName(id)).requiringFolder()

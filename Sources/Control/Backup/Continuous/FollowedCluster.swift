@@ -3,11 +3,11 @@ import BackupFormat
 /// A cluster, as far as a continuous backup needs it.
 package protocol FollowedCluster: BackupSource {
     /// Fails unless the cluster's record is still at `previous`.
-    func record(_ progress: FollowerProgress) async throws
+    func record(_ progress: ContinuousBackupProgress) async throws
 }
 
 /// The body of `PUT /v1/backup/follower`.
-package struct FollowerProgress: Encodable {
+package struct ContinuousBackupProgress: Encodable {
     let follower: String
     let history: String
     let checkpoint: String

@@ -3,7 +3,8 @@
 ///     full ●─────┬─────┬─────●─────┬        ●─────┬─────┬
 ///          └──── one window ───────┘  gap   └─ another ─┘
 ///
-/// Each checkpoint names its predecessor. An interrupted follower may leave two with the same one; both are valid.
+/// Each checkpoint names its predecessor. An interrupted continuous backup may leave two with the same one; both are
+/// valid.
 package struct HistoryIndex: Sendable {
     /// A full backup, and the checkpoints to apply to it in order.
     package struct Plan: Equatable, Sendable {

@@ -1,7 +1,7 @@
 package import Crypto
 
-/// Finds a way to a checkpoint whose files are all intact. The follower and every command that reads a history use it,
-/// so they agree on what is restorable.
+/// Finds a way to a checkpoint whose files are all intact. The continuous backup and every command that reads a history
+/// use it, so they agree on what is restorable.
 package struct RestorePlanner: Sendable {
     /// Reads and checks one file.
     struct Check: Sendable {

@@ -50,7 +50,7 @@ struct BackupFull: AsyncParsableCommand {
             """
     )
 
-    /// A follower with the longest interval records twice in this time.
+    /// A continuous backup with the longest interval records twice in this time.
     private static let silence = Duration.seconds(150)
 
     @Argument(help: "One of the destinations that `galactl backup status` shows. Default: all.")

@@ -59,7 +59,7 @@ struct BackupFollow: AsyncParsableCommand {
         let key = try backup.key()
         try writing.check(key)
         let destination = try BackupOptions.storage(backup.directory).requiringFolder()
-        var options = BackupFollower.Options()
+        var options = ContinuousBackup.Options()
         options.name = BackupOptions.name(of: backup.directory)
         options.keyFile = regularKeyFile
         options.interval = .milliseconds(intervalMilliseconds ?? interval * 1_000)
@@ -68,8 +68,8 @@ struct BackupFollow: AsyncParsableCommand {
         if let listEverySeconds { options.listInterval = .seconds(listEverySeconds) }
         (options.keep, options.concurrency, options.settingsFolder) = (keep, writing.parallel, writing.settings)
         try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in
-            let follower = BackupFollower(BackupClient(cluster), to: destination, key: key, options) { printError($0) }
-            try await cancellingOnSignals { try await follower.run() }
+            let continuousBackup = ContinuousBackup(BackupClient(cluster), to: destination, key: key, options) { printError($0) }
+            try await cancellingOnSignals { try await continuousBackup.run() }
         }
     }
 }

@@ -13,7 +13,7 @@ enum BackupKey {
         return file
     }
 
-    /// Gives all destinations a new key, so that each follower begins a new history when it starts again.
+    /// Gives all destinations a new key, so that each continuous backup begins a new history when it starts again.
     static func replace(_ installation: Installation, say: (String) -> Void) throws {
         let destinations = try BackupServices.all(installation).filter { $0.destination != nil || $0.isEnabled }
         guard !destinations.isEmpty || installation.exists(file) else { return }

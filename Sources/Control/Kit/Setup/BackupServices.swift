@@ -13,7 +13,7 @@ struct BackupServices {
     private(set) var former: String?
     let file: String
     private let nightly: String
-    private let follower: String
+    private let continuous: String
     private let drill: String
 
     /// - Parameter instance: Of the template units; nil for the first destination.
@@ -23,11 +23,11 @@ struct BackupServices {
         self.dialogue = dialogue
         file = BackupStep.folder + "/settings" + suffix
         nightly = "gala-backup" + suffix
-        follower = "gala-backup-follow" + suffix
+        continuous = "gala-backup-follow" + suffix
         drill = "gala-backup-drill\(suffix).timer"
         settings = EnvironmentFile(try installation.text(file) ?? "")
         former = settings["BACKUP_DESTINATION"].map { BackupStep.destination($0) ?? $0 }
-        if former == nil, instance == nil, installation.isRunning(follower) { former = BackupStep.localDestination }
+        if former == nil, instance == nil, installation.isRunning(continuous) { former = BackupStep.localDestination }
     }
 
     /// Returns the first destination's services, and those of each further settings file.
@@ -42,13 +42,13 @@ struct BackupServices {
     /// Nil if the backups are not encrypted.
     var keyFile: String? { settings[Self.keyVariable] }
 
-    var isEnabled: Bool { [follower, nightly + ".timer"].contains(where: installation.isEnabled) }
+    var isEnabled: Bool { [continuous, nightly + ".timer"].contains(where: installation.isEnabled) }
 
     func save() throws { try installation.write(settings.text, to: file) }
 
     /// Saves the settings if a full backup can be made with them.
     ///
-    /// - Parameter keepsBackup: A follower would never remove that backup, and its personal data with it.
+    /// - Parameter keepsBackup: A continuous backup would never remove that backup, and its personal data with it.
     mutating func tryOut(_ destination: String, keepsBackup: Bool, _ open: BackupStep.Opener) throws {
         settings.set("BACKUP_DESTINATION", destination)
         var environment: [String: String] = [:]
@@ -91,8 +91,8 @@ struct BackupServices {
             try installation.run("systemctl", "enable", "--now", nightly + ".timer")
             return dialogue.say("ok A backup is in \(destination). Every night, another is made.")
         }
-        try installation.run("systemctl", "enable", follower)
-        try installation.restart(follower)
+        try installation.run("systemctl", "enable", continuous)
+        try installation.restart(continuous)
         try installation.run("systemctl", "disable", "--now", nightly + ".timer")
         dialogue.say("ok A trial backup in \(destination) was verified. From now on, every change is copied there.")
         guard level >= BackupStatus.destinationsLevel else { return }
@@ -105,13 +105,13 @@ struct BackupServices {
     /// - Parameter kept: A destination that other units serve.
     mutating func end(unless kept: String?) throws {
         guard former != nil else { return }
-        try installation.run("systemctl", "disable", "--now", follower, drill)
+        try installation.run("systemctl", "disable", "--now", continuous, drill)
         unfollowFormer(unless: kept)
         try installation.run("rm", "-f", installation.root + file)
         (settings, former) = (EnvironmentFile(""), nil)
     }
 
-    /// The former destination's follower must have stopped, or it would make the cluster expect it again.
+    /// The former destination's continuous backup must have stopped, or it would make the cluster expect it again.
     private func unfollowFormer(unless kept: String?) {
         guard let former, former != kept else { return }
         // Neither this folder's credentials nor a token in the environment may lead to another cluster.

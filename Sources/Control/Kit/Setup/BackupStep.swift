@@ -1,9 +1,10 @@
 import ArgumentParser
 import BackupFormat
 
-/// Sets up one or two destinations, each with a follower and a monthly drill.
+/// Sets up one or two destinations, each with a continuous backup and a monthly drill.
 ///
-/// It tries a destination with the nightly service, whose permissions are those of the follower and not this command's.
+/// It tries a destination with the nightly service, whose permissions are those of the continuous backup and not this
+/// command's.
 struct BackupStep: ParsableArguments {
     @Option(help: ArgumentHelp("The backups' folder, or s3://BUCKET/PREFIX.", valueName: "destination"))
     var backup: String?

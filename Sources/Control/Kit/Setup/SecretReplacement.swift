@@ -29,7 +29,7 @@ struct SecretReplacement {
             if let file = settings["notifications", "secrets"]?.argument { try replaceLinkKeys(in: file) }
             try replaceTokenKeys(in: tokenKeys)
             try replacePassword(in: accounts)
-            // The enabled followers start with the node.
+            // The enabled continuous backups start with the node.
             try installation.restart("gala")
         } catch {
             say("!! The backups are stopped until this command has succeeded. Run it again.")

@@ -83,7 +83,7 @@ struct ServiceKey {
         return "\(unit) cannot work, because the cluster refuses the API key in \(file): run galactl setup"
     }
 
-    /// A follower whose key is refused keeps restarting, so it may not be active.
+    /// A continuous backup whose key is refused keeps restarting, so it may not be active.
     private func enabledUnit(_ installation: Installation) -> String? {
         units.first(where: installation.isEnabled)
     }

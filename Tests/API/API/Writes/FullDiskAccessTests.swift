@@ -4,7 +4,7 @@ import Testing
 
 @testable import APITestSupport
 
-/// Covers the writes that take access away only with some bodies. ``FullDiskPromises`` has the others.
+/// Covers the writes that take access away only with some bodies. ``EssentialWrites`` has the others.
 @Suite struct FullDiskAccessTests {
     @Test func anOwnerTakesAccessAwayButGrantsNone() async throws {
         try await StaffScene.run { scene in

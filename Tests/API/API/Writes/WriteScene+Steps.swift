@@ -119,7 +119,7 @@ extension WriteScene {
         if operation?.access == .nobody { headers.append(contentsOf: try Self.signatures(of: body)) }
         headers[.contentType] = mediaType
         let method = try require(HTTPRequest.Method(step.verb))
-        if FullDiskPromises.include(step) { backend.fillDiskToReserve() }
+        if EssentialWrites.include(step) { backend.fillDiskToReserve() }
         defer { backend.freeDisk() }
         let response = try await client.send(method, uri, headers, body: body)
         expectComparison(response.status, <, 500, "\(step.origin): \(response.text)")

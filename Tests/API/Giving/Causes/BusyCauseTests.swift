@@ -250,7 +250,7 @@ import Testing
     @Test func visitorsDoNotWaitForARenderingThatWasAbandoned() async {
         let pending = PendingRendering()
         async let rendering = pending.value()
-        _ = PendingRendering.Promise(pending)
+        _ = PendingRendering.Duty(pending)
         await expectNil(rendering)
     }
 

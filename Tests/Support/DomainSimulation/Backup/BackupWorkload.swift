@@ -5,7 +5,7 @@ internal import NIOConcurrencyHelpers
 internal import Simulation
 
 /// A backup that takes three times the retention, while writers move amounts between counters and replace and delete
-/// keys. It must finish, and hold what a fast scan at its timestamp found. A follower copies the changes
+/// keys. It must finish, and hold what a fast scan at its timestamp found. A continuous backup copies the changes
 /// meanwhile.
 final class BackupWorkload: ConditionedWorkload {
     private struct State {
@@ -36,7 +36,7 @@ final class BackupWorkload: ConditionedWorkload {
             group.addTask { try await self.keepWriting(cluster) }
             group.addTask { try await self.backUp(cluster) }
             group.addTask {
-                try await SimulatedFollower(cluster).follow { self.state.withLockedValue { $0.scanned == nil } }
+                try await SimulatedContinuousBackup(cluster).follow { self.state.withLockedValue { $0.scanned == nil } }
             }
             try await group.waitForAll()
         }

@@ -56,7 +56,7 @@ package final class CardMoneyWorkload: SplittingWorkload {
         platform.registry[ClusterSettings.self].set(.reportsStepwise, to: true)
         node.begin { await platform.workers.run() }
         if others != nil {
-            node.begin { await platform.configurationFollower.run(as: node.id.rawValue) { try await node.sleep($0) } }
+            node.begin { await platform.configurationPoller.run(as: node.id.rawValue) { try await node.sleep($0) } }
         }
         return platform
     }

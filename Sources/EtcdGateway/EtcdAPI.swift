@@ -1,0 +1,119 @@
+package import APICore
+package import APIKit
+internal import APIStore
+internal import KVService
+internal import KVStore
+
+/// Translates etcd's v3 calls to the key-value service, for gRPC and for JSON. It stores nothing of its own.
+///
+/// A revision is a timestamp, a lease is the service's lease, and a token is an API key, so every node can serve every
+/// request.
+package final class EtcdAPI: Sendable {
+    /// The head of a request, as far as it matters.
+    struct Call: Sendable {
+        /// Nil for any that is not implemented.
+        let endpoint: EtcdEndpoint?
+        let token: String?
+        let isFromBrowser: Bool
+        let peer: Peer
+        /// Whether the client wants a stream to end for good while there is no leader.
+        var requiresLeader = false
+    }
+
+    struct Reply: Sendable {
+        let answer: Answer
+        /// Keep it until the answer has been sent.
+        var memory: [Share] = []
+        /// Further keys of the answer. Only in Protocol Buffers.
+        var remainder: RangeRemainder?
+    }
+
+    let options: EtcdOptions
+    let service: NamespaceService
+    let authentication: Authentication
+    let certificateLogins: CertificateLogins
+    let health: EtcdHealth
+    /// For requests whose namespace is not known yet.
+    let budget = MemoryBudget(limitBytes: 64 << 20)
+    let turns = KeyTurns()
+    let counts = ListCounts()
+    private let gate: RestoreGate
+    private let clusterID: UInt64
+
+    /// - Parameter readiness: Returns the node's readiness checks.
+    package init(
+        _ options: EtcdOptions,
+        platform: any CorePlatform,
+        authentication: Authentication,
+        certificateLogins: CertificateLogins,
+        readiness: @escaping @Sendable () async -> [ReadinessCheck]
+    ) {
+        self.certificateLogins = certificateLogins
+        health = EtcdHealth(readiness: readiness)
+        (self.options, self.authentication) = (options, authentication)
+        (service, gate) = (platform.namespaces, platform.restoreGate)
+        // FNV-1a.
+        let hash = options.cluster.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+        clusterID = hash >> 1
+    }
+
+    /// Serves a call with one request and one response.
+    func reply(to call: Call, _ body: Body) async throws -> Reply {
+        try checkOrigin(of: call)
+        switch call.endpoint {
+        case .range: return try await range(call, body)
+        case .put: return try await run(.put(body.read { try PutRequest(&$0) }), call, body)
+        case .deleteRange: return try await deleteRange(call, body)
+        case .transaction: return try await run(.conditional(body.read { try Conditional(&$0) }), call, body)
+        case .compact: return Reply(answer: try await compact(call, body))
+        case .grant: return Reply(answer: try await grant(call, body))
+        case .keepAlive: return Reply(answer: try await keepAlive(call, [body])[0])
+        case .timeToLive: return try await timeToLive(call, body)
+        case .revoke: return Reply(answer: try await revoke(call, body))
+        case .leases: return try await leases(call, body)
+        case .authenticate: return Reply(answer: try await authenticate(call, body))
+        case .members: return Reply(answer: try members(body))
+        case .status: return Reply(answer: try await status(call, body))
+        case .alarms: return Reply(answer: try await alarms(call, body))
+        case .version: return Reply(answer: Self.versions)
+        case .snapshot: throw EtcdError.noSnapshots
+        case .lock: return Reply(answer: try await lock(call, body))
+        case .unlock: return Reply(answer: try await unlock(call, body))
+        case .healthCheck: return Reply(answer: try await health.check(body))
+        case .health, .ready, .live: preconditionFailure("a health check by HTTP has no message")
+        case .watch, .healthWatch: preconditionFailure("a watch is a stream")
+        case nil: throw EtcdError.unimplemented("this method and path")
+        }
+    }
+
+    /// Begins a response. Each partition has its own Raft term, so a constant takes the place of etcd's.
+    func header(_ revision: Timestamp) -> Answer {
+        let header = Answer().with(1, "cluster_id", integer: clusterID).with(2, "member_id", integer: options.node)
+            .with(3, "revision", integer: revision.rawValue).with(4, "raft_term", integer: 1)
+        return Answer().with(1, "header", message: header)
+    }
+
+    /// Begins a response that must neither fail nor wait for its revision, which needs all of the namespace's partitions.
+    /// It has none if they do not respond in time.
+    func promptHeader(of view: NamespaceView) async -> Answer {
+        let (revisions, found) = AsyncStream.makeStream(of: Timestamp.self)
+        let timeout = Task {
+            try? await Task.sleep(for: .milliseconds(500))
+            found.finish()
+        }
+        Task {
+            if let present = try? await view.present() { found.yield(present.revision) }
+            timeout.cancel()
+        }
+        return header(await revisions.first { _ in true } ?? .zero)
+    }
+
+    func checkOrigin(of call: Call) throws {
+        guard options.namespace != nil, call.isFromBrowser else { return }
+        throw EtcdError(.permissionDenied, "gala: a gateway without a login refuses requests with an Origin")
+    }
+
+    func checkNotRestoring() throws {
+        guard gate.isOpen else { throw EtcdError(.unavailable, "gala: the node is starting, or waits for a restore") }
+    }
+}
