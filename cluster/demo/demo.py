@@ -27,7 +27,7 @@ import time
 import urllib.parse
 
 import tour
-from sampling import EVENING, Demo
+from sampling import TIME_ZONE, Demo, evening
 from simulated_helper import SimulatedHelper
 
 PLACE = pathlib.Path(__file__).resolve().parent
@@ -170,12 +170,9 @@ class Scene:
         return self.organizer.post("/v1/events", {**cause, "goal": goal, "currency": "USD", "organizationId": self.organization})["id"]
 
     def make_event(self, event):
-        day = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=event["days"])
-        start = day.replace(hour=EVENING, minute=0, second=0, microsecond=0)
-        end = start + datetime.timedelta(hours=event["hours"])
         body = {key: event[key] for key in ("name", "description", "location", "capacity")}
         body |= {"currency": "USD", "organizationId": self.organization,
-                 "startsAt": start.isoformat().replace("+00:00", "Z"), "endsAt": end.isoformat().replace("+00:00", "Z")}
+                 "startsAt": evening(event["days"]), "endsAt": evening(event["days"], event["hours"]), "timeZone": TIME_ZONE}
         made = self.organizer.post("/v1/events", body)["id"]
         for ticket in event["tickets"]:
             self.organizer.post(f"/v1/events/{made}/ticket-types", ticket)
@@ -339,7 +336,7 @@ def introduce(demo, samples, shows_all_links):
         for name, pages in samples.items():
             print(f"\n{name.capitalize()}", *(f"  {label:<22} {SITE}{path}" for label, path in pages.items()), sep="\n")
     print(f"""
-  start page             {tour.serve(tour.page(stops, samples, SITE, PASSWORD))}
+  start page             {tour.serve(tour.page(stops, samples, SITE, PASSWORD), SITE)}
 
 {tour.lines(stops, SITE)}
 

@@ -2,7 +2,7 @@
 
 import datetime
 
-from sampling import EVENING, Demo
+from sampling import TIME_ZONE, Demo, evening
 
 NAME = "Gala dinner"
 
@@ -10,7 +10,7 @@ NAME = "Gala dinner"
 def prepare(demo: Demo) -> str:
     organizer, today = demo.organizer, datetime.datetime.now(datetime.UTC).date()
     details = {"name": NAME, "currency": "USD", "capacity": 120, "goal": 2_000_000, "organizationId": demo.organization}
-    details["startsAt"] = f"{today + datetime.timedelta(30)}T{EVENING}:00:00Z"
+    details |= {"startsAt": evening(30), "timeZone": TIME_ZONE}
     event: str = organizer.post("/v1/events", details)["id"]
     api = f"/v1/events/{event}"
     table = organizer.post(f"{api}/ticket-types", {"name": "Table of ten", "price": 150_000, "admits": 10})["id"]

@@ -4,13 +4,20 @@ Each such module has a function `create(demo: Demo) -> dict[str, str]`. It adds 
 already, and returns the paths of pages that show it, by a short label.
 """
 import dataclasses
+import datetime
+import zoneinfo
 from collections.abc import Sequence
 from typing import Any, Protocol
 
 JSON = dict[str, Any]
 TIME_ZONE = "America/New_York"
-# An evening hour in that zone, in UTC.
-EVENING = 23
+
+
+def evening(days: int, hours_later: int = 0) -> str:
+    """Returns the time in UTC at which it is 6 pm in TIME_ZONE, `days` from today."""
+    today = datetime.datetime.now(zoneinfo.ZoneInfo(TIME_ZONE))
+    local = today.replace(hour=18, minute=0, second=0) + datetime.timedelta(days=days, hours=hours_later)
+    return f"{local.astimezone(datetime.UTC):%Y-%m-%dT%H:%M:%SZ}"
 
 
 class User(Protocol):

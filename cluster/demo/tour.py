@@ -1,7 +1,9 @@
 """The demo's tour: one stop for each system, in the terminal and on a start page."""
 
+import contextlib
 import dataclasses
 import html
+import http.client
 import http.server
 import pathlib
 import string
@@ -12,6 +14,8 @@ from sampling import Demo
 
 PORT = 7000
 NAMESPACE = "tour"
+# The files of the site that the start page uses.
+ASSETS = ("style.css", "icon.svg", "scene-table-dusk.svg")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,27 +79,41 @@ def page(tour: list[Stop], samples: Mapping[str, Mapping[str, str]], site: str, 
         return f'<a href="{html.escape(site + path)}" target="_blank">{html.escape(label)}</a>'
 
     items = [
-        f"<li><b>{link(stop.system.capitalize(), stop.path)}</b> as {stop.user}<br>{stop.task}"
-        + (f"<pre>{stop.command}</pre>" if stop.command else "")
+        f'<li class="sheet"><h3>{link(stop.system.capitalize(), stop.path)}</h3>'
+        f'<p class="soft small">Visit as {stop.user}</p><p>{stop.task}</p>'
+        + (f'<pre class="query"><code>{stop.command}</code></pre>' if stop.command else "")
         for stop in tour
     ]
     more = [
-        f"<li>{name.capitalize()}: {', '.join(link(label, path) for label, path in pages.items())}"
+        f"<li><p><b>{name.capitalize()}:</b> {', '.join(link(label, path) for label, path in pages.items())}</p>"
         for name, pages in samples.items()
     ]
     template = string.Template(pathlib.Path(__file__).with_name("tour.html").read_text())
     return template.substitute(stops="\n".join(items), more="\n".join(more), site=site, password=password)
 
 
-def serve(content: str) -> str:
-    """Serves the start page until the demo ends, and returns its address. It outlives any node that is killed."""
+def fetch_asset(site: str, name: str) -> tuple[str, bytes]:
+    """Returns the media type and the content of one of the site's files. A node serves them under any version."""
+    with contextlib.closing(http.client.HTTPConnection(site.removeprefix("http://"), timeout=120)) as connection:
+        connection.request("GET", f"/assets/demo/{name}")
+        response = connection.getresponse()
+        return response.headers["Content-Type"], response.read()
+
+
+def serve(content: str, site: str) -> str:
+    """Serves the start page until the demo ends, and returns its address.
+
+    The page has its own copy of the site's style sheet and pictures, so it outlives any node that is killed.
+    """
+    assets = {f"/{name}": fetch_asset(site, name) for name in ASSETS}
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
+            media_type, body = assets.get(self.path, ("text/html; charset=utf-8", content.encode()))
             self.send_response(200)
-            self.send_header("Content-Type", "text/html; charset=utf-8")
+            self.send_header("Content-Type", media_type)
             self.end_headers()
-            self.wfile.write(content.encode())
+            self.wfile.write(body)
 
         def log_message(self, format: str, *arguments: object) -> None:
             pass

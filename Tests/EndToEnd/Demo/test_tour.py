@@ -33,6 +33,7 @@ def follow_tour(page, start_page, passwords):
     """Visits the stops in order in one browser, and signs out only where the start page says so."""
     for system, text in STOPS.items():
         page.goto(start_page)
+        assert page.evaluate("getComputedStyle(document.body).getPropertyValue('--lamp')"), "no style sheet of the site"
         stop = page.locator("ol li").filter(has=page.get_by_role("link", name=system))
         user = re.search(" as (.+)", stop.inner_text())[1]
         if "Sign out first" in stop.inner_text():
