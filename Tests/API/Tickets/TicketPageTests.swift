@@ -43,6 +43,21 @@ import Testing
         }
     }
 
+    @Test func anEventWithTicketsShowsItsTotalFromTheFirstGiftOn() async throws {
+        try await TicketScene.browse { scene, browser in
+            try await scene.guest(browser)
+            let address = "/events/\(scene.event)"
+            let page = try await browser.open(address)
+            expectNotContains(page.text, "raised")
+            expectContains(page.html, "/causes/\(scene.event)#give")
+
+            let form = try await browser.open("/causes/\(scene.event)").form()
+            let thanks = try await browser.send(form, ["amount": "15", "source": "wallet"])
+            expectContains(thanks.text, "Your $15 has arrived")
+            expect(try await browser.open(address).text.contains("$15 raised"))
+        }
+    }
+
     @Test func errorsAreShownAndTheSelectionIsKept() async throws {
         try await TicketScene.browse { scene, browser in
             try await scene.guest(browser, cents: 100)
