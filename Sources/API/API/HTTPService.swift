@@ -66,7 +66,13 @@ public struct HTTPService: Service {
             hasTransactions: database != nil,
             platform: platform
         )
-        let builder = HandlerBuilder(services, store: store, database: database, operations: operations, metrics: metrics)
+        let builder = HandlerBuilder(
+            services,
+            store: store,
+            database: database,
+            operations: operations,
+            metrics: metrics
+        )
         let table = RouteTable(middleware: builder.middleware())
         let declared = builder.addAPI(to: table, resources: resources)
         chapters = declared.chapters

@@ -41,7 +41,10 @@ struct HandlerBuilder {
         observation = RequestObservation(metrics: metrics, labels: Self.routeLabels)
         bodies = RequestBodies(budget: MemoryBudget(limitBytes: options.heldBytesLimit))
         let perUser = RateLimiter.Policy(name: "user", quota: options.userRequestsPerSecond, windowSeconds: 1)
-        userLimit = UserRateLimit(limiter: services.limiter(perUser, quotaFrom: .userRequestsPerSecond), now: options.now)
+        userLimit = UserRateLimit(
+            limiter: services.limiter(perUser, quotaFrom: .userRequestsPerSecond),
+            now: options.now
+        )
         isSecure = options.tls != nil || services.platform?.site.hasPrefix("https:") == true
         pages = PageDispatcher(
             sessions: PageSessions(sessions: services.sessions, isSecure: isSecure),

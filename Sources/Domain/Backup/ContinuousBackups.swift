@@ -22,7 +22,8 @@ package struct ContinuousBackups: Sendable {
     /// The prefixes of the keys that an idle cluster keeps writing. A restore can do with older values of them: leases
     /// have expired when it ends, and no history can be continued.
     package static let idleKeys: [[UInt8]] = [
-        DomainKey(.workerLeases, in: Bucket(0)), DomainKey(.maintenanceLease, in: Bucket(0)), ContinuousBackupRecord.key,
+        DomainKey(.workerLeases, in: Bucket(0)), DomainKey(.maintenanceLease, in: Bucket(0)),
+        ContinuousBackupRecord.key,
         ContinuousBackupRecord.keys,
     ].map(\.bytes)
 
@@ -43,7 +44,8 @@ package struct ContinuousBackups: Sendable {
     }
 
     private func stored(in view: some RecordView) async throws(TransactionError) -> [Stored<ContinuousBackupRecord>] {
-        let first = try await view.record(ContinuousBackupRecord.self, at: ContinuousBackupRecord.key).map { [$0] } ?? []
+        let first =
+            try await view.record(ContinuousBackupRecord.self, at: ContinuousBackupRecord.key).map { [$0] } ?? []
         guard hasDestinations else { return first }
         return first + (try await view.allRecords(ContinuousBackupRecord.self, under: ContinuousBackupRecord.keys))
     }
@@ -62,7 +64,11 @@ package struct ContinuousBackups: Sendable {
     ///     continues.
     ///   - isBehind: Whether the destination has later data than the cluster, which then records a ``DataGap``.
     /// - Throws: `follower-replaced` if the record has changed, `too-many-destinations` or `upgrade-not-finished`.
-    package func advance(to next: ContinuousBackupRecord, from previous: Timestamp?, isBehind: Bool = false) async throws {
+    package func advance(
+        to next: ContinuousBackupRecord,
+        from previous: Timestamp?,
+        isBehind: Bool = false
+    ) async throws {
         guard database.level >= (next.id.isEmpty ? .continuousBackup : .backupDestinations) else {
             throw DomainError.upgradeNotFinished
         }

@@ -8,7 +8,7 @@ internal import NIOPosix
 internal import NIOSSL
 internal import ServiceLifecycle
 
-/// Serves a ``EtcdAPI`` on a port of its own, in gRPC and in JSON. Run it as one of the process's services.
+/// Serves an ``EtcdAPI`` on a port of its own, in gRPC and in JSON. Run it as one of the process's services.
 ///
 /// It shares the HTTP server's timeouts, limit of connections and metrics, and with a login its certificate. On graceful
 /// shutdown it ends the streams, and responds to the other requests that have arrived.

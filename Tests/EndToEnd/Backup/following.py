@@ -7,7 +7,7 @@ from harness import wait_for
 
 
 class ContinuousBackup:
-    def __init__(self, cluster, command, name="follower"):
+    def __init__(self, cluster, command, name="continuous-backup"):
         self.cluster, self.command = cluster, command
         self.log = cluster.directory / f"{name}.log"
         self.start()

@@ -1,6 +1,6 @@
 """Three nodes take donations and sell tickets without a pause.
 
-A continuous backup goes through a split, a merge, a killed leader and a killed continuous backup. Random checkpoints must then
+A continuous backup goes through a split, a merge, a killed leader and its own kill. Random checkpoints must then
 equal the source.
 """
 

@@ -1,6 +1,6 @@
 """Damages a sample of each kind of file in each way, while the continuous backup runs and while it is stopped.
 
-After the continuous backup's next read-back, `verify` must reach the time that `doctor` names. The last history is restored.
+After its next read-back, `verify` must reach the time that `doctor` names. The last history is restored.
 """
 
 import itertools

@@ -105,7 +105,7 @@ def test_two_destinations_are_expected_side_by_side(cluster):
 
     nas.backup.process.kill()
     nas.await_doctor("is unverified")
-    check(states(cluster, code=1) == {"nas": "unverified", "offsite": "verified"}, "a killed continuous backup is missed")
+    check(states(cluster, code=1) == {"nas": "unverified", "offsite": "verified"}, "a killed backup is missed")
     cluster.run(f"galactl backup unfollow {nas.folder}")
     check(states(cluster, code=0) == {"offsite": "verified"}, "`unfollow` ends one expectation")
 

@@ -1,6 +1,7 @@
 """Three nodes take gifts while their credentials are replaced as the manual describes.
 
-Donors give at each node and through the set-up's Caddy, and never retry. A continuous backup with the operator's password, one
+Donors give at each node and through the set-up's Caddy, and never retry. A continuous backup with the
+operator's password, one
 with an API key, and a watch of `GalaClient` run throughout. The tests continue from one another.
 """
 

@@ -26,7 +26,7 @@ def test_scripts_tokens_and_the_continuous_backup_outlast_an_upgrade(own_host, o
     app = Application.create(cluster, "shop")
     cluster.run("mkdir continuous")
     command = [old / "galactl", "backup", "follow", "continuous", "--interval", "1"]
-    backup = own_host.spawn(command, cluster.directory, log=own_host.directory / "follower.log")
+    backup = own_host.spawn(command, cluster.directory, log=own_host.directory / "continuous-backup.log")
     certificate = (cluster.security / "node-1.pem").read_bytes()
 
     def await_checkpoint():

@@ -34,11 +34,11 @@ def latest_checkpoint(deployment):
 
 @contextlib.contextmanager
 def following(player):
-    """Runs a continuous backup. Yields once it has made the backup reach further. Its last checkpoint follows the block."""
+    """Runs a continuous backup. Yields once the history reaches further. Its last checkpoint follows the block."""
     deployment = player.deployment
     before = latest_checkpoint(deployment)
     line = texts.filled(f"backup follow {history(deployment)} --interval 1 {CONNECTION}", player.variables)
-    log = deployment.directory / "follower.log"
+    log = deployment.directory / "continuous-backup.log"
     with deployment.host.spawn([deployment.cluster.programs / "galactl", *line.split()], log=log) as backup:
         wait_for(lambda: backup.poll() is not None or latest_checkpoint(deployment) > before, "a checkpoint")
         yield

@@ -4,7 +4,10 @@ internal import APIPlatform
 extension APIServices {
     /// Limits sign-ups per client address.
     var signUps: RateLimiter {
-        limiter(.init(name: "sign-up", quota: options.signUpsPerMinute, windowSeconds: 60), quotaFrom: .signUpsPerMinute)
+        limiter(
+            .init(name: "sign-up", quota: options.signUpsPerMinute, windowSeconds: 60),
+            quotaFrom: .signUpsPerMinute
+        )
     }
 
     /// Limits password reset requests and completions per client address.

@@ -58,7 +58,9 @@ final class BackupClient: FollowedCluster {
         return try BackupChangesPage(await send(.GET, path).body)
     }
 
-    func record(_ progress: ContinuousBackupProgress) async throws { _ = try await put("/v1/backup/follower", progress) }
+    func record(_ progress: ContinuousBackupProgress) async throws {
+        _ = try await put("/v1/backup/follower", progress)
+    }
 
     /// Returns the timestamp from which a full backup satisfies the request.
     func requestFull(of id: String) async throws -> UInt64 {

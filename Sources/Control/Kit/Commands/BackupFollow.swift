@@ -68,7 +68,9 @@ struct BackupFollow: AsyncParsableCommand {
         if let listEverySeconds { options.listInterval = .seconds(listEverySeconds) }
         (options.keep, options.concurrency, options.settingsFolder) = (keep, writing.parallel, writing.settings)
         try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in
-            let continuousBackup = ContinuousBackup(BackupClient(cluster), to: destination, key: key, options) { printError($0) }
+            let continuousBackup = ContinuousBackup(BackupClient(cluster), to: destination, key: key, options) {
+                printError($0)
+            }
             try await cancellingOnSignals { try await continuousBackup.run() }
         }
     }

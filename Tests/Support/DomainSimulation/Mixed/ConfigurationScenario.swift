@@ -115,8 +115,7 @@ final class ConfigurationScenario: Scenario {
         for (version, values) in seen.applied + [own] where version > latest || model[version] != values {
             return "a node applied \(values) as configuration version \(version)"
         }
-        for other in world.cluster.nodes where node.configurationPoller.reportedVersion(of: other.rawValue) != latest
-        {
+        for other in world.cluster.nodes where node.configurationPoller.reportedVersion(of: other.rawValue) != latest {
             return "node \(other) has not reported configuration version \(latest)"
         }
         return own.version == latest ? nil : "a node has configuration version \(own.version), not \(latest)"
