@@ -13,7 +13,7 @@ With --flood, each night is repeated beside an application that floods its names
 With --seats, tickets go on sale instead: the guests open one event's page from addresses of their own, and compete for
 so many seats, which they pay by card. Each seat must be sold once.
 
-Exit codes: 0, measured; 1, the first build broke a promise to a guest; 2, the measurement could not run.
+Exit codes: 0, measured; 1, the first build broke a guarantee to a guest; 2, the measurement could not run.
 """
 
 import argparse

@@ -32,7 +32,7 @@ import Testing
 
     @Test func theSuccessorLeadsAlone() {
         var cores = [core(1, voters: [1, 2, 3])]
-        let steps = [cores[0].promise(term, to: NodeID(1)), cores[0].takeOver(in: term, as: alone)]
+        let steps = [cores[0].castVote(in: term, for: NodeID(1)), cores[0].takeOver(in: term, as: alone)]
         expectEqual(steps, [true, true])
         run(&cores)
         expectEqual(cores[0].role, .leader)
@@ -40,25 +40,25 @@ import Testing
         expectEqual(cores[0].configuration, alone)
     }
 
-    @Test func replicasThatHavePromisedElectNoLeaderEvenIfTheyAreAQuorum() {
+    @Test func replicasThatHaveVotedElectNoLeaderEvenIfTheyAreAQuorum() {
         var cores = [core(2, voters: [1, 2, 3]), core(3, voters: [1, 2, 3])]
-        for index in cores.indices { _ = cores[index].promise(term, to: NodeID(1)) }
+        for index in cores.indices { _ = cores[index].castVote(in: term, for: NodeID(1)) }
         run(&cores)
         #expect(cores.allSatisfy { $0.role == .follower && $0.term == term && $0.isDurable })
     }
 
-    @Test func aReplicaPromisesEachEraToOneSuccessor() {
+    @Test func aReplicaVotesForOneSuccessorInEachEra() {
         var core = core(2, voters: [1, 2, 3])
-        let promises = [(term, 1), (term, 1), (term, 2), (term.nextEra, 2), (term, 1)].map {
-            core.promise($0, to: NodeID(UInt64($1)))
+        let votes = [(term, 1), (term, 1), (term, 2), (term.nextEra, 2), (term, 1)].map {
+            core.castVote(in: $0, for: NodeID(UInt64($1)))
         }
-        expectEqual(promises, [true, true, false, true, false])
+        expectEqual(votes, [true, true, false, true, false])
     }
 
     @Test func aLateOrderToTakeOverDoesNothing() {
         var core = core(1, voters: [1, 2, 3])
-        _ = core.promise(term, to: NodeID(1))
-        _ = core.promise(term.nextEra, to: NodeID(2))
+        _ = core.castVote(in: term, for: NodeID(1))
+        _ = core.castVote(in: term.nextEra, for: NodeID(2))
         let results = [core.takeOver(in: term, as: alone), core.takeOver(in: term.nextEra, as: alone)]
         expectEqual(results, [false, false])
         expectEqual(core.status.last, .origin)

@@ -215,7 +215,7 @@ note_beginning() {
 }
 
 # Whether a node may make the first replicas. One that has made them, as its log says, never may again: were its data
-# lost, what it had promised to the others would be forgotten. To one that still has them --bootstrap means nothing.
+# lost, its votes and acknowledgements would be forgotten. To one that still has them --bootstrap means nothing.
 may_begin() {
     [ -e "$beginning" ] || return 1
     if grep -qs 'a new cluster begins' "var/node$1.log"; then return 1; fi

@@ -243,7 +243,7 @@ public struct Events: Sendable {
             event.details.validate(&errors)
             try errors.finish()
             try requireLevel(isNeeded: event.details.hasPresentation && !stored.record.details.hasPresentation)
-            try await event.keepPromise(of: stored.record, in: txn)
+            try await event.keepAnnouncedDate(of: stored.record, in: txn)
             try await EventSlug.claim(for: &event, in: txn)
             event.made = event.made ?? stored.version.instant
             try await txn.save(event, replacing: stored.record)

@@ -190,7 +190,7 @@ package enum SupportLimits {
     /// Cases that one user may raise in a day. Each notifies a whole team.
     package static let casesPerDay = 100
     /// Organizers, other than the one who raised a case, who are notified because they wrote in it.
-    static let followers = 20
+    static let subscribers = 20
     static let correspondents = 20
     static let requesterChanges: UInt64 = 20
     /// Cases that visitors may open in one address's name in a day.

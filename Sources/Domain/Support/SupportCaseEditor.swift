@@ -191,8 +191,8 @@ struct SupportCaseEditor {
     }
 
     mutating func follow(_ users: [UserID]) {
-        for user in users where !thread.followers.contains(user) { thread.followers.append(user) }
-        thread.followers = Array(thread.followers.suffix(SupportLimits.followers))
+        for user in users where !thread.subscribers.contains(user) { thread.subscribers.append(user) }
+        thread.subscribers = Array(thread.subscribers.suffix(SupportLimits.subscribers))
     }
 
     mutating func forgetMailID() { thread.mailID = nil }

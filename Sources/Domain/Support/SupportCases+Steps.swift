@@ -168,7 +168,7 @@ extension SupportCases {
             var target = try await SupportCaseEditor(other, settings, in: txn)
             target.current.sources += [id] + found.sources
             target.current.addCorrespondents(source.current.correspondents.reversed())
-            target.follow(source.thread.followers)
+            target.follow(source.thread.subscribers)
             try target.record(.absorbed, by: actor.user, about: .init("caseId", id.description))
             if other.status == .closed || other.status == .pending && found.status != .pending {
                 try target.record(.reopened, by: actor.user)

@@ -36,10 +36,10 @@ struct SupportFact: Job {
     let actor: UserID?
     var audience: Audience
     let message: SupportMessageLocator?
-    /// The assignee, the team and the followers when the change was made.
+    /// The assignee, the team and the subscribers when the change was made.
     let assignee: UserID?
     let team: String
-    let followers: [UserID]
+    let subscribers: [UserID]
     /// Counts the jobs of a fact that needs several.
     var round: UInt64 = 0
     /// The cursor in the list of all agents, once some of them have been notified.
@@ -66,7 +66,7 @@ struct SupportFact: Job {
         self.message = message
         assignee = changed.assignee
         team = changed.team
-        followers = thread.followers
+        subscribers = thread.subscribers
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -80,7 +80,7 @@ struct SupportFact: Job {
         team = try reader.text(8)
         round = try reader.number(9)
         after = try reader.bytes(ifPresent: 10)
-        followers = try reader.numbers(11).map { UserID($0) }
+        subscribers = try reader.numbers(11).map { UserID($0) }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -94,6 +94,6 @@ struct SupportFact: Job {
         writer.text(8, team)
         writer.number(9, round)
         writer.bytes(10, after)
-        writer.numbers(11, followers.map(\.rawValue))
+        writer.numbers(11, subscribers.map(\.rawValue))
     }
 }

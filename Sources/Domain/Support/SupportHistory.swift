@@ -76,7 +76,7 @@ struct SupportThread: Record, Hashable {
     var visibleCount: UInt64 = 0
     var internalCount: UInt64 = 0
     /// Organizers who wrote in the case without having raised it.
-    var followers: [UserID] = []
+    var subscribers: [UserID] = []
     /// The `Message-ID` of the requester's latest mail.
     var mailID: String?
     /// The position of the latest visible message.
@@ -91,7 +91,7 @@ struct SupportThread: Record, Hashable {
         historyCount = try reader.number(1)
         visibleCount = try reader.number(2)
         internalCount = try reader.number(3)
-        followers = try reader.numbers(4).map { UserID($0) }
+        subscribers = try reader.numbers(4).map { UserID($0) }
         mailID = try reader.text(ifPresent: 5)
         visiblePosition = try reader.number(ifPresent: 6) ?? 0
         language = try reader.text(ifPresent: 7).flatMap { Language(rawValue: $0) }
@@ -101,7 +101,7 @@ struct SupportThread: Record, Hashable {
         writer.number(1, historyCount)
         writer.number(2, visibleCount)
         writer.number(3, internalCount)
-        writer.numbers(4, followers.map(\.rawValue))
+        writer.numbers(4, subscribers.map(\.rawValue))
         writer.text(5, mailID)
         writer.number(6, visiblePosition)
         writer.text(7, language?.rawValue)

@@ -102,7 +102,7 @@ struct SupportNotifier: Sendable {
     private func requesters(for fact: SupportFact, _ found: SupportCase, _ snapshot: Snapshot) async throws -> [UserID]
     {
         var users: [UserID] = []
-        for user in [found.requester.user].compactMap(\.self) + fact.followers
+        for user in [found.requester.user].compactMap(\.self) + fact.subscribers
         where try await snapshot.isRequester(user, of: found) {
             users.append(user)
         }

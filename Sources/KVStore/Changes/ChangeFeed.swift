@@ -20,13 +20,13 @@ struct ChangeFeed {
         case release(UInt64)
     }
 
-    /// A range with followers.
+    /// A range with subscribers.
     private struct Followed {
         let range: KeyRange
         var usedTick: Int
         var recent: RecentChanges?
-        /// The results of scans that found too many writes: the earliest of them, for followers that catch up. Followers
-        /// at different cursors need one each. The least recently used is first.
+        /// The results of scans that found too many writes: the earliest of them, for subscribers that catch up.
+        /// Subscribers at different cursors need one each. The least recently used is first.
         var pasts: [Past] = []
         /// The scan in progress.
         var scan: Scan?
@@ -83,7 +83,7 @@ struct ChangeFeed {
     private static var crowdedIdleTicks: Int { 20 }
     private static var maxPasts: Int { 8 }
 
-    /// True if no range has followers.
+    /// True if no range has subscribers.
     var isIdle: Bool { followed.isEmpty }
 
     /// The followed ranges, sorted by lower bound. ``take(_:)`` needs only the writes in these.
@@ -205,7 +205,7 @@ struct ChangeFeed {
 
     // MARK: Timeouts and eviction
 
-    /// Releases timed-out watchers and drops ranges without followers.
+    /// Releases timed-out watchers and drops ranges without subscribers.
     mutating func tidy(at tick: Int) -> [Action] {
         var actions: [Action] = []
         for index in followed.indices where !followed[index].watchers.isEmpty {
@@ -227,7 +227,7 @@ struct ChangeFeed {
         return actions
     }
 
-    /// Evicts writes from the largest range. A follower that still needs them triggers a scan.
+    /// Evicts writes from the largest range. A subscriber that still needs them triggers a scan.
     mutating func evictSome() {
         guard let index = followed.indices.max(by: { followed[$0].bytes < followed[$1].bytes }) else { return }
         if followed[index].pasts.isEmpty {

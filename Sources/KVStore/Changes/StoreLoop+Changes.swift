@@ -12,8 +12,8 @@ extension StoreLoop {
         reply: @escaping (Result<Changes, TransactionError>) -> Void
     ) {
         let lastTick = ticks + Int(wait.nanoseconds / options.tick.nanoseconds)
-        let follower = ChangesFollower(ranges, after: cursor, limit: limit, lastTick: lastTick, reply: reply)
-        transactions.follow(follower, ticket)
+        let subscriber = ChangesSubscriber(ranges, after: cursor, limit: limit, lastTick: lastTick, reply: reply)
+        transactions.follow(subscriber, ticket)
     }
 
     /// See ``Database/history(in:after:limit:wait:)``.
@@ -26,9 +26,9 @@ extension StoreLoop {
         reply: @escaping (Result<Changes, TransactionError>) -> Void
     ) {
         let lastTick = ticks + Int(wait.nanoseconds / options.tick.nanoseconds)
-        let follower = ChangesFollower([range], after: cursor, limit: limit, lastTick: lastTick, reply: reply)
-        follower.includesEveryWrite = true
-        transactions.follow(follower, ticket)
+        let subscriber = ChangesSubscriber([range], after: cursor, limit: limit, lastTick: lastTick, reply: reply)
+        subscriber.includesEveryWrite = true
+        transactions.follow(subscriber, ticket)
     }
 
     /// Cancels a call for changes, even one that has not started yet. It completes immediately with no entries.

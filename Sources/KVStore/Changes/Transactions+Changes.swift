@@ -2,17 +2,17 @@ internal import Raft
 
 /// Changes to ranges that may span several partitions.
 extension Transactions {
-    /// Reads the writes after a follower's cursor, up to a fresh timestamp or its limit.
+    /// Reads the writes after a subscriber's cursor, up to a fresh timestamp or its limit.
     ///
     /// Each partition returns changes up to some timestamp. If these differ, the partitions that went further are
     /// queried again with the smallest one, so that the result is complete up to a single timestamp.
     func changes(
-        for follower: ChangesFollower,
+        for subscriber: ChangesSubscriber,
         timeout: Duration,
         reply: @escaping (Result<Changes, TransactionError>) -> Void
     ) {
         let lastTick = loop.ticks + loop.ticks(of: timeout)
-        let cursor = follower.known.next
+        let cursor = subscriber.known.next
         loop.timestamp(patience: timeout) { [unowned self] now in
             switch now {
             case .failure(let error): reply(.failure(error))
@@ -20,36 +20,36 @@ extension Transactions {
                 guard cursor < now else {
                     return reply(.failure(.invalid(FieldError("cursor", "must not lie in the future"))))
                 }
-                changes(for: follower, after: cursor, through: now, lastTick, reply)
+                changes(for: subscriber, after: cursor, through: now, lastTick, reply)
             }
         }
     }
 
     private func changes(
-        for follower: ChangesFollower,
+        for subscriber: ChangesSubscriber,
         after cursor: Timestamp,
         through now: Timestamp,
         _ lastTick: Int,
         _ reply: @escaping (Result<Changes, TransactionError>) -> Void
     ) {
         guard !loop.isEnding else { return reply(.failure(.stopping)) }
-        guard let parts = loop.routing.descriptors(of: follower.ranges) else {
+        guard let parts = loop.routing.descriptors(of: subscriber.ranges) else {
             guard loop.ticks < lastTick else { return reply(.failure(.noLeader)) }
-            return nextTick { [unowned self] in changes(for: follower, after: cursor, through: now, lastTick, reply) }
+            return nextTick { [unowned self] in changes(for: subscriber, after: cursor, through: now, lastTick, reply) }
         }
         let count = max(1, parts.count)
-        let share = ScanLimit(entries: max(1, follower.limit / count), bytes: max(1, ScanLimit.mostBytes / count))
+        let share = ScanLimit(entries: max(1, subscriber.limit / count), bytes: max(1, ScanLimit.mostBytes / count))
         let merger = ChangesMerger(
             parts.map { part in
                 var request = ChangesRequest(range: part.part, after: cursor, through: now, limit: share)
-                request.includesEveryWrite = follower.includesEveryWrite
+                request.includesEveryWrite = subscriber.includesEveryWrite
                 return ChangesMerger.Part(partition: part.descriptor.id, request: request)
             },
             through: now
         )
         fetchChanges(merger, lastTick) { [unowned self] result in
             guard case .failure = result, merger.isMisrouted, loop.ticks < lastTick else { return reply(result) }
-            changes(for: follower, after: cursor, through: now, lastTick, reply)
+            changes(for: subscriber, after: cursor, through: now, lastTick, reply)
         }
     }
 

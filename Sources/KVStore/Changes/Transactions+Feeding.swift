@@ -15,11 +15,11 @@ extension Transactions {
         // The list of writes may still be in memory, but their values are gone.
         if request.includesEveryWrite, request.after < machine.facts.safePoint { return reply(.tooOld) }
         takeWrites(own, machine)
-        own.lastFollower += 1
-        own.changeRequests[own.lastFollower] = (request, reply)
+        own.lastSubscriber += 1
+        own.changeRequests[own.lastSubscriber] = (request, reply)
         let ranges = own.feed.rangeCount
         let actions = own.feed.handleRequest(
-            own.lastFollower,
+            own.lastSubscriber,
             in: request.range,
             after: request.after,
             through: request.through,
@@ -42,11 +42,11 @@ extension Transactions {
             return reply(.moved(to: nil, mayHappen: false))
         }
         takeWrites(own, machine)
-        own.lastFollower += 1
-        own.watchers[own.lastFollower] = reply
+        own.lastSubscriber += 1
+        own.watchers[own.lastSubscriber] = reply
         if range.lower.first == KeySpace.namespaces { own.wakesAtOnce = true }
         let lastTick = loop.ticks + options.watchTicks
-        execute(own.feed.watch(own.lastFollower, range, after: cursor, until: lastTick), own, machine)
+        execute(own.feed.watch(own.lastSubscriber, range, after: cursor, until: lastTick), own, machine)
     }
 
     /// Wakes applications' watchers after a commit. All others wait for the next tick, which batches their writes.
@@ -155,7 +155,7 @@ extension Transactions {
     /// The interval between checks for expired watchers and idle ranges, and between visits of quiescent partitions.
     static var tidyTicks: Int { 10 }
 
-    /// Redirects all followers after leadership is lost.
+    /// Redirects all subscribers after leadership is lost.
     func endFeed(of ended: ServedPartition, leader: NodeID?) {
         loop.store.machine(of: ended.partition)?.recorder = nil
         let requests = ended.changeRequests.sorted { $0.key < $1.key }

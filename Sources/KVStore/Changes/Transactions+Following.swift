@@ -8,54 +8,54 @@ internal import Raft
 ///
 /// A wake-up only triggers a new poll. Lost or duplicate wake-ups affect latency, not results.
 extension Transactions {
-    func follow(_ follower: ChangesFollower, _ ticket: ChangesTicket) {
-        lastFollower += 1
-        ticket.number = lastFollower
-        followers[lastFollower] = follower
-        if ticket.isCancelled { return finish(lastFollower, .success(follower.known)) }
-        schedulePoll(lastFollower)
+    func follow(_ subscriber: ChangesSubscriber, _ ticket: ChangesTicket) {
+        lastSubscriber += 1
+        ticket.number = lastSubscriber
+        subscribers[lastSubscriber] = subscriber
+        if ticket.isCancelled { return finish(lastSubscriber, .success(subscriber.known)) }
+        schedulePoll(lastSubscriber)
     }
 
     /// Completes a waiting call with its current cursor and no entries.
     func stopFollowing(_ ticket: ChangesTicket) {
         ticket.isCancelled = true
-        guard let number = ticket.number, let follower = followers[number] else { return }
-        finish(number, .success(follower.known))
+        guard let number = ticket.number, let subscriber = subscribers[number] else { return }
+        finish(number, .success(subscriber.known))
     }
 
     /// Polls immediately, unless the caller can wait and the cursor is less than 100 ms old, in which case it polls at
-    /// that age. Under constant writes this makes responses larger instead of more frequent. A follower of every write
-    /// gains nothing from that.
+    /// that age. Under constant writes this makes responses larger instead of more frequent. A subscriber of every
+    /// write gains nothing from that.
     private func schedulePoll(_ number: UInt64) {
-        guard let follower = followers[number] else { return }
+        guard let subscriber = subscribers[number] else { return }
         let pause = UInt64(Self.pause.nanoseconds / 1_000_000)
-        let due = follower.known.next.milliseconds + pause
+        let due = subscriber.known.next.milliseconds + pause
         let now = currentTime.cluster.milliseconds
-        guard follower.lastTick > loop.ticks, now < due, !follower.includesEveryWrite else { return poll(number) }
+        guard subscriber.lastTick > loop.ticks, now < due, !subscriber.includesEveryWrite else { return poll(number) }
         loop.later(after: .milliseconds(min(pause, due - now))) { $0.transactions.poll(number) }
     }
 
     private func poll(_ number: UInt64) {
-        guard let follower = followers[number] else { return }
-        changes(for: follower, timeout: Self.requestTimeout) { [unowned self] result in
-            guard followers[number] != nil else { return }
+        guard let subscriber = subscribers[number] else { return }
+        changes(for: subscriber, timeout: Self.requestTimeout) { [unowned self] result in
+            guard subscribers[number] != nil else { return }
             guard case .success(let changes) = result, changes.entries.isEmpty, changes.isComplete,
-                loop.ticks < follower.lastTick
+                loop.ticks < subscriber.lastTick
             else { return finish(number, result) }
-            follower.known = changes
-            park(number, follower)
+            subscriber.known = changes
+            park(number, subscriber)
         }
     }
 
     private func finish(_ number: UInt64, _ result: Result<Changes, TransactionError>) {
-        followers.removeValue(forKey: number)?.finish(result)
+        subscribers.removeValue(forKey: number)?.finish(result)
     }
 
     // MARK: Watches
 
-    private func park(_ number: UInt64, _ follower: ChangesFollower) {
-        guard let parts = loop.routing.descriptors(of: follower.ranges) else { return schedulePoll(number) }
-        follower.isParked = true
+    private func park(_ number: UInt64, _ subscriber: ChangesSubscriber) {
+        guard let parts = loop.routing.descriptors(of: subscriber.ranges) else { return schedulePoll(number) }
+        subscriber.isParked = true
         for part in parts {
             let range = ChangesWatch(partition: part.descriptor.id, range: part.part)
             // An existing watch may have an older cursor, which at worst causes one unnecessary request.
@@ -68,8 +68,8 @@ extension Transactions {
     /// Registers a watch with the leader, from the earliest cursor of the calls waiting on it.
     private func watch(_ watch: ChangesWatch) {
         guard var watchers = watches[watch] else { return }
-        watchers.waiting.removeAll { followers[$0]?.isParked != true }
-        guard let cursor = watchers.waiting.compactMap({ followers[$0]?.known.next }).min() else {
+        watchers.waiting.removeAll { subscribers[$0]?.isParked != true }
+        guard let cursor = watchers.waiting.compactMap({ subscribers[$0]?.known.next }).min() else {
             watches[watch] = nil
             return
         }
@@ -112,8 +112,8 @@ extension Transactions {
     }
 
     private func wake(_ number: UInt64) {
-        guard let follower = followers[number], follower.isParked else { return }
-        follower.isParked = false
+        guard let subscriber = subscribers[number], subscriber.isParked else { return }
+        subscriber.isParked = false
         schedulePoll(number)
     }
 
@@ -127,16 +127,18 @@ extension Transactions {
 
     /// Completes calls that have timed out.
     func continueFollowing() {
-        guard loop.ticks % Self.timeoutCheckTicks == 0, !followers.isEmpty else { return }
-        for number in followers.keys.sorted() {
-            guard let follower = followers[number], follower.isParked, follower.lastTick <= loop.ticks else { continue }
-            finish(number, .success(follower.known))
+        guard loop.ticks % Self.timeoutCheckTicks == 0, !subscribers.isEmpty else { return }
+        for number in subscribers.keys.sorted() {
+            guard let subscriber = subscribers[number], subscriber.isParked, subscriber.lastTick <= loop.ticks else {
+                continue
+            }
+            finish(number, .success(subscriber.known))
         }
     }
 
     /// Fails all calls because the node is stopping.
     func endFollowing() {
-        for number in followers.keys.sorted() { finish(number, .failure(.stopping)) }
+        for number in subscribers.keys.sorted() { finish(number, .failure(.stopping)) }
     }
 
     /// The minimum time between two responses to a waiting caller.

@@ -4,7 +4,7 @@ package import Raft
 ///
 /// The replicas that a cluster begins with have generation 0, so their ids are node numbers. Each later replica of a
 /// partition takes the partition's next generation. A node that holds a partition again therefore has a new id, which
-/// has made no promises.
+/// has cast no vote and acknowledged no entry.
 extension NodeID {
     package init(node: NodeID, generation: UInt32) { self.init(UInt64(generation) << 32 | node.rawValue) }
 

@@ -8,7 +8,7 @@
 ///     256 MiB + C ─ new data stops
 ///     192 MiB + C ─ the copies of deleted and overwritten values stop
 ///     176 MiB     ─ compactions stop
-///     160 MiB     ─ promises stop; see ``SpaceNeed/promise``
+///     160 MiB     ─ essential writes stop; see ``SpaceNeed/essential``
 ///
 /// The ``DiskLevel``, the allowance for copies and the advice to operators are all derived here, from one measurement.
 /// If other files have taken the space, deleting cannot help, and the allowance is zero.
@@ -59,10 +59,10 @@ extension StoreLoopOptions {
     package var compactionFloorBytes: Int { spentDiskBytes + diskMarginBytes }
     /// The distance between two limits, for what is written between measurements or beyond an allowance: 16 MiB.
     var diskMarginBytes: Int { (reservedDiskBytes - spentDiskBytes) / 6 }
-    /// How much a leader lets promises copy while deletes are refused: 4 MiB in all.
-    var promiseCopyBytes: Int { diskMarginBytes / 4 }
+    /// How much a leader lets essential writes copy while deletes are refused: 4 MiB in all.
+    var essentialCopyBytes: Int { diskMarginBytes / 4 }
     /// The largest copy that does not wait for a follower that cannot recover: 12 MiB. Gala's own batches are smaller.
-    var copyBatchBytes: Int { 3 * promiseCopyBytes }
+    var copyBatchBytes: Int { 3 * essentialCopyBytes }
 
     /// The part of an allowance that is set aside for unmeasured steps. The largest transaction fits into the rest.
     func unmeasuredCopyBytes(of allowedBytes: Int) -> Int { max(0, allowedBytes - lowDiskBytes) / 2 }

@@ -6,7 +6,7 @@
 ///     tight        640 MiB + C       applications' new data
 ///     reserve      256 MiB + C       all new data; the node hands over its leaderships
 ///     collecting   192 MiB + C       deletes, until earlier ones have been collected or space is added
-///     spent        160 MiB           promises; the node gets entries only where its partitions need it
+///     spent        160 MiB           essential writes; the node gets entries only where its partitions need it
 ///     full         64 MiB            upkeep; the node takes no entries with data
 ///
 /// ``DiskBudget`` explains the thresholds. A write is refused only if no quorum of its partition admits it.
@@ -22,7 +22,7 @@ package enum DiskLevel: Int, CaseIterable, Comparable, Sendable {
         case .applicationData: self < .tight
         case .data: self < .reserve
         case .deletion: self < .collecting
-        case .promise: self < .spent
+        case .essential: self < .spent
         case .upkeep: self < .full
         }
     }

@@ -7,7 +7,7 @@ enum SpaceNeed {
     case deletion
     /// Keeps or ends a lease, releases a lock, takes access away, or lets an operator act. If it copies much more than it
     /// writes, it needs an allowance as well.
-    case promise
+    case essential
     /// Timestamps, the ends of transactions and garbage collection. Readers wait for them.
     case upkeep
 }
@@ -19,8 +19,8 @@ extension DraftParts {
     var spaceNeed: SpaceNeed {
         guard fitsReserve else { return .data }
         // The site asks for the reserve when it takes access away, but not for its routine deletions.
-        if isExpiry || mayUseReserve && changes.first?.key.first == KeySpace.domain { return .promise }
-        return changes.contains(where: \.isDeletion) ? .deletion : .promise
+        if isExpiry || mayUseReserve && changes.first?.key.first == KeySpace.domain { return .essential }
+        return changes.contains(where: \.isDeletion) ? .deletion : .essential
     }
 }
 

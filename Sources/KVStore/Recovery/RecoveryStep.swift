@@ -4,7 +4,7 @@ internal import Raft
 ///
 ///     survey      1  count │ lost node …
 ///     declare     2  length │ declaration
-///     promise     3  count │ takeover …
+///     vote        3  count │ takeover …
 ///     take over   4  count │ takeover …
 ///     record      5  length │ topology
 ///
@@ -12,7 +12,7 @@ internal import Raft
 enum RecoveryStep: Hashable, Sendable {
     case survey(lost: [NodeID])
     case declare(RecoveryDeclaration)
-    case promise([Takeover])
+    case vote([Takeover])
     case takeOver([Takeover])
     /// Asks the meta partition's leader to replace all records of nodes and replicas.
     case record(Topology)
@@ -26,7 +26,7 @@ enum RecoveryStep: Hashable, Sendable {
         case .declare(let declaration):
             bytes.append(2)
             bytes.appendString(declaration.encoded[...])
-        case .promise(let takeovers):
+        case .vote(let takeovers):
             bytes.append(3)
             Takeover.encode(takeovers, into: &bytes)
         case .takeOver(let takeovers):
@@ -45,7 +45,7 @@ enum RecoveryStep: Hashable, Sendable {
         case 1: self = .survey(lost: try reader.nodes("lost nodes"))
         case 2:
             self = .declare(try RecoveryDeclaration(encoded: try reader.string("declaration", upTo: reader.remaining)))
-        case 3: self = .promise(try Takeover.list(from: &reader))
+        case 3: self = .vote(try Takeover.list(from: &reader))
         case 4: self = .takeOver(try Takeover.list(from: &reader))
         case 5: self = .record(try Topology(encoded: try reader.string("topology", upTo: reader.remaining)))
         default: throw FieldError("step", "is unknown in this version")

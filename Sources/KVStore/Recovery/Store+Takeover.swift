@@ -49,13 +49,13 @@ extension Store {
     }
 
     /// Has the local replica vote for the takeover's successor. Returns false if it has changed since its survey.
-    func promise(_ takeover: Takeover) -> Bool {
+    func castVote(in takeover: Takeover) -> Bool {
         guard let surveyed = takeover.replicas.first(where: { $0.id.node == node }) else { return true }
         guard let replica = replicas[takeover.partition], replica.core.id == surveyed.id,
             replica.core.termHistory.last == surveyed.last, replica.core.committedPosition == surveyed.committed
         else { return false }
         defer { touched(replica) }
-        return replica.core.promise(takeover.term, to: takeover.successor.id)
+        return replica.core.castVote(in: takeover.term, for: takeover.successor.id)
     }
 
     func isDurable(_ partition: PartitionID) -> Bool { replicas[partition]?.core.isDurable ?? true }

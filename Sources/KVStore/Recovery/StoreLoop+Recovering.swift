@@ -5,7 +5,7 @@ package import Raft
 ///
 ///     survey ──▶ report and code                       without a code, this is all
 ///        ├──▶ declare      every survivor stores the lost nodes and the timestamp floor
-///        ├──▶ promise      every replica of a group without a majority votes for the best one,
+///        ├──▶ vote         every replica of a group without a majority votes for the best one,
 ///        │      └──▶ take over     which then continues alone
 ///        └──▶ record       once all groups have leaders, the topology is made to fit them
 ///
@@ -114,7 +114,7 @@ extension StoreLoop {
     }
 
     private func takeOver(_ takeovers: [Takeover], among nodes: [NodeID], _ order: RecoveryOrder) {
-        send(.promise(takeovers), to: nodes) { [unowned self] responses in
+        send(.vote(takeovers), to: nodes) { [unowned self] responses in
             let isUnanimous = responses.allSatisfy { $0.flatMap { try? NodeResponse(encoded: $0) } == .outcome(.done) }
             guard isUnanimous else { return retry(order, "The survivors have not all agreed on the best replicas.") }
             send(.takeOver(takeovers), to: nodes) { [unowned self] _ in

@@ -23,9 +23,9 @@ extension StoreLoop {
         case .declare(let declaration):
             guard declare(declaration, membership) else { return respond(false) }
             poll({ $0.membership?.stored?.recovery == $0.membership?.file.recovery }, then: respond)
-        case .promise(let takeovers):
+        case .vote(let takeovers):
             defer { wake() }
-            guard isRecovering, takeovers.allSatisfy(store.promise) else { return respond(false) }
+            guard isRecovering, takeovers.allSatisfy(store.castVote) else { return respond(false) }
             poll({ loop in takeovers.allSatisfy { loop.store.isDurable($0.partition) } }, then: respond)
         case .takeOver(let takeovers):
             for takeover in takeovers { store.takeOver(takeover) }

@@ -2,7 +2,7 @@ internal import Raft
 
 /// How the survivors of one partition continue; see `RaftCore+Takeover`. It follows from their surveys alone.
 struct Takeover: Hashable, Sendable {
-    /// A replica promises only while it is as surveyed here.
+    /// A replica votes only while it is as surveyed here.
     let replicas: [ReplicaSurvey]
     /// The best survivor.
     let successor: ReplicaSurvey

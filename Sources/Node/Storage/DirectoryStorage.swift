@@ -7,7 +7,8 @@ internal import Logging
 ///     ‹directory›/log/       the write-ahead log
 ///     ‹directory›/engine/    RocksDB
 ///
-/// Missing directories are created and made durable before use: losing the log in a crash would break Raft's promises.
+/// Missing directories are created and made durable before use: losing the log in a crash would break Raft's
+/// guarantees.
 public final class DirectoryStorage: NodeStorage, Sendable {
     private let directory: String
     private let options: RocksOptions

@@ -40,9 +40,9 @@ extension RaftCore {
         return effects.messages
     }
 
-    /// Takes only the messages that keep a leader in place, for a runtime whose disk is busy. They promise nothing about
-    /// the disk. They may overtake notices: a reply can at most confirm a leader's reads, and a replica cannot lose and
-    /// regain its leadership without a write.
+    /// Takes only the messages that keep a leader in place, for a runtime whose disk is busy. They guarantee nothing
+    /// about the disk. They may overtake notices: a reply can at most confirm a leader's reads, and a replica cannot
+    /// lose and regain its leadership without a write.
     package mutating func takeHeartbeats() -> [Envelope] {
         func keepsLeader(_ envelope: Envelope) -> Bool {
             switch envelope.message {

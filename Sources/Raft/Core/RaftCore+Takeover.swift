@@ -1,11 +1,11 @@
 /// A takeover continues a group that has lost its majority for good. It is an election that an operator decides, and
 /// for which all surviving replicas must vote. Entries that only the lost replicas had are lost, committed or not.
 ///
-///     all survivors   promise(T, to: S)    enter T, the first term of a new era, and vote for S
-///     then S alone    takeOver(in: T)      appends a configuration in which only S votes, and commits its whole log
+///     all survivors   castVote(in: T, for: S)   enter T, the first term of a new era, and vote for S
+///     then S alone    takeOver(in: T)           appends a configuration where only S votes, and commits its whole log
 ///
 /// That configuration's quorum need not overlap any earlier one. So a replica campaigns only if its log has reached the
-/// era of its term: from their promise on, the others wait for S's entry, even if an earlier configuration, or one that
+/// era of its term: from their vote on, the others wait for S's entry, even if an earlier configuration, or one that
 /// S's log commits, has a quorum among them. A takeover that is interrupted is repeated in the next era.
 extension RaftCore {
     /// Whether the replica knows of an era that its log has not reached.
@@ -25,11 +25,11 @@ extension RaftCore {
 
     /// Votes for a successor. The vote counts once ``isDurable``.
     ///
-    /// - Parameter promised: The first term of an era.
+    /// - Parameter newTerm: The first term of an era.
     /// - Returns: False if the replica is past that term, or has voted for another one in it.
-    package mutating func promise(_ promised: Term, to successor: NodeID) -> Bool {
-        if term < promised { becomeFollower(term: promised, leader: nil) }
-        guard term == promised, awaitsTakeover, vote == nil || vote == successor else { return false }
+    package mutating func castVote(in newTerm: Term, for successor: NodeID) -> Bool {
+        if term < newTerm { becomeFollower(term: newTerm, leader: nil) }
+        guard term == newTerm, awaitsTakeover, vote == nil || vote == successor else { return false }
         vote = successor
         hasUnwrittenHardState = true
         return true
@@ -37,11 +37,11 @@ extension RaftCore {
 
     /// Commits the whole log and a new configuration. The replica then campaigns as usual.
     ///
-    /// - Precondition: Every surviving replica has durably promised `promised` to this one, and this log has every
+    /// - Precondition: Every surviving replica has durably voted for this one in `newTerm`, and this log has every
     ///   entry that any of them knows to be committed.
     /// - Returns: False if a later takeover has begun, or this one is complete.
-    package mutating func takeOver(in promised: Term, as configuration: Configuration) -> Bool {
-        guard term == promised, vote == id, awaitsTakeover, configuration.voters == [id], configuration.isPlausible
+    package mutating func takeOver(in newTerm: Term, as configuration: Configuration) -> Bool {
+        guard term == newTerm, vote == id, awaitsTakeover, configuration.voters == [id], configuration.isPlausible
         else { return false }
         log.append(.configuration(configuration), term: term)
         log.commit(through: log.lastIndex)

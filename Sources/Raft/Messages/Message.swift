@@ -40,11 +40,11 @@ protocol MessagePayload {
     var asMessage: Message { get }
 }
 
-/// A payload that may be sent immediately, because it promises nothing that a crash could invalidate.
+/// A payload that may be sent immediately, because it guarantees nothing that a crash could invalidate.
 protocol LeavesAtOnce: MessagePayload {}
 
-/// A payload that makes a promise about this replica's durable state: a vote request (which implies the candidate's own
-/// vote), a vote, or an append acknowledgement. It may be sent only once all earlier state is durable.
+/// A payload that makes a guarantee about this replica's durable state: a vote request (which implies the candidate's
+/// own vote), a vote, or an append acknowledgement. It may be sent only once all earlier state is durable.
 ///
 /// If a vote request were sent early, a crash could make the candidate lose its term *and* its log tail, campaign again
 /// in the same term with a shorter log, and count a vote that was granted to the longer one.

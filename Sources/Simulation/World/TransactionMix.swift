@@ -25,7 +25,7 @@ struct TransactionMix {
     /// The options of the leaders' automatic garbage collection.
     var garbageCollection = GarbageCollectionOptions()
     /// Whether there are change feed consumers.
-    var hasFollowers: Bool
+    var hasSubscribers: Bool
     /// Limits of the change feed.
     var recentChangesBytes: Int
     var journalBytes: Int
@@ -51,7 +51,7 @@ struct TransactionMix {
         hasLedger = false
         hasLists = false
         hasRegisters = false
-        hasFollowers = false
+        hasSubscribers = false
         // Requests, and thus their snapshots, last for seconds, and simulated clocks differ by up to 10%.
         garbageCollection.retention = max(garbageCollection.retention, .seconds(10))
     }
@@ -77,7 +77,7 @@ struct TransactionMix {
         garbageCollection.pieceRows = later.pick([2, 20, 250])
         garbageCollection.retention = .milliseconds(later.pick([500, 3000, 3_600_000]))
         garbageCollection.recordRetention = .milliseconds(later.pick([7000, 24 * 3_600_000]))
-        hasFollowers = later.percent(60)
+        hasSubscribers = later.percent(60)
         recentChangesBytes = later.pick([1000, 20_000, 32 << 20])
         scannedWrites = later.pick([1, 3, 10, 50_000])
         journalBytes = later.pick([0, 4000, 32 << 20])
@@ -92,6 +92,6 @@ struct TransactionMix {
         if hasLists { found.append(ListWorkload(&chance)) }
         if hasRegisters { found.append(TransactionRegisterWorkload(&chance)) }
         let writers = found.map { TransactionClients($0, clients: clients, chance.fork()) }
-        return hasFollowers ? writers + [ChangeFollowers(&chance)] : writers
+        return hasSubscribers ? writers + [ChangeSubscribers(&chance)] : writers
     }
 }

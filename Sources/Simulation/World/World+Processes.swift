@@ -168,7 +168,8 @@ extension World {
         }
     }
 
-    /// Checks that a destroyed replica cannot be recreated. A new one would not know the old one's promises.
+    /// Checks that a destroyed replica cannot be recreated. A new one would not know the old one's votes and
+    /// acknowledgements.
     private func checkCannotRecreate(_ gone: ReplicaID) {
         machine(gone.node).process?.loop?.create(gone.partition, initial: Configuration(voters: [])) {
             [unowned self] refusal in

@@ -4,7 +4,7 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct PasswordResetPageTests {
-    @Test func withoutAMailServerNoLinkIsPromised() async throws {
+    @Test func withoutAMailServerNoLinkIsAnnounced() async throws {
         let server = try await TestServer()
         try await server.browse { browser async throws in
             let page = try await browser.open("/forgot-password")

@@ -102,18 +102,18 @@ import Testing
     }
 
     @Test(arguments: [nil, "site.organization", "site.operator"])
-    func aHiddenNameIsPromisedOnlyAgainstOrganizersWithoutTheGatewayAccount(setting: String?) async throws {
+    func aHiddenNameIsGuaranteedOnlyAgainstOrganizersWithoutTheGatewayAccount(setting: String?) async throws {
         try await CharityWorld.run { world in
-            func isPromised(_ cause: String) async throws -> Bool {
+            func isGuaranteed(_ cause: String) async throws -> Bool {
                 let text = try await Browser(world.client.client).open("/causes/\(cause)").text
-                let isPromised = text.contains("The organizer does not see it either")
-                #expect(isPromised != text.contains("the organizer can find it in its payment records"), "\(text)")
-                return isPromised
+                let isGuaranteed = text.contains("The organizer does not see it either")
+                #expect(isGuaranteed != text.contains("the organizer can find it in its payment records"), "\(text)")
+                return isGuaranteed
             }
             if let setting { try await world.client.configure(setting, "\"\(world.organization)\"") }
-            try await expectEqual(isPromised(world.event), setting == nil)
+            try await expectEqual(isGuaranteed(world.event), setting == nil)
             guard setting == "site.operator" else { return }
-            expect(try await isPromised(world.personalCause("Boats", of: world.client.user("berta"))))
+            expect(try await isGuaranteed(world.personalCause("Boats", of: world.client.user("berta"))))
         }
     }
 

@@ -18,8 +18,8 @@ import Testing
         let deleted = Self.parts.compactMap {
             if case .delete(let prefix) = $0 { prefix(UserID(1)).table } else { nil }
         }
-        let promised = TableCatalog(Capabilities.all).declarations.filter { $0.personalData == .deleted }
-        expectEqual(promised.filter { !deleted.contains($0.table) }.map(\.name), [])
+        let declaredDeleted = TableCatalog(Capabilities.all).declarations.filter { $0.personalData == .deleted }
+        expectEqual(declaredDeleted.filter { !deleted.contains($0.table) }.map(\.name), [])
     }
 
     @Test func sectionsHaveDistinctNames() {

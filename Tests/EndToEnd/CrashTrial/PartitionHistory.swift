@@ -62,15 +62,15 @@ struct PartitionHistory {
             return (0, 0)
         }
         let recovered = try recoveredNumber(found)
-        let promised = acknowledged.last?.number ?? model.number
+        let lastAcknowledged = acknowledged.last?.number ?? model.number
         try advance(to: recovered, found.contents)
         last = acknowledged.last ?? last
         index = found.now
-        return (acknowledged.count, Int(recovered - promised))
+        return (acknowledged.count, Int(recovered - lastAcknowledged))
     }
 
     private func recoveredNumber(_ found: Found) throws -> UInt64 {
-        let promised = acknowledged.last?.number ?? model.number
+        let lastAcknowledged = acknowledged.last?.number ?? model.number
         let start = ready?.index ?? index
         guard found.last >= start else {
             throw Violation(
@@ -79,17 +79,17 @@ struct PartitionHistory {
         }
         guard let ready else { return model.number }
         let recovered = ready.number + (found.last.rawValue - ready.index.rawValue)
-        guard recovered >= promised else {
+        guard recovered >= lastAcknowledged else {
             throw Violation(
                 """
-                partition \(partition): \(promised - recovered) of \(acknowledged.count) acknowledged commands are \
-                lost: acknowledged through \(promised), found through \(recovered)
+                partition \(partition): \(lastAcknowledged - recovered) of \(acknowledged.count) acknowledged commands are \
+                lost: acknowledged through \(lastAcknowledged), found through \(recovered)
                 """
             )
         }
-        guard recovered <= promised + UInt64(Workload.maxInFlight) else {
+        guard recovered <= lastAcknowledged + UInt64(Workload.maxInFlight) else {
             throw Violation(
-                "partition \(partition) has \(recovered) commands, of which no more than \(promised) were acknowledged"
+                "partition \(partition) has \(recovered) commands, of which no more than \(lastAcknowledged) were acknowledged"
             )
         }
         return recovered

@@ -14,7 +14,7 @@ from harness.transport import connect, exchange
 PROXY, CARELESS, NEIGHBOR, HALL, FULL_HALL = (f"127.0.0.{number}" for number in range(1, 6))
 SIGN_UPS_PER_MINUTE = 2
 OPEN_PAGES = 1000
-# As the manual promises.
+# As the manual guarantees.
 FEEDS_PER_ADDRESS = 2000
 
 

@@ -69,7 +69,7 @@ def percentile_ms(seconds, share):
 
 
 class Appeal:
-    """After `run`, `figures` has the measurements, and `violations` says which promises were broken."""
+    """After `run`, `figures` has the measurements, and `violations` says which guarantees were broken."""
 
     def __init__(self, host, plan):
         self.plan, self.site = plan, Site(host, plan)
@@ -191,7 +191,7 @@ class Appeal:
         for mail in self.site.mail.receipts():
             message_ids[mail.recipient].append(mail.message_id)
         owners = collections.Counter(id for ids in message_ids.values() for id in set(ids) if id)
-        promises = {
+        guarantees = {
             "were not thanked": lambda guest: "thanks" in guest.seconds,
             "were not charged exactly once": lambda guest: charges[guest.amount] == 1,
             "got no PDF": lambda guest: guest.email in mailed,
@@ -200,7 +200,7 @@ class Appeal:
             "got no Message-ID of their own": lambda guest: all(owners[id] == 1 for id in message_ids[guest.email]),
             "do not see the last total": lambda guest: guest.shown_count == charges.total(),
         }
-        for text, holds in promises.items():
+        for text, holds in guarantees.items():
             if affected := [guest for guest in self.guests if not holds(guest)]:
                 yield f"{len(affected)} guests {text}, first {affected[0].failure or affected[0].name}"
         cluster = self.site.cluster

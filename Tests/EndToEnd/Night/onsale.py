@@ -51,7 +51,7 @@ class Buyer(Guest):
 
 
 class OnSale:
-    """After `run`, `figures` has the measurements, and `violations` says which promises were broken."""
+    """After `run`, `figures` has the measurements, and `violations` says which guarantees were broken."""
 
     def __init__(self, host, plan):
         self.plan, self.site = plan, Site(host, plan)

@@ -95,7 +95,7 @@ def test_one_filling_disk_is_named_and_stops_nothing(cluster):
     await_health(cluster)
 
 
-def test_a_majority_refuses_new_data_and_keeps_its_promises(cluster):
+def test_a_majority_refuses_new_data_and_accepts_essential_writes(cluster):
     app, ttl = Application.create(cluster, "majority"), 10
     app.must("PUT", "/kv/old", b"1")
     user = Client(cluster).sign_up("mallory")

@@ -51,7 +51,7 @@ struct ChangeFeedTests {
         expectEqual(Set(feed.ranges), [range, polled[7]])
     }
 
-    @Test func followersAtDifferentCursorsKeepTheirScans() {
+    @Test func subscribersAtDifferentCursorsKeepTheirScans() {
         var feed = ChangeFeed()
         for start: UInt64 in [10, 50] {
             _ = feed.handleRequest(start, in: range, after: Timestamp(start), through: 100, safePoint: .zero, at: 0)

@@ -95,7 +95,7 @@ struct HistoryTests {
         started.cluster.end()
     }
 
-    @Test func aWaitingFollowerIsNotLimitedToTenResponsesPerSecond() throws {
+    @Test func aWaitingSubscriberIsNotLimitedToTenResponsesPerSecond() throws {
         let started = try StartedCluster()
         var cursor = try started.timestamp()
         for round in 0..<5 as Range<UInt8> {

@@ -91,12 +91,12 @@ private struct ModelRun {
         try step.apply(to: fixture.engine)
         while lastNumber < history.number - 1 { versions.append(current) }
         versions.append(model)
-        if case .ingest = step { promise(upTo: lastNumber) }
+        if case .ingest = step { guarantee(upTo: lastNumber) }
     }
 
     private mutating func flush() throws {
         try fixture.engine.flush()
-        promise(upTo: lastNumber)
+        guarantee(upTo: lastNumber)
     }
 
     private mutating func flushSome() throws {
@@ -108,7 +108,7 @@ private struct ModelRun {
         checkpointCount += 1
         let name = "checkpoint-\(checkpointCount)"
         try fixture.engine.checkpoint(into: fixture.path(name))
-        promise(upTo: lastNumber)
+        guarantee(upTo: lastNumber)
         try expectEqual(fixture.open(beside: name).contents(), current.contents())
     }
 
@@ -169,7 +169,7 @@ private struct ModelRun {
         let again = RandomHistory.number(in: try fixture.engine.persistedValue(of: RandomHistory.indexKey))
         let model = try require(version(after: number), "step \(number) of \(firstNumber)...\(lastNumber)")
         if number == again { expectEqual(value, model.entries[key]) }
-        promise(upTo: number)
+        guarantee(upTo: number)
     }
 
     private mutating func checkValue() throws {
@@ -179,7 +179,7 @@ private struct ModelRun {
     }
 
     /// Marks the step as durable: no crash may lose it.
-    private mutating func promise(upTo number: Int) {
+    private mutating func guarantee(upTo number: Int) {
         guard number > firstNumber else { return }
         versions.removeFirst(number - firstNumber)
         firstNumber = number

@@ -19,10 +19,10 @@ struct RocksKillTests {
         await #expect(processExitsWith: .signal(SIGKILL)) { [seed = seed as UInt64, directory = directory as String] in
             try Victim(seed: seed, directory: directory).run()
         }
-        let promised = try Data(contentsOf: URL(filePath: "\(directory)/promised")).count
+        let guaranteed = try Data(contentsOf: URL(filePath: "\(directory)/guaranteed")).count
         let engine = try RocksEngine(Victim.options(directory))
         let survived = RandomHistory.number(in: try engine.value(of: RandomHistory.indexKey))
-        #expect((promised...Victim.stepCount).contains(survived))
+        #expect((guaranteed...Victim.stepCount).contains(survived))
 
         var history = Victim.history(seed: seed)
         var model = EngineModel()
@@ -57,14 +57,14 @@ private struct Victim {
             guard deadly < steps.count, step == steps[deadly] else { return }
             if rest.subtract(1, ordering: .relaxed).newValue == 0 { Glibc.kill(getpid(), SIGKILL) }
         }
-        let promised = open("\(directory)/promised", O_CREAT | O_WRONLY, 0o644)
+        let guaranteed = open("\(directory)/guaranteed", O_CREAT | O_WRONLY, 0o644)
         var history = Self.history(seed: seed)
         for number in 1...Self.stepCount {
             let step = history.nextStep()
             try step.apply(to: engine)
             if number % 400 == 0 { try engine.flush() }
             let persisted = try engine.persistedValue(of: RandomHistory.indexKey)
-            ftruncate(promised, off_t(RandomHistory.number(in: persisted)))
+            ftruncate(guaranteed, off_t(RandomHistory.number(in: persisted)))
         }
         Glibc.kill(getpid(), SIGKILL)
     }

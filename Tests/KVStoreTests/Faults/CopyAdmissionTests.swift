@@ -143,7 +143,7 @@ import Testing
         try expectEqual(nodes.rows(PartitionKeys.Space.history, near: FaultCluster.keys[0]), 0)
     }
 
-    @Test func promisesTakeOnlyTheirMarginFromALateFollower() throws {
+    @Test func essentialWritesTakeOnlyTheirMarginFromALateFollower() throws {
         let deletes = try fill(4)
         try require(nodes.cluster.node(3).failing).fileBytes = 900 << 10
         let errors = try deletes.flatMap { delete in
@@ -186,7 +186,7 @@ import Testing
         var expiry = TransactionDraft(changes: Array(deletes[20...]))
         expiry.isExpiry = true
         try expectEqual(commit([expiry]), [.diskFull])
-        // Renewals copy more than the 16 KiB for promises, but do not count against them.
+        // Renewals copy more than the 16 KiB for essential writes, but do not count against them.
         let renewal = TransactionDraft.Change(key: FaultCluster.keys[0], .put([UInt8](repeating: 1, count: 1 << 10)))
         for _ in 0..<30 { try expectNil(nodes.commit([renewal], mayUseReserve: true)) }
         nodes.run(seconds: 1)

@@ -88,7 +88,7 @@ import Testing
         let replicas = [replica(NodeID(1), committed: position(1, 3), termEnds: [position(2, 4)])]
         let takeovers = [try require(Takeover(among: replicas))]
         let steps: [RecoveryStep] = [
-            .survey(lost: [NodeID(2)]), .declare(declaration), .promise(takeovers), .takeOver(takeovers),
+            .survey(lost: [NodeID(2)]), .declare(declaration), .vote(takeovers), .takeOver(takeovers),
             .record(topology),
         ]
         for step in steps {

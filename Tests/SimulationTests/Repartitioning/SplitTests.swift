@@ -249,7 +249,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test func aFollowerOfChangesIsWokenByAWriteToTheChild() throws {
+    @Test func aSubscriberOfChangesIsWokenByAWriteToTheChild() throws {
         let cluster = try ScriptedCluster.withKeys()
         var result: Result<Changes, TransactionError>?
         let cursor = try cluster.timestamp()

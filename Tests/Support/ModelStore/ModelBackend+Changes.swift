@@ -51,18 +51,18 @@ extension ModelBackend {
     }
 
     private func park(_ ranges: [KeyRange], after cursor: Timestamp, until deadline: MonotonicTime) async {
-        let number = locked { $0.nextFollower() }
+        let number = locked { $0.nextSubscriber() }
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let follower = ModelState.Follower(
+                let subscriber = ModelState.Subscriber(
                     ranges: ranges,
                     deadlineNanoseconds: deadline.nanoseconds,
                     continuation: continuation
                 )
-                if !locked({ $0.wait(number, after: cursor, follower) }) { continuation.resume() }
+                if !locked({ $0.wait(number, after: cursor, subscriber) }) { continuation.resume() }
             }
         } onCancel: {
-            locked { $0.cancelFollower(number) }?.resume()
+            locked { $0.cancelSubscriber(number) }?.resume()
         }
     }
 }

@@ -3,7 +3,7 @@ import Raft
 
 extension ModelState {
     /// A call that waits for changes.
-    struct Follower {
+    struct Subscriber {
         let ranges: [KeyRange]
         /// In the model's time.
         let deadlineNanoseconds: UInt64
@@ -100,32 +100,32 @@ extension ModelState {
     // MARK: Waiting
 
     /// Registers a waiting call. Returns false if it does not have to wait.
-    mutating func wait(_ number: UInt64, after cursor: Timestamp, _ follower: Follower) -> Bool {
-        if cancelledFollowers.remove(number) != nil { return false }
-        guard elapsedNanoseconds < follower.deadlineNanoseconds,
-            !keys(in: follower.ranges).contains(where: { hasChanged($0, since: cursor) })
+    mutating func wait(_ number: UInt64, after cursor: Timestamp, _ subscriber: Subscriber) -> Bool {
+        if cancelledSubscribers.remove(number) != nil { return false }
+        guard elapsedNanoseconds < subscriber.deadlineNanoseconds,
+            !keys(in: subscriber.ranges).contains(where: { hasChanged($0, since: cursor) })
         else { return false }
-        followers[number] = follower
+        subscribers[number] = subscriber
         return true
     }
 
-    mutating func cancelFollower(_ number: UInt64) -> CheckedContinuation<Void, Never>? {
-        guard let follower = followers.removeValue(forKey: number) else {
-            cancelledFollowers.insert(number)
+    mutating func cancelSubscriber(_ number: UInt64) -> CheckedContinuation<Void, Never>? {
+        guard let subscriber = subscribers.removeValue(forKey: number) else {
+            cancelledSubscribers.insert(number)
             return nil
         }
-        return follower.continuation
+        return subscriber.continuation
     }
 
     /// Removes and returns the calls whose range was written to, or whose deadline has passed.
     mutating func takeAwakened() -> [CheckedContinuation<Void, Never>] {
         defer { written.removeAll() }
-        if followers.isEmpty { return [] }
-        let awake = followers.filter { _, follower in
-            follower.deadlineNanoseconds <= elapsedNanoseconds
-                || written.contains { key in follower.ranges.contains { $0.contains(key) } }
+        if subscribers.isEmpty { return [] }
+        let awake = subscribers.filter { _, subscriber in
+            subscriber.deadlineNanoseconds <= elapsedNanoseconds
+                || written.contains { key in subscriber.ranges.contains { $0.contains(key) } }
         }
-        for (number, _) in awake { followers[number] = nil }
+        for (number, _) in awake { subscribers[number] = nil }
         return awake.sorted { $0.key < $1.key }.map(\.value.continuation)
     }
 }

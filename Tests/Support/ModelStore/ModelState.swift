@@ -39,10 +39,10 @@ struct ModelState {
     var leads: @Sendable ([UInt8]) -> Bool = { _ in true }
     var routing = RoutingTable(PartitionLayout(partitions: 16).descriptors)
     /// Calls that wait for changes, by number.
-    var followers: [UInt64: Follower] = [:]
+    var subscribers: [UInt64: Subscriber] = [:]
     /// Calls that were cancelled before they started to wait.
-    var cancelledFollowers: Set<UInt64> = []
-    private var lastFollower: UInt64 = 0
+    var cancelledSubscribers: Set<UInt64> = []
+    private var lastSubscriber: UInt64 = 0
     /// Keys written in the current call.
     var written: [[UInt8]] = []
     private var generator: SeededGenerator
@@ -81,9 +81,9 @@ struct ModelState {
     /// Cluster time.
     var milliseconds: UInt64 { startMilliseconds + elapsedNanoseconds / 1_000_000 }
 
-    mutating func nextFollower() -> UInt64 {
-        lastFollower += 1
-        return lastFollower
+    mutating func nextSubscriber() -> UInt64 {
+        lastSubscriber += 1
+        return lastSubscriber
     }
 
     mutating func mint() -> Timestamp {

@@ -170,9 +170,9 @@ struct NamespaceAudit {
 
     private mutating func checkLives() {
         for (id, life) in leases.sorted(by: { $0.key < $1.key }) {
-            let promisedUntil = min(life.promisedUntil, life.revokedAt ?? life.promisedUntil)
-            if let ended = life.seenEndedAt, ended < promisedUntil {
-                violations.append("the lease \(id) ended at least \(promisedUntil - ended) early")
+            let guaranteedUntil = min(life.guaranteedUntil, life.revokedAt ?? life.guaranteedUntil)
+            if let ended = life.seenEndedAt, ended < guaranteedUntil {
+                violations.append("the lease \(id) ended at least \(guaranteedUntil - ended) early")
             }
             if life.openAt >= life.closedBy {
                 violations.append("the lease \(id) was closed by \(life.closedBy), but was used at \(life.openAt)")

@@ -13,7 +13,7 @@ extension NamespaceClients {
                 sentAt = connection.elapsed
                 return try await connection.grantLease(ttlSeconds: ttl)
             }
-            history.withLock { $0.leases[lease] = .init(promisedUntil: sentAt + .seconds(ttl)) }
+            history.withLock { $0.leases[lease] = .init(guaranteedUntil: sentAt + .seconds(ttl)) }
             count("leases")
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask { try await self.untilEnd(of: lease) { try await self.renew(lease, ttlSeconds: ttl) } }
@@ -54,7 +54,7 @@ extension NamespaceClients {
                 let (sentAt, sentAfter) = (connection.elapsed, latest)
                 try await connection.renewLease(lease)
                 history.withLock { history in
-                    history.leases[lease]?.promisedUntil = sentAt + .seconds(ttlSeconds)
+                    history.leases[lease]?.guaranteedUntil = sentAt + .seconds(ttlSeconds)
                     history.leases[lease]?.noteOpen(at: sentAfter)
                 }
             }

@@ -35,7 +35,7 @@ struct NamespaceHistory {
         var openAt = Timestamp.zero
         var closedBy = Timestamp.max
         /// In true time: the end of the TTL since the last acknowledged grant or renewal was sent.
-        var promisedUntil = Duration.zero
+        var guaranteedUntil = Duration.zero
         var revokedAt: Duration?
         /// In true time: the first response that showed it closed or ended.
         var seenEndedAt: Duration?

@@ -3,7 +3,7 @@ internal import KVStore
 internal import Simulation
 internal import Synchronization  // impure: locks only
 
-/// Checks the times that docs/applications/guarantees.md promises on a healthy cluster. No request is repeated.
+/// Checks the times that docs/applications/guarantees.md guarantees on a healthy cluster. No request is repeated.
 ///
 ///     a/0/0 …    written without a pause, with leases that are never renewed
 ///     b/0 …      the same with a lease that is renewed

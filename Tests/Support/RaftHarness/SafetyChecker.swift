@@ -184,7 +184,7 @@ struct SafetyChecker {
         }
     }
 
-    /// A replica's promises are durable before they are sent, and it never votes twice.
+    /// A replica's guarantees are durable before they are sent, and it never votes twice.
     mutating func sees(_ envelope: Envelope, disk: SimulatedDisk) throws(Violation) {
         switch envelope.message {
         case .voteRequest:

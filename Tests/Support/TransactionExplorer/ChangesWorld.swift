@@ -29,7 +29,7 @@ struct ChangesWorld: ExplorableWorld {
         var description: String {
             switch self {
             case .apply(let commit): "commit \(commit) is applied"
-            case .ask: "the follower asks"
+            case .ask: "the subscriber asks"
             case .endScan: "the scan ends"
             }
         }
@@ -93,7 +93,7 @@ struct ChangesWorld: ExplorableWorld {
                 scanned = isApplied.indices.filter { isApplied[$0] }.map { UInt64($0) + 1 }
                     .filter { Timestamp($0) > after }
             case .respond(_, let list): read(list)
-            case .refuse, .wake, .release: violation = "the follower is refused, or woken"
+            case .refuse, .wake, .release: violation = "the subscriber is refused, or woken"
             }
         }
     }
@@ -117,7 +117,7 @@ struct ChangesWorld: ExplorableWorld {
     // MARK: The end
 
     func violationAtTheEnd() -> String? {
-        cursor == UInt64(isApplied.count) ? nil : "the follower reads no further than \(cursor)"
+        cursor == UInt64(isApplied.count) ? nil : "the subscriber reads no further than \(cursor)"
     }
 
     var fingerprint: Int {

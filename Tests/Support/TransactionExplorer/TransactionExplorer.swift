@@ -30,7 +30,7 @@ public enum TransactionExplorer {
         Scenario.all.map { Entry(name: $0.name, about: $0.about) } + [
             Entry(name: oracle, about: "two nodes query an oracle that loses its leadership without knowing it"),
             Entry(name: oracleAtWork, about: "the same after its first timestamp, and one of the nodes has not voted"),
-            Entry(name: changes, about: "a follower reads changes while commits are applied out of order"),
+            Entry(name: changes, about: "a subscriber reads changes while commits are applied out of order"),
         ]
     }
 

@@ -23,7 +23,7 @@ actor SharedCommits {
     private let permits: Int
     private let sleep: @Sendable (Duration) async throws -> Void
     /// The callers who have joined a first one, by partition.
-    private var followers: [KeyRange: [(member: Member, reply: CheckedContinuation<Outcome, Never>)]] = [:]
+    private var joiners: [KeyRange: [(member: Member, reply: CheckedContinuation<Outcome, Never>)]] = [:]
     private var delay = SharedCommits.delayStep
     private var streak = JobStreak()
 
@@ -66,19 +66,19 @@ actor SharedCommits {
         guard streak.isLong(at: services.now),
             let partition = services.database.partitionRange(of: JobKeys.jobs(at: home).bytes)
         else { return .notCommitted }
-        if followers[partition] == nil { return await lead(member, partition) }
-        return await withCheckedContinuation { followers[partition, default: []].append((member, $0)) }
+        if joiners[partition] == nil { return await lead(member, partition) }
+        return await withCheckedContinuation { joiners[partition, default: []].append((member, $0)) }
     }
 
     private func lead(_ member: Member, _ partition: KeyRange) async -> Outcome {
-        followers[partition] = []
+        joiners[partition] = []
         // A node that shuts down commits at once.
         try? await sleep(delay)
-        let isCrowded = followers.reduce(0) { $0 + 1 + $1.value.count } >= permits / 2
+        let isCrowded = joiners.reduce(0) { $0 + 1 + $1.value.count } >= permits / 2
         delay = isCrowded ? delay / 2 : min(delay + min(delay + .milliseconds(1), Self.delayStep), Self.maxDelay)
-        guard let joined = followers.removeValue(forKey: partition), !joined.isEmpty else { return .notCommitted }
+        guard let joined = joiners.removeValue(forKey: partition), !joined.isEmpty else { return .notCommitted }
         let outcomes = await commit([member] + joined.map { $0.member })
-        for (follower, outcome) in zip(joined, outcomes.dropFirst()) { follower.reply.resume(returning: outcome) }
+        for (joiner, outcome) in zip(joined, outcomes.dropFirst()) { joiner.reply.resume(returning: outcome) }
         return outcomes[0]
     }
 

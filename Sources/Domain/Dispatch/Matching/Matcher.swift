@@ -17,7 +17,7 @@ struct Matcher: Sendable {
     let positions: Positions
     let policy: SecurityPolicy
     private let queue = SearchQueue()
-    private let followers = Followers()
+    private let choosers = Choosers()
 
     /// The rounds after an operation, if other nodes take the chosen associates first.
     private static let maxRounds = 3
@@ -46,8 +46,8 @@ struct Matcher: Sendable {
     /// Makes the offers that a request and an associate are due. An error is dropped: the operation has committed, and
     /// the next pass makes up for it.
     func follow(request: DispatchRequestID? = nil, associate: UserID? = nil) async {
-        guard followers.enter() else { return }
-        defer { followers.leave() }
+        guard choosers.enter() else { return }
+        defer { choosers.leave() }
         let deadline = services.now.advanced(by: Self.operationBudget)
         for _ in 0..<Self.maxRounds {
             guard let pairs = try? await choose(request, associate),
@@ -128,7 +128,7 @@ struct Matcher: Sendable {
 
 /// Counts the operations of a node that are choosing associates. In a burst they would all choose the same ones and
 /// conflict, so those beyond the limit leave their request to the next pass.
-private final class Followers: Sendable {
+private final class Choosers: Sendable {
     private static let limit = 4
     private let count = Mutex(0)
 

@@ -7,7 +7,7 @@ package struct PledgeID: HomedIdentifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A sponsor's promise to double the gifts to a cause, up to a limit. It moves no money.
+/// A sponsor's offer to double the gifts to a cause, up to a limit. It moves no money.
 package struct MatchingPledge: Record, Hashable {
     package let id: PledgeID
     /// The sponsor's public name.

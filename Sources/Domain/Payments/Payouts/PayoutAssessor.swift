@@ -107,7 +107,7 @@ struct PayoutAssessor: Sendable {
             risks.append(PayoutRisk(.organizationHidden, "An administrator has hidden this event's organization."))
         }
         let now = snapshot.timestamp.instant
-        if payout.purse == .sales, Payouts.refusal(ofSalesOf: event, at: now) == nil, let date = event.promisedDate,
+        if payout.purse == .sales, Payouts.refusal(ofSalesOf: event, at: now) == nil, let date = event.announcedDate,
             date > now
         {
             let detail =

@@ -29,7 +29,7 @@ struct SupportPerson {
             return true
         }
         let thread = try await snapshot.record(SupportThread.self, at: SupportKeys.thread(of: last.id))?.record
-        return thread?.followers.allSatisfy { $0 == user } ?? true
+        return thread?.subscribers.allSatisfy { $0 == user } ?? true
     }
 
     /// Whether it is their own message as a requester. An agent may have logged a call for the wrong person.

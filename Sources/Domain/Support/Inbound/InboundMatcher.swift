@@ -117,7 +117,7 @@ struct InboundMatcher: Sendable {
         _ view: some RecordView
     ) async throws -> UserID? {
         let thread = try await view.record(SupportThread.self, at: SupportKeys.thread(of: found.id))?.record
-        for user in [found.requester.user].compactMap({ $0 }) + (thread?.followers ?? []) {
+        for user in [found.requester.user].compactMap({ $0 }) + (thread?.subscribers ?? []) {
             guard let account = try await view.user(user),
                 sender == .mail(account.address.text), try await !view.isErased(user), try await !view.isBlocked(user)
             else { continue }

@@ -1,6 +1,6 @@
 internal import Raft
 
-/// The disk space that a node has promised to the steps that it proposed, until their copies are written.
+/// The disk space that a node has reserved for the steps that it proposed, until their copies are written.
 ///
 /// Reservations follow the replica and not its leadership, because a step may be applied under the next leader.
 struct CopyReservations {

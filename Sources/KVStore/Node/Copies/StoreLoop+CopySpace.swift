@@ -62,8 +62,8 @@ extension StoreLoop {
         guard let configuration = store.replicas[step.leadership.partition]?.core.configuration else { return true }
         // One value may exceed the allowance, so that every key can be deleted as long as any allowance is left.
         // The budget's margin covers both excesses.
-        let promiseBytes = max(0, options.promiseCopyBytes - transactions.copies.overdrawnBytes)
-        let excess = step.largestBytes + (step.draft.isExpiry ? promiseBytes : 0)
+        let essentialBytes = max(0, options.essentialCopyBytes - transactions.copies.overdrawnBytes)
+        let excess = step.largestBytes + (step.draft.isExpiry ? essentialBytes : 0)
         let short = configuration.members.map(\.node).filter { member in
             guard let allowed = copySpace(of: member)?.allowedBytes else { return false }
             return reservedBytes + step.copiedBytes - excess >= allowed - options.unmeasuredCopyBytes(of: allowed)
@@ -79,7 +79,7 @@ extension StoreLoop {
         return step.copiedBytes <= options.copyBatchBytes || short.allSatisfy { store.diskLevel(of: $0) >= .spent }
     }
 
-    /// Whether a partition refuses deletes, so that a step can be admitted only as a promise.
+    /// Whether a partition refuses deletes, so that a step can be admitted only as an essential write.
     func refusesDeletes(in partition: PartitionID) -> Bool {
         store.diskLevel >= .collecting || store.lacksSpace(for: .deletion, in: partition)
             || awaitsRecovery(in: partition)

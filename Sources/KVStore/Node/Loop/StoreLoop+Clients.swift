@@ -34,7 +34,7 @@ extension StoreLoop {
         let token = lastToken + 1
         // The cluster's own records are small, and needed to back up a full cluster or to replace its nodes.
         let isMetadata = partition == Self.metaPartition && options.placement != nil
-        let need = isMetadata && need == .data ? .promise : need
+        let need = isMetadata && need == .data ? .essential : need
         try store.submit(encoded: command, need: need, to: partition, token: RequestToken(token))
         lastToken = token
         commandRequesters[token] = requester

@@ -56,8 +56,8 @@ final class Transactions {
     var resolving: [ServedPartition] = []
 
     /// Pending change feed calls, by number. Iterate in key order only, for determinism.
-    var followers: [UInt64: ChangesFollower] = [:]
-    var lastFollower: UInt64 = 0
+    var subscribers: [UInt64: ChangesSubscriber] = [:]
+    var lastSubscriber: UInt64 = 0
     /// When a slow scan last caused a compaction.
     var scanCompactedAt: MonotonicTime?
     /// The ranges that leaders watch for those calls. Iterate in sorted order only, for determinism.
@@ -235,7 +235,7 @@ final class ServedPartition {
     /// Whether an application has watched a range; see ``Transactions/wakeWatchers(_:)``.
     var wakesAtOnce = false
     var isCompletingTimeline = false
-    var lastFollower: UInt64 = 0
+    var lastSubscriber: UInt64 = 0
     var collection: PartitionCollection
     /// The cursor of the scan for unsettled commits.
     var settling: GarbageCollectionCursor?

@@ -232,7 +232,7 @@ public final class Transaction {
     }
 
     /// Lets the transaction commit on disks that are too full for ordinary writes, as one that only deletes can. It is
-    /// for small writes that keep a promise or help to free space. Has no effect below feature level 3.
+    /// for small writes that are essential or help to free space. Has no effect below feature level 3.
     package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
 
     /// Like ``allowDiskReserve()``, for the end of a lease, a lock or a credential. From feature level 7, it goes on

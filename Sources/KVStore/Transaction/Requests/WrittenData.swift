@@ -5,7 +5,7 @@ struct WrittenData {
     let deadline: Timestamp
     private let isBulk: Bool
 
-    /// Returns nil for a request without changes, or one that keeps a promise, such as the renewal of a lease.
+    /// Returns nil for a request without changes, or an essential one, such as the renewal of a lease.
     init?(_ request: PartitionRequest) {
         let draft: DraftParts
         switch request {

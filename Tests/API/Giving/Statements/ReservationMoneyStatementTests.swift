@@ -42,7 +42,7 @@ import Testing
         }
     }
 
-    @Test func returningATicketPromisesOnlyWhatHasNotGoneBack() async throws {
+    @Test func returningATicketOffersOnlyWhatHasNotGoneBack() async throws {
         try await StatementScene.run { scene in
             let sale = try await Self.buy(for: .paid, scene)
             try await scene.post(sale.refunds, #"{"amount": 1000}"#, as: scene.site.olga)

@@ -34,7 +34,7 @@ extension TransactionWorld {
             cursor = page.through
             let expected = try contents(of: side, at: cursor)
             guard copy == expected else {
-                throw Violation("a follower has \(copy) at \(cursor), and \(expected) was there")
+                throw Violation("a subscriber has \(copy) at \(cursor), and \(expected) was there")
             }
         }
     }

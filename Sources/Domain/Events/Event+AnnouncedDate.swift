@@ -7,14 +7,14 @@ extension EventDetails {
     var statedDate: Instant? { ends ?? starts }
 }
 
-/// Organizers can edit an event's dates, so the current ones do not say what its buyers were promised.
+/// Organizers can edit an event's dates, so the current ones do not say what its buyers were told.
 extension Event {
     /// The latest date that a buyer was told.
-    package var promisedDate: Instant? { [details.statedDate, withdrawnDate].compactMap(\.self).max() }
+    package var announcedDate: Instant? { [details.statedDate, withdrawnDate].compactMap(\.self).max() }
 
     /// Remembers a date that an edit takes back. Before the first sale, dates can be corrected freely.
-    mutating func keepPromise(of old: Event, in txn: Transaction) async throws(TransactionError) {
-        guard txn.level >= .payoutRisks, let date = old.promisedDate, promisedDate.map({ $0 < date }) ?? true else {
+    mutating func keepAnnouncedDate(of old: Event, in txn: Transaction) async throws(TransactionError) {
+        guard txn.level >= .payoutRisks, let date = old.announcedDate, announcedDate.map({ $0 < date }) ?? true else {
             return
         }
         let sales = LedgerAccount.eventSales(id)

@@ -1,7 +1,7 @@
 internal import Raft
 
 /// An in-progress call for changes.
-final class ChangesFollower {
+final class ChangesSubscriber {
     /// Disjoint.
     let ranges: [KeyRange]
     let limit: Int
