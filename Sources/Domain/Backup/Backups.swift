@@ -9,7 +9,8 @@ package import KVStore
 ///
 /// The other types of this module are:
 ///
-/// - ``BackupFollowers``, which keeps a ``FollowerRecord`` for each destination and admits one continuous backup to it.
+/// - ``ContinuousBackups``, which keeps a ``ContinuousBackupRecord`` for each destination and admits one continuous
+///   backup to it.
 /// - ``BackupHealth``, which judges a destination, and ``BackupIncidents``, which reports problems to the admins.
 /// - ``ClusterRestore``, which fills a new cluster from a backup. ``RestoreState`` records its progress.
 package struct Backups: Sendable {

@@ -5,7 +5,7 @@ package import DomainCore
 /// - A ``Setting`` declares a name, a default and a rule for valid values. Each ``SettingsProvider`` lists its own.
 /// - ``ConfigurationStore`` changes the stored values, which are one versioned record, ``ConfigurationState``. A change
 ///   and its history rows are one commit.
-/// - ``ConfigurationFollower`` polls that record on each node, and applies it to ``ClusterSettings``.
+/// - ``ConfigurationPoller`` polls that record on each node, and applies it to ``ClusterSettings``.
 /// - ``ClusterSettings`` has the values in effect on one node. Services read it at each use. A stored value overrides
 ///   the node's options and file, which override the default.
 /// - ``StartupSettings`` lists the settings that cannot be changed at run time.
