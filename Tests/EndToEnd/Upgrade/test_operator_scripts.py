@@ -1,4 +1,4 @@
-"""The previous release's galactl, credentials, API key and running continuous backup outlast an upgrade, all unchanged."""
+"""The previous release's galactl, credentials, API key and continuous backup outlast an upgrade, all unchanged."""
 
 import json
 
