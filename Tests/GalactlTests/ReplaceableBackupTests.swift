@@ -60,7 +60,7 @@ import Testing
             expect(try isUnverified(naming: "move core") && fixture.reaches(last, fixture.restore()))
         }
         for backup in [running, restarted, running] { try await settle(backup, after: 35) }
-        try await expectEqual(fixture.record().backup, restarted.id)
+        try await expectEqual(fixture.record().follower, restarted.id)
         try root.folder("settings").remove("core")
         try await settle(restarted)
         try expectEqual(fixture.health().state, .verified)
