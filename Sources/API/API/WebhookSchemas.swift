@@ -85,7 +85,10 @@ enum WebhookSchemas {
         .orderAccepted: ("An associate accepted a request.", OrderSchemas.webhookOrder.schema),
         .orderArrived: ("The associate has arrived.", OrderSchemas.webhookOrder.schema),
         .orderStarted: ("The work has started.", OrderSchemas.webhookOrder.schema),
-        .orderUnpaid: ("An order awaits payment.", OrderSchemas.webhookOrder.schema),
+        .orderUnpaid: (
+            "An order awaits payment. With a total of 0, it awaits a manager's bill, and the event is then sent again.",
+            OrderSchemas.webhookOrder.schema
+        ),
         .orderProcessing: ("An order's payment is being processed.", OrderSchemas.webhookOrder.schema),
         .orderClosed: ("An order was closed.", OrderSchemas.webhookOrder.schema),
         .orderCancelled: ("An order was cancelled.", OrderSchemas.webhookOrder.schema),

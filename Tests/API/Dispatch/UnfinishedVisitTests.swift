@@ -152,7 +152,12 @@ extension String {
             let payment = #"{"source": {"type": "wallet"}, "tip": 100}"#
             try await expectEqual(api.post(order + "/payment", as: api.rita, payment).code, "illegal-transition")
             try await api.browser("rita").open(order.asPage).shows("There is nothing to pay until then")
-            if ending != "hide" { try await api.request(service) }
+            if ending != "hide" {
+                try await api.request(service)
+                try await expectEqual(api.ask(service, by: nil, #", "promoCode": "FREE""#).code, "promo-exhausted")
+            }
+            let forAdmin = try await api.client.send(.get, "/v1/users/\(api.rita.id)/unpaid-orders")
+            expectEqual(forAdmin.json["items"].array?.count, 1)
 
             let mia = try await api.browser("mia")
             try await mia.open(api.scene).shows("Length unknown")
@@ -161,11 +166,39 @@ extension String {
             case "bill":
                 try await mia.take("correct", on: order.asPage, ["minutes": "50", "why": "Asked"])
                     .shows("50 min of help", "To pay $15.00")
-                try await expectEqual(api.post(order + "/cash", as: api.mia, #"{"received": true}"#).status, 200)
+                expect(try await !mia.open(api.scene).html.contains("Payment overdue"))
+                let paid = try await api.post(order + "/cash", as: api.mia, #"{"received": true}"#).json
+                expectEqual(paid["outcome"].string, "completed")
             case "billOneMinute": try await expectEqual(api.bill(order, minutes: 1).status, 200)
             default: try await mia.take("waive", on: order.asPage, ["reason": "No work"]).shows("was waived")
             }
             try await expectEqual(api.status(of: order), "closed")
+        }
+    }
+
+    @Test func aManagerBillsTheCancellationFeeIfNoWorkWasDone() async throws {
+        try await DispatchAPI.run { api in
+            let (request, order) = try await api.order(api.service(), #", "minutes": 60"#)
+            try await api.post(order + "/arrive", as: api.alan)
+            try await api.pass(seconds: 2_970)
+            try await api.post(request + "/cancel", as: api.rita)
+            let mia = try await api.browser("mia")
+            let both = ["minutes": "50", "price": "1", "why": "No work"]
+            try await mia.take("correct", on: order.asPage, both).shows("either the minutes or the fee")
+            try await mia.take("correct", on: order.asPage, ["price": "99", "why": "No work"]).shows("at most")
+            try await mia.take("correct", on: order.asPage, ["price": "1", "why": "No work"])
+                .shows("Cancelled with a fee", "To pay $1.00")
+        }
+    }
+
+    @Test func aCharityCanBillAVisitThatWasCancelledWhileItsArrivalWasOverdue() async throws {
+        try await DispatchAPI.run { api in
+            let charity = api.organization.dropFirst("/v1/organizations/".count)
+            try await api.client.configure("site.organization", "\"\(charity)\"")
+            let (request, order) = try await api.order(api.service())
+            try await api.pass(seconds: 2_970)
+            try await api.post(request + "/cancel", as: api.rita)
+            try await expectEqual(api.bill(order, minutes: 40).json["outcome"].string, "completed")
         }
     }
 

@@ -60,7 +60,8 @@ struct AssociateRoutes: PlatformRouteGroup {
             Route(
                 .delete(Self.list + "/{user}"),
                 "Ends an engagement. For managers, and for the associate.",
-                details: "Idempotent. An offer is withdrawn, an order searches again, and started work is stopped.",
+                details: "Idempotent. An offer is withdrawn, an order searches again, and started work is stopped. "
+                    + "An order whose start is overdue is `interrupted`, and waits for `correct` or `waive`.",
                 for: .users(foreign: 404),
                 reply: .nothing
             ) { call in

@@ -84,7 +84,8 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
                 .cancelDispatchRequest,
                 "Cancels a request, with its offer or order.",
                 details:
-                    "The requester can until the work starts, and may owe `cancelFee`. Managers can until it ends.",
+                    "The requester can until the work starts, and may owe `cancelFee`. If a step is overdue, a manager "
+                    + "may bill the time instead. Managers can cancel until the work ends.",
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(DispatchRequestSchemas.request, statuses: [200]),

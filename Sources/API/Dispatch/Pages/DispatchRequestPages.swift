@@ -144,6 +144,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         var fee: String?
         /// Whether a manager would decide the cost, because work may have been done without a start.
         var mayBeBilled = false
+        var feeWithoutWork: String?
         /// The cost that the reader accepts by sending the form, or nil if the cancellation is free.
         var terms: String?
     }
@@ -155,10 +156,11 @@ struct DispatchRequestPages: DispatchPageGroup {
         let snapshot = try await database.snapshot()
         guard let order = try await snapshot.order(id)?.record else { return cancellation }
         let fee = order.cancellationFee(at: now)
-        if database.level >= .attendedOrders, order.status == .arrived,
+        if database.level >= .attendedOrders, order.startedAt == nil, order.endedAt == nil,
             try await snapshot.mayHideWork(order, worthMoreThan: fee?.gross ?? 0, at: now)
         {
             cancellation.mayBeBilled = true
+            cancellation.feeWithoutWork = fee.map { MoneyText.exact($0.money) }
             cancellation.terms = "work"
         } else if let fee {
             cancellation.fee = MoneyText.exact(fee.money)

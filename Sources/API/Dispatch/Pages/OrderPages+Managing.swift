@@ -30,6 +30,11 @@ extension OrderPages {
         let hint = (order.minutes.map { "Now \($0). " } ?? "") + limit
         let minutes = LabelledField("minutes", "Minutes to bill", hint: hint, mode: "numeric", in: form)
         let reason = LabelledField("why", "Reason for the bill", hint: "Both parties see it, with your name", in: form)
+        if order.awaitsMinutes, order.isFeeDue {
+            let fee = MoneyText.exact(Money(order.terms.prices.feeBill.gross, order.bill.currency))
+            let hint = "Instead of minutes, if no work was done. At most \(fee), before tax"
+            return [minutes, LabelledField("price", "Cancellation fee", hint: hint, mode: "decimal", in: form), reason]
+        }
         if !order.hasBill { return [minutes, reason] }
         let gross = MoneyText.exact(Money(order.bill.gross, order.bill.currency))
         let price = LabelledField(
@@ -44,11 +49,15 @@ extension OrderPages {
 
     static func correction(of order: Order, in form: inout Form) -> BillCorrection {
         let minutes = form.decimal("minutes", "Minutes to bill", BillPrices.minutes, digits: 0, unit: "min")
-        let price = form.amount("price", "New price", in: order.bill.currency, allowingZero: true)
+        let label = order.awaitsMinutes ? "Cancellation fee" : "New price"
+        let price = form.amount("price", label, in: order.bill.currency, allowingZero: true)
         let prices = order.terms.prices
-        let limit = order.isFeeDue ? prices.feeBill.gross : prices.bill(minutes: minutes ?? order.minutes).gross
-        if price ?? 0 > limit || order.isFeeDue && price == nil && form.faults.isEmpty {
-            form.refuse("price", "New price", "Please enter at most \(MoneyText.exact(Money(limit, prices.currency))).")
+        let isFee = order.isFeeDue && (!order.awaitsMinutes || minutes == nil && price != nil)
+        let limit = isFee ? prices.feeBill.gross : prices.bill(minutes: minutes ?? order.minutes).gross
+        if order.awaitsMinutes, minutes != nil, price != nil {
+            form.refuse("price", label, "Please enter either the minutes or the fee.")
+        } else if price ?? 0 > limit || isFee && price == nil && form.faults.isEmpty {
+            form.refuse("price", label, "Please enter at most \(MoneyText.exact(Money(limit, prices.currency))).")
         } else if minutes == nil, price == nil, form.faults.isEmpty {
             form.refuse("minutes", "Minutes to bill", "Please enter how long the work took.")
         }

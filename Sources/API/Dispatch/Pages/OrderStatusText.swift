@@ -60,8 +60,8 @@ struct OrderStatusText: Sendable {
     private static func outcome(of order: Order) -> String {
         switch order.outcome {
         case .noShow: tr("Nobody was at the location")
-        case .cancelled where order.isFeeDue: tr("Cancelled with a fee")
-        case .completed, .cancelled, nil: tr("\(DispatchText.duration(minutes: order.minutes ?? 0)) of help")
+        case .cancelled: tr("Cancelled with a fee")
+        case .completed, nil: tr("\(DispatchText.duration(minutes: order.minutes ?? 0)) of help")
         }
     }
 
@@ -146,7 +146,7 @@ struct OrderStatusText: Sendable {
         case (.closed, .waived): (tr("Waived"), "")
         case (.closed, _) where order.billing.settlement ?? .paid != .paid: label(of: order.billing.settlement ?? .paid)
         case _ where order.hasUnansweredDoor: (tr("Nobody was there"), "warn")
-        case _ where order.outcome == .cancelled && order.minutes == nil, (.cancelled, _): (tr("Cancelled"), "")
+        case _ where order.outcome == .cancelled, (.cancelled, _): (tr("Cancelled"), "")
         case (.closed, _): order.bill.total == 0 ? (tr("Completed"), "good") : label(of: .paid)
         }
     }
@@ -185,6 +185,7 @@ struct OrderStatusText: Sendable {
         case .corrected: tr("The bill was corrected")
         case .finished: tr("A manager ended the order and set its bill")
         case .interrupted: tr("The order ended before a start was reported")
+        case .billed: tr("A manager set the bill")
         case .doorSeen: tr("A manager saw that nobody was at the location")
         case .archived: tr("The order was archived")
         }

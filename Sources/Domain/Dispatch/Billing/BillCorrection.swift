@@ -21,19 +21,22 @@ package struct BillCorrection: Hashable, Sendable {
 
     @inline(never) fileprivate func applied(to order: Order, maxMinutes: Int) throws(DomainError) -> Order {
         if minutes == nil, price == nil { throw .invalid("/price", "missing", "is required without minutes") }
-        if minutes == nil, order.awaitsMinutes {
+        if minutes == nil, order.awaitsMinutes, !order.isFeeDue {
             throw .invalid("/minutes", "missing", "is required, because the length of the work is unknown")
         }
         var corrected = order
         var earlierPrice = order.billing.correctedPrice
         if let minutes {
-            if order.isFeeDue { throw .invalid("/minutes", "invalid", "must be left out for a cancellation fee") }
+            if order.isFeeDue, !order.awaitsMinutes {
+                throw .invalid("/minutes", "invalid", "must be left out for a cancellation fee")
+            }
             let least = order.terms.rules.minimumMinutes
             guard minutes >= least, minutes <= maxMinutes else {
                 throw .invalid("/minutes", "out-of-range", "must be from \(least) to \(maxMinutes)")
             }
             corrected.minutes = minutes
-            if minutes > order.minutes ?? 0 { earlierPrice = nil }
+            corrected.isFeeDue = false
+            if order.awaitsMinutes || minutes > order.minutes ?? 0 { earlierPrice = nil }
         }
         let limit = corrected.uncorrectedBill.gross
         if let price, !(0...limit).contains(price) {
@@ -59,6 +62,7 @@ extension OrderEditor {
         if isRaised, order.billing.payment?.status == .disputed {
             throw DomainError.invalid("/minutes", "invalid", "cannot raise the bill until the disputed cash is decided")
         }
+        let event: Order.Event = order.awaitsMinutes ? .billed : .corrected
         order = corrected
         if isRaised { try await reserveHigherDiscount() }
         let difference = abs(order.computedBill.total - old.total)
@@ -68,7 +72,7 @@ extension OrderEditor {
             order.billing.payment = nil
             order.billing.bill.tip = 0
         }
-        try take(.corrected, by: manager)
+        try take(event, by: manager)
         try await settleEnd()
     }
 

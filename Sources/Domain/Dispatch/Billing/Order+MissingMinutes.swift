@@ -11,7 +11,7 @@ extension Order {
     package var awaitsMinutes: Bool { endsOnlyByHand && status == .unpaid && closedAt == nil && bill.total == 0 }
 
     fileprivate func hasOverdueStep(at now: Instant, hasTrustedSeller: Bool) -> Bool {
-        guard let startBy else { return false }
+        guard let startBy else { return now > arriveBy && doubtsArrival(hasTrustedSeller: hasTrustedSeller) }
         guard let startedAt else { return now >= startBy }
         return startedAt >= startBy || doubtsArrival(hasTrustedSeller: hasTrustedSeller)
     }
@@ -30,14 +30,18 @@ extension RecordView {
 }
 
 extension OrderEditor {
-    /// Ends an order without a bill if its start is overdue, and the time since the arrival is worth more than `gross`.
+    /// Ends an order whose work has not started, if an overdue step may hide work that is worth more than the fee.
     ///
+    /// - Parameter fee: The cancellation fee that is due if no work was done. The manager can bill it instead of minutes.
     /// - Returns: Whether the order has ended. The caller must then cancel its request.
-    mutating func interrupt(ifWorthMoreThan gross: Int64, by actor: UserID?) async throws -> Bool {
-        guard order.endsOnlyByHand, order.status == .arrived,
-            try await txn.mayHideWork(order, worthMoreThan: gross, at: now)
+    mutating func interrupt(fee: OrderBill?, by actor: UserID?) async throws -> Bool {
+        guard order.endsOnlyByHand, order.needsCode,
+            try await txn.mayHideWork(order, worthMoreThan: fee?.gross ?? 0, at: now)
         else { return false }
-        try await end(with: .interrupted, by: actor)
+        try take(.interrupted, by: actor)
+        order.isFeeDue = fee != nil
+        order.billing.correctedPrice = 0
+        order.billing.bill = order.computedBill
         return true
     }
 

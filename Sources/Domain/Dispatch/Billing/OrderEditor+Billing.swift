@@ -14,10 +14,14 @@ extension OrderEditor {
     /// first state its minutes.
     mutating func settleEnd() async throws {
         order.billing.bill = order.computedBill
+        if try await mustAwaitMinutes() {
+            // The promo code's reservation stays, because the discount is not known yet.
+            if order.releasedAt == nil { try take(.released, by: nil) }
+            return
+        }
         try await txn.keepPromo(order.billing.promo, of: order.request.rawValue, amount: order.bill.discount)
         guard order.status == .unpaid, order.bill.total == 0 else { return }
-        guard try await mustAwaitMinutes() else { return try await close(paidBy: .nothing, .paid, by: nil) }
-        if order.releasedAt == nil { try take(.released, by: nil) }
+        try await close(paidBy: .nothing, .paid, by: nil)
     }
 
     /// Records that nobody pays. Nothing is booked, and the discount returns to its budget.

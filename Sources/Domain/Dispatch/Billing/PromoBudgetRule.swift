@@ -60,6 +60,8 @@ struct PromoBudgetRule: GlobalVerificationRule {
         guard let code = order.billing.promo?.code, order.endedAt != nil, !order.lastEvent.searchesAgain else {
             return []
         }
+        // The reservation of the request continues until the discount is known.
+        if order.awaitsMinutes { return [] }
         let (key, label) = (BillingKeys.use(of: code, by: order.request.rawValue), "the promo use of order \(order.id)")
         guard order.status != .cancelled, order.bill.discount > 0, order.billing.payment?.status != .waived else {
             return [Expectation(rule, nothingAt: key, label)]

@@ -81,7 +81,8 @@ struct DispatchRequestEditor {
         announce(.requestCancelled, by: actor)
         try await closeAssignment(as: .assignmentRevoked, by: actor)
         if request.openOffer != nil { try await closeOffer(as: .withdrawn) }
-        try await txn.returnPromo(request.billing.promo, of: request.id.rawValue)
+        // An order settles the promo code's reservation itself.
+        if request.order == nil { try await txn.returnPromo(request.billing.promo, of: request.id.rawValue) }
     }
 
     mutating func erase() {

@@ -61,7 +61,8 @@ struct MatchingChecks: VerificationRule {
             let isMatched = request.status == .matched
             expected.append(
                 Expectation(Self.rule, OrderKeys.order(order), "the order of \(label)") { (order: Order) in
-                    order.request == id && isMatched == (order.outcome != .cancelled)
+                    // A manager may have billed the work of an order that was interrupted.
+                    order.request == id && (isMatched == (order.outcome != .cancelled) || order.billedAt != nil)
                 }
             )
         }

@@ -100,7 +100,7 @@ enum NoticeTable {
         case .accepted: [Row(.requester, OrderNotices.accepted)]
         case .arrived: [Row(.requester, OrderNotices.arrived, .omitsMail)]
         case .started: [Row(.requester, OrderNotices.started, .omitsMail)]
-        case .stopped, .finished, .noShow, .corrected: bills
+        case .stopped, .finished, .noShow, .corrected, .billed: bills
         // The requester gets the request's event, `searchResumed` or `unserved`.
         case .cancelled, .expired, .reassigned: [Row(.associate, OrderNotices.cancelled)]
         case .requestCancelled:
@@ -109,7 +109,10 @@ enum NoticeTable {
                 Row(.requester, OrderNotices.withdrawn, if: context.level >= .managedOrders),
             ]
         case .interrupted:
-            [Row(.associate, OrderNotices.cancelled), Row(.requester, OrderNotices.withdrawn, variant: "interrupted")]
+            [
+                Row(.associate, OrderNotices.cancelled, variant: "interrupted"),
+                Row(.requester, OrderNotices.withdrawn, variant: "interrupted"),
+            ]
         case .requestCancelledWithFee: [Row(.associate, OrderNotices.cancelled)] + bills
         case .cashOffered: [Row(.associate, OrderNotices.cash)]
         case .cashDisputed:

@@ -11,7 +11,7 @@ extension Order {
 
     private static let reminderDelay = Duration.seconds(86_400)
 
-    var isDebt: Bool { status == .unpaid && !awaitsMinutes || status == .processing }
+    fileprivate var isDebt: Bool { status == .unpaid && !awaitsMinutes || status == .processing }
 
     /// Nil while the gateway decides on a payment.
     var remindAt: Instant? {

@@ -75,8 +75,10 @@ extension Order {
         case finished = 23
         /// A manager has seen that nobody answered the door.
         case doorSeen = 24
-        /// The requester cancelled, or a right ended, while the start was overdue. See ``Order/awaitsMinutes``.
+        /// The requester cancelled, or a right ended, while a step was overdue. See ``Order/awaitsMinutes``.
         case interrupted = 25
+        /// A manager set the bill of an order that awaited its minutes.
+        case billed = 26
 
         /// The name used in the API, such as `no-show`.
         package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
@@ -93,7 +95,9 @@ extension Order {
         .init(.started, .reassigned, .cancelled), .init(.started, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelled, .cancelled), .init(.arrived, .requestCancelled, .cancelled),
         .init(.accepted, .requestCancelledWithFee, .unpaid), .init(.arrived, .requestCancelledWithFee, .unpaid),
-        .init(.arrived, .noShow, .unpaid), .init(.arrived, .interrupted, .unpaid),
+        .init(.arrived, .noShow, .unpaid),
+        .init(.accepted, .interrupted, .unpaid), .init(.arrived, .interrupted, .unpaid),
+        .init(.unpaid, .billed, .unpaid),
         .init(.accepted, .finished, .unpaid), .init(.arrived, .finished, .unpaid), .init(.started, .finished, .unpaid),
         .init(.unpaid, .paid, .closed), .init(.unpaid, .waived, .closed), .init(.unpaid, .paymentBegan, .processing),
         .init(.processing, .paymentSucceeded, .closed), .init(.processing, .paymentDeclined, .unpaid),
@@ -129,7 +133,7 @@ extension Order {
     }
 
     /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests.
-    package var paymentDueAt: Instant? { endedAt?.advanced(by: .seconds(terms.rules.paymentSeconds)) }
+    package var paymentDueAt: Instant? { (billedAt ?? endedAt)?.advanced(by: .seconds(terms.rules.paymentSeconds)) }
 
     /// Returns the fee that the requester would owe for a cancellation, if any. An associate who is late forfeits it.
     package func cancellationFee(at now: Instant) -> OrderBill? {

@@ -29,6 +29,8 @@ package struct Order: Record, Hashable {
     package internal(set) var endedAt: Instant?
     /// The earlier end that a device has reported, if it lowered the bill.
     package internal(set) var stoppedAt: Instant?
+    /// The time at which a manager set the bill, if the order had to wait for that.
+    var billedAt: Instant?
     /// The associate is free for other work from this time on. Set once.
     package internal(set) var releasedAt: Instant?
     package internal(set) var closedAt: Instant?
@@ -97,6 +99,7 @@ package struct Order: Record, Hashable {
         stoppedAt = try reader.instant(ifPresent: 22)
         endsOnlyByHand = try reader.flag(ifPresent: 23) ?? false
         unansweredDoor = try reader.choice(ifPresent: 24)
+        billedAt = try reader.instant(ifPresent: 25)
         reminder = try reader.choice(ifPresent: 29)
     }
 
@@ -125,6 +128,7 @@ package struct Order: Record, Hashable {
         writer.instant(22, stoppedAt)
         writer.flag(23, endsOnlyByHand ? true : nil)
         writer.choice(24, unansweredDoor)
+        writer.instant(25, billedAt)
         writer.choice(29, reminder)
     }
 }

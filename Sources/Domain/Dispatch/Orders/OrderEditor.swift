@@ -65,6 +65,9 @@ package struct OrderEditor {
         case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow, .interrupted:
             (order.outcome, order.endedAt, order.releasedAt) = (event == .noShow ? .noShow : .cancelled, now, now)
             order.isFeeDue = event == .requestCancelledWithFee || event == .noShow
+        case .billed:
+            order.billedAt = now
+            if order.minutes != nil { order.outcome = .completed }
         case .paid, .paymentSucceeded, .waived:
             order.closedAt = now
             setReleaseTime()
@@ -170,7 +173,7 @@ extension OrderEditor {
 
     private mutating func cancelByRequester() async throws {
         let fee = order.cancellationFee(at: now)
-        if try await interrupt(ifWorthMoreThan: fee?.gross ?? 0, by: order.requester) { return }
+        if try await interrupt(fee: fee, by: order.requester) { return }
         try await end(with: fee == nil ? .requestCancelled : .requestCancelledWithFee, by: order.requester)
     }
 

@@ -72,9 +72,10 @@ package enum OrderKeys {
             indexes.map { IndexEntry(index($0, of: owner).appendingNewestFirst(order.id), OrderEntry(order.id)) }
         }
         // An open card page must not let a debtor make new requests.
-        if order.isDebt {
+        if order.status == .unpaid || order.status == .processing {
             let key = index(.unpaid, of: .user(order.requester)).appendingNewestFirst(order.id)
-            entries.append(IndexEntry(key, OrderEntry(order.id, paymentDueAt: order.paymentDueAt)))
+            let dueAt = order.awaitsMinutes ? nil : order.paymentDueAt
+            entries.append(IndexEntry(key, OrderEntry(order.id, paymentDueAt: dueAt)))
         }
         if order.unansweredDoor == .unseen {
             let key = index(.unansweredDoors, of: .organization(order.organization)).appendingNewestFirst(order.id)

@@ -36,7 +36,7 @@ extension OrderEditor {
         guard order.endedAt == nil else { return }
         let release: Order.Event = actor == order.associate || txn.level < .managedOrders ? .cancelled : .reassigned
         var editor = try await OrderEditor(order, context, in: txn)
-        if try await editor.interrupt(ifWorthMoreThan: 0, by: actor) {
+        if order.status == .arrived, try await editor.interrupt(fee: nil, by: actor) {
             try await editor.cancelRequest(by: actor)
         } else {
             try await editor.end(with: order.status == .started ? .stopped : release, by: actor)

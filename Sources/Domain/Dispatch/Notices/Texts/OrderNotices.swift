@@ -112,6 +112,28 @@ enum OrderNotices {
     )
     .exempt(.recipient).urgent(for: urgency)
     .adding(
+        variant: "interrupted",
+        [
+            .english: .linked(
+                "Your order has ended: {service}",
+                "If you have already worked, a manager must enter the minutes on the order's page."
+            ),
+            .german: .linked(
+                "Ihr Auftrag ist beendet: {service}",
+                "Falls Sie schon gearbeitet haben, muss die Einsatzleitung die Minuten auf der Seite des "
+                    + "Auftrags eintragen."
+            ),
+            .spanish: .linked(
+                "Su pedido ha terminado: {service}",
+                "Si ya ha trabajado, un responsable debe anotar los minutos en la página del pedido."
+            ),
+            .french: .linked(
+                "Votre commande est terminée : {service}",
+                "Si vous avez déjà travaillé, un responsable doit saisir les minutes sur la page de la commande."
+            ),
+        ]
+    )
+    .adding(
         variant: "assignment",
         [
             .english: .linked("You are no longer expected: {service}", "The request for {time} is no longer yours."),
@@ -374,6 +396,12 @@ enum OrderNotices {
             .german: "Die Organisation hat die Dauer der Arbeit eingetragen.",
             .spanish: "Un responsable ha anotado la duración del trabajo.",
             .french: "Un responsable a indiqué la durée du travail.",
+        ],
+        Order.Event.billed.name: [
+            .english: "A manager has checked what work was done.",
+            .german: "Die Organisation hat geprüft, welche Arbeit geleistet wurde.",
+            .spanish: "Un responsable ha comprobado qué trabajo se hizo.",
+            .french: "Un responsable a vérifié le travail effectué.",
         ],
         Order.Event.corrected.name: [
             .english: "It was corrected.",
