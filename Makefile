@@ -52,6 +52,7 @@ lint: python ## check formats, types, translations, templates and the manual
 	sh Tests/Lint/core-purity.sh
 	sh Tests/Lint/numbers-once.sh
 	sh Tests/Lint/judged-seeds.sh
+	sh Tests/Lint/test-style.sh
 	sh Tests/Lint/python.sh
 	SWIFT='$(SWIFT)' python3 Tests/Lint/layers.py
 	python3 Tests/Lint/checks.py

@@ -5,12 +5,10 @@ import TestTier
 import Testing
 
 /// The even seeds of `galasim run --workload payments`.
-@Suite("Card money in simulated clusters")
-struct CardMoneySimulationTests {
+@Suite struct CardMoneySimulationTests {
     private let runner = SeedRunner("payments", services: { CardMoneyWorkload(seed: $0) })
 
-    @Test("The ledger agrees with the gateway, and nobody is repaid twice")
-    func invariantsHold() {
+    @Test func theLedgerAgreesWithTheGatewayAndNobodyIsRepaidTwice() {
         let required: Set = [
             "checkout payments", "abandoned sessions", "dashboard refunds", "partial disputes", "partial returns",
             "converted transactions", "expired keys", "times that callbacks were lost", "foreign charges",

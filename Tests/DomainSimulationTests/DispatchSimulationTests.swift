@@ -1,11 +1,11 @@
 import DomainSimulation
 import Simulation
 import SimulationTestSupport
+import TestAssertions
 import Testing
 
 /// The first seeds of `galasim run --workload dispatch`.
-@Suite("Dispatch in simulated clusters")
-struct DispatchSimulationTests {
+@Suite struct DispatchSimulationTests {
     private let runner = SeedRunner("dispatch", services: { DispatchWorkload(seed: $0) })
 
     @Test func everyAuditPasses() {
@@ -14,6 +14,6 @@ struct DispatchSimulationTests {
 
     @Test func isDeterministic() {
         let run = runner.expectDeterminism(4)
-        #expect(run.coverage.figures.contains { $0.name == "orders" && $0.count > 0 })
+        expect(run.coverage.figures.contains { $0.name == "orders" && $0.count > 0 })
     }
 }

@@ -6,12 +6,10 @@ import TestTier
 import Testing
 
 /// `galasim run --workload donations` runs more seeds.
-@Suite("Donations in simulated clusters")
-struct DonationSimulationTests {
+@Suite struct DonationSimulationTests {
     private let runner = SeedRunner("donations", services: { DonationWorkload(seed: $0) })
 
-    @Test("The store matches the acknowledged requests despite crashes")
-    func invariantsHold() {
+    @Test func theStoreMatchesTheAcknowledgedRequestsDespiteCrashes() {
         let required: Set = [
             "donations", "top-ups", "refusals", "verifications", "looks at wallets", "ids", "commits delayed",
             "commits refused", "outcomes lost", "gifts in slices",
@@ -21,8 +19,7 @@ struct DonationSimulationTests {
         expectComparison(coverage.unknown, >, 0)
     }
 
-    @Test("The timeout of a slow opening starts after the faults")
-    func slowOpening() { runner.run(1456) }
+    @Test func theTimeoutOfASlowOpeningStartsAfterTheFaults() { runner.run(1456) }
 
     @Test(arguments: 101...TestTier.choose(short: 101, long: 104) as ClosedRange<UInt64>)
     func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }

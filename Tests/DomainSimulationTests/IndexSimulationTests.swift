@@ -1,6 +1,7 @@
 import DomainSimulation
 import Simulation
 import SimulationTestSupport
+import TestAssertions
 import TestTier
 import Testing
 
@@ -12,6 +13,6 @@ import Testing
     @Test(arguments: TestTier.choose(short: [1, 2], long: [1, 2, 3, 4]) + [214, 497] as [UInt64])
     func aBackfillDuringAnUpgradeIsExact(seed: UInt64) {
         let run = runner.run(seed)
-        #expect(run.coverage.figures.contains { $0.name.hasPrefix("writes while") })
+        expect(run.coverage.figures.contains { $0.name.hasPrefix("writes while") })
     }
 }

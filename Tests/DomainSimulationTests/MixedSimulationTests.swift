@@ -5,8 +5,7 @@ import TestTier
 import Testing
 
 /// The first seeds of `galasim run --workload mixed`.
-@Suite("All capabilities in simulated clusters")
-struct MixedSimulationTests {
+@Suite struct MixedSimulationTests {
     private let mixed = SeedRunner("mixed", services: { MixedSimulation.workload(seed: $0) })
     private let promises = SeedRunner("promises", services: { MixedSimulation.promises(seed: $0) })
 

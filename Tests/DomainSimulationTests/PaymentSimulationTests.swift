@@ -5,13 +5,11 @@ import TestTier
 import Testing
 
 /// `galasim run --workload payments` runs more seeds.
-@Suite("Payments in simulated clusters")
-struct PaymentSimulationTests {
+@Suite struct PaymentSimulationTests {
     /// `galasim` gives this workload the odd seeds.
     private let runner = SeedRunner("payments", services: { PaymentWorkload(seed: $0) })
 
-    @Test("The gateway and the accounts agree, despite crashes")
-    func invariantsHold() {
+    @Test func theGatewayAndTheAccountsAgreeDespiteCrashes() {
         let required: Set = [
             "gifts", "top-ups", "refunds", "refusals", "verifications", "callbacks", "recurring gifts",
             "changes of recurring gifts", "gifts in slices",

@@ -5,12 +5,10 @@ import TestTier
 import Testing
 
 /// `galasim run --workload tickets` runs more seeds.
-@Suite("Tickets in simulated clusters")
-struct TicketSimulationTests {
+@Suite struct TicketSimulationTests {
     private let runner = SeedRunner("tickets", services: { TicketWorkload(seed: $0) })
 
-    @Test("No place is sold twice, and every payment has its ticket, despite crashes")
-    func invariantsHold() {
+    @Test func noPlaceIsSoldTwiceAndEveryPaymentHasItsTicketDespiteCrashes() {
         // Some of these are rare: one run in twenty has an offer.
         let required: Set = [
             "reservations", "sales", "sales by card", "payment-declined", "payments under way", "refunds", "sold-out",
@@ -21,8 +19,7 @@ struct TicketSimulationTests {
         runner.run(seeds: 21...200, atLeast: TestTier.choose(short: 6, long: 30), covering: required)
     }
 
-    @Test("A read in flight during garbage collection is not reported as leaked")
-    func longCollection() { runner.run(594) }
+    @Test func aReadInFlightDuringGarbageCollectionIsNotReportedAsLeaked() { runner.run(594) }
 
     @Test(arguments: 101...TestTier.choose(short: 101, long: 102) as ClosedRange<UInt64>)
     func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }

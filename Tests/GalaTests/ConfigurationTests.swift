@@ -156,8 +156,10 @@ import Testing
         expectEqual(policy.declinesPerUser, 3)
         expectEqual(policy.declinesPerAddress, 7)
         expectEqual(policy.unconfirmedPerDay, 0)
-        #expect(policy.refusesCommonPasswords && policy.requiresAdminSecondFactor)
-        #expect(policy.listsApprovedOnly && policy.metricsRequireToken)
+        expect(policy.refusesCommonPasswords)
+        expect(policy.requiresAdminSecondFactor)
+        expect(policy.listsApprovedOnly)
+        expect(policy.metricsRequireToken)
         expectEqual(
             violations(Self.file, [:], ["events.listing": "some"]),
             ["--events-listing: must be all or approved"]

@@ -101,7 +101,8 @@ import Testing
             Issue.record("\(value) was taken")
         } catch {
             expectEqual(error.violations.count, 1)
-            #expect(error.description.hasPrefix(option + ": ") && error.description.contains(rule), "\(error)")
+            expectPrefix(error.description, option + ": ", "\(error)")
+            expect(error.description.contains(rule), "\(error)")
         }
     }
 

@@ -217,9 +217,9 @@ import Testing
         try fixture.storage("a").remove(names[2])
         try fixture.edit("a", names[3]) { $0.append(0) }
         let lines = fixture.failure("b").split(separator: "\n")
-        try #require(lines.count == 4)
+        try requireComparison(lines.count, ==, 4)
         for (index, verdict) in ["was changed", "was cut", "is missing", "was changed"].enumerated() {
-            #expect(lines[index].hasPrefix("\(fixture.root)/a/\(names[index]) \(verdict)"))
+            expectPrefix(lines[index], "\(fixture.root)/a/\(names[index]) \(verdict)")
         }
     }
 
@@ -292,7 +292,7 @@ import Testing
             var reader = BackupRowReader(rows[...])
             var again: [UInt8] = []
             while let row = try? reader.next() { row.encode(into: &again) }
-            #expect(rows.starts(with: again))
+            expect(rows.starts(with: again), "\(rows)")
             damaged[Int.random(in: damaged.indices, using: &fixture.random)] ^= 1
             expectContains([nil, content], LZ4Frame.decompress(damaged, limit: 1 << 16))
         }

@@ -73,7 +73,7 @@ import Testing
             "ledger-identity", "ledger-balances", "payments", "donations", "tickets", "issued-receipts",
             "offline-gifts", "jobs", "sessions",
         ]
-        for name in dropped { #expect(before[name] != nil && after[name] == nil, "\(name)") }
+        for name in dropped { expect(before[name] != nil && after[name] == nil, "\(name)") }
         let guests = try [before, after].map { try $0["users"]?.contains { try $0.record(User.self).id.isGuest } }
         expectEqual(guests, [true, false])
     }
@@ -84,7 +84,7 @@ import Testing
         }
         expect(!keys[0].isEmpty)
         expectEqual(keys[0].count, keys[1].count)
-        #expect(keys[0].isDisjoint(with: keys[1]))
+        expect(keys[0].isDisjoint(with: keys[1]))
     }
 }
 
@@ -121,7 +121,7 @@ import Testing
         var carryOver = CarryOver(Capabilities.all)
         for entry in kept + [row(DomainKey(webhooks.table, in: Bucket(0)))] { try carryOver.read(entry) }
         let live = try carryOver.finish { ([], []) }
-        #expect(kept.allSatisfy { live.contains($0) })
+        expectAll(kept) { live.contains($0) }
         expectEqual(carryOver.toSetUpAgain, ["webhooks"])
     }
 }

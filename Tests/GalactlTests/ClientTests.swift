@@ -131,7 +131,7 @@ import Testing
             expectEqual(token, Timestamp(rawValue: 8))
             let requests = ["POST /leases"] + Array(repeating: "POST /locks/a%2Fb", count: 3) + ["DELETE /leases/5"]
             expectEqual(nodes[0].received.map { $0.replacing(Self.root, with: "") }, requests)
-            #expect(nodes[0].receivedBodies[1...3].allSatisfy { $0.contains(#""stayQueued":true"#) })
+            expectAll(nodes[0].receivedBodies[1...3]) { $0.contains(#""stayQueued":true"#) }
         }
     }
 }

@@ -32,7 +32,7 @@ import Testing
         expectEqual(index.plan(at: checkpoints[4] - 1)?.timestamp, checkpoints[3])
         expectNil(index.plan(at: checkpoints[0] - 1))
         try expectEqual(fixture.record().restorable.rawValue, checkpoints[7])
-        #expect(!fixture.cluster.state.withLock { $0.isHeld })
+        expect(!fixture.cluster.state.withLock { $0.isHeld })
     }
 
     @Test func anIdleClusterStoresOneCheckpointAMinuteAndStaysVerified() async throws {
@@ -119,7 +119,7 @@ import Testing
         let (first, before) = (try await fixture.step(backup), try await fixture.step(backup))
         try FileManager.default.moveItem(atPath: fixture.destination.location, toPath: fixture.root + "/unmounted")
         for _ in 0..<2 { await expectThrows(Failure.self) { try await fixture.step(backup) } }
-        #expect(!FileManager.default.fileExists(atPath: fixture.destination.location))
+        expect(!FileManager.default.fileExists(atPath: fixture.destination.location))
         fixture.cluster.state.withLock { $0.safePoint = $0.now }
         try FileManager.default.moveItem(atPath: fixture.root + "/unmounted", toPath: fixture.destination.location)
 
@@ -141,7 +141,8 @@ import Testing
         try expectEqual(fixture.record().restorable.rawValue, healed)
         try expectEqual(fixture.health().state, .verified)
         let restored = try fixture.restore("--at", inGap)
-        #expect(fixture.reaches(before, restored) && restored.said.contains("1 h 0 min before --at"))
+        expect(fixture.reaches(before, restored))
+        expectContains(restored.said, "1 h 0 min before --at")
     }
 
     @Test(arguments: [false, true])
@@ -156,7 +157,7 @@ import Testing
         fixture.cluster.state.withLock { [image] in $0 = image }
         if isBackupRestarted { backup = fixture.makeBackup() }
         let diverged = try await fixture.step(backup)
-        #expect(fixture.cluster.state.withLock { $0.isHeld })
+        expect(fixture.cluster.state.withLock { $0.isHeld })
         try expectEqual(original.index().end, last)
         try expectEqual(fixture.restored(at: last, from: original), expected)
         try expectComparison(fixture.history().id, !=, original.id)
@@ -215,7 +216,7 @@ import Testing
         let log = try fixture.history().storage.folder("log")
         let names = try log.names(after: "\(full.padded(to: 20))~")
         let original = try require(try log.read(names[0], limit: .max))
-        #expect(String(decoding: original, as: UTF8.self).contains("secret") != isEncrypted)
+        expectComparison(String(decoding: original, as: UTF8.self).contains("secret"), !=, isEncrypted)
         let expected = fixture.cluster.rows(at: last)
         for index in stride(from: 0, to: original.count, by: 7) {
             var changed = original
@@ -271,7 +272,7 @@ import Testing
         try restored.writeSingleNode(to: new.location)
         let cluster = restored.id
         let settings = try JSONDecoder().decode(SettingsFile.self, from: Data(new.read("node.json", limit: .max) ?? []))
-        #expect(cluster != "old")
+        expectComparison(cluster, !=, "old")
         expectComparison(cluster.count, <=, 16)
         expectEqual(settings.sections["cluster"], ["id": .text(cluster)])
         try expectEqual(new.read("backup/key", limit: .max), [0, 255])
@@ -288,6 +289,6 @@ import Testing
         let found = try await Verify.lastPassing(before: 10_000_000) { time in
             time < safePoint ? .expired : time < broken ? .passes : .fails
         }
-        #expect(found.map { broken - 100..<broken ~= $0 } ?? (broken < safePoint))
+        expect(found.map { broken - 100..<broken ~= $0 } ?? (broken < safePoint))
     }
 }

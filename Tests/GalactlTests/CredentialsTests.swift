@@ -98,7 +98,7 @@ import Testing
             credentials: known,
             timeoutSeconds: 10
         )
-        await #expect(throws: Never.self) { try await BackupClient(cluster).checkAccess() }
+        await expectNoThrow { try await BackupClient(cluster).checkAccess() }
         await cluster.close()
         expectEqual(node.received.count { $0 == "POST /v1/sessions" }, 2)
     }

@@ -113,7 +113,7 @@ import Testing
         )
         var warned = sound
         (warned.warningCount, warned.warnings) = (2, [.init(rule: "order-balance", detail: "order 7")])
-        #expect(Verify.text(warned).hasSuffix("order-balance  order 7\n… and 1 more\n\nAll checks passed.\n"))
+        expectSuffix(Verify.text(warned), "order-balance  order 7\n… and 1 more\n\nAll checks passed.\n")
         let broken = Verify.Report(
             holds: false,
             at: "7",
@@ -125,7 +125,7 @@ import Testing
             breachCount: 3,
             breaches: [.init(rule: "double-entry", detail: "USD: debits 5, credits 4")]
         )
-        #expect(throws: Never.self) { try Verify.judge(sound) }
+        expectNoThrow { try Verify.judge(sound) }
         let breach = expectThrows(Failure.self) { try Verify.judge(broken) }
         expectEqual(breach?.exitCode, 1)
         expectContains(Verify.text(broken), "double-entry  USD: debits 5, credits 4\n… and 2 more\n")

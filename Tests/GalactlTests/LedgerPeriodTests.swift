@@ -41,6 +41,6 @@ import Testing
 
             """
         expectEqual(JournalEntry.text(of: [payout, gift], .hledger), journal)
-        #expect(JournalEntry.text(of: [gift], .csv).hasSuffix(#"1.50,USD,"'=Roofs:  ""new"", old","pi_1","# + "\n"))
+        expectSuffix(JournalEntry.text(of: [gift], .csv), #"1.50,USD,"'=Roofs:  ""new"", old","pi_1","# + "\n")
     }
 }

@@ -30,7 +30,7 @@ import Testing
             try await $0.list("/v1/numbers", limit: limit)
         }
         expectEqual(found.items, Array([1, 2, 3].prefix(limit)))
-        #expect(found.isTruncated == (limit < 3))
+        expectEqual(found.isTruncated, limit < 3)
     }
 
     @Test func deadJobsAreCountedOnAllPages() async throws {

@@ -37,7 +37,7 @@ import Testing
         do {
             try await run(["ledger", "reconcile"], ScriptedNode { _ in (200, report) })
         } catch let failure as Failure { exitCode = failure.exitCode }
-        #expect(exitCode == (hasDifference ? 1 : 0))
+        expectEqual(exitCode, hasDifference ? 1 : 0)
     }
 
     @Test(arguments: [["assign", "pi_1", "--event", "7"], ["refund", "pi_1"]])
@@ -63,6 +63,6 @@ import Testing
             try await run(["upgrade", "finalize", "--yes"], nodes[0], nodes[1])
         }
         expectEqual(failure?.description.contains("different modes"), true)
-        #expect(!nodes.flatMap(\.received).contains { $0.hasPrefix("POST") })
+        expect(!nodes.flatMap(\.received).contains { $0.hasPrefix("POST") })
     }
 }

@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test func aMoveSucceedsIfRebalancingHasGivenItsSourceANewReplica() async {
-        await #expect(throws: Never.self) { try await move(reportedVoters: #"["1", "2", "4"]"#) }
+        await expectNoThrow { try await move(reportedVoters: #"["1", "2", "4"]"#) }
     }
 
     @Test func aMoveFailsIfItsTargetGetsNoVote() async {

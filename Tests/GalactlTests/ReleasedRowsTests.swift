@@ -52,7 +52,7 @@ import Testing
         expectEqual(new?.record.cursor, old.cursor)
         expectEqual(new?.record.totals, old.totals)
         // The one helper who has taken an order has thereby accepted their engagement.
-        try #require(changed.count == 1, "\(changed.map { Verification.text($0.key) })")
+        try requireComparison(changed.count, ==, 1, "\(changed.map { Verification.text($0.key) })")
         var engagement: Engagement = try ScannedEntry(changed[0]).record()
         engagement.isAccepted = true
         expectEqual(after[changed[0].key], .bytes(engagement.encoded))
@@ -101,7 +101,8 @@ import Testing
     @Test func receiptsKeepTheirNumbersInTheRegister() async throws {
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
         let receipts = try await registerOfflineReceipts()
-        #expect(!receipts.isEmpty && receipts.allSatisfy { $0.number == .id($0.subject) })
+        expect(!receipts.isEmpty)
+        expectAll(receipts) { $0.number == .id($0.subject) }
         for breach in try await Verification(Database(model)).run().breaches { Issue.record("\(breach)") }
     }
 

@@ -22,7 +22,7 @@ import Testing
         expectContains(said, "deploy")
         expectNotContains(said, "backup")
         expectNotContains(said, "crm")
-        #expect(said.contains("galactl user block 7 --revoke-keys") != revokes)
-        #expect(Array(node.received.dropFirst()) == (revokes ? ["DELETE /v1/api-keys/11"] : []))
+        expectComparison(said.contains("galactl user block 7 --revoke-keys"), !=, revokes)
+        expectEqual(Array(node.received.dropFirst()), revokes ? ["DELETE /v1/api-keys/11"] : [])
     }
 }

@@ -160,7 +160,7 @@ import Testing
         }
         let state = fixture.cluster.state.withLock { $0 }
         expectEqual(state.records.count, 2)
-        expect(state.records.values.allSatisfy { $0.verified != nil })
+        expectAll(state.records.values) { $0.verified != nil }
         expect(state.damage.isEmpty && !state.isHeld)
     }
 

@@ -29,7 +29,8 @@ import Testing
         let mistake = try await fixture.step(backup)
 
         let restored = try fixture.restore("--at", noted)
-        #expect(fixture.reaches(before, restored) && restored.said.contains("as of \(noted)"))
+        expect(fixture.reaches(before, restored))
+        expectContains(restored.said, "as of \(noted)")
         expect(try fixture.reaches(mistake, fixture.restore("--at", "\(mistake)")))
     }
 
@@ -54,7 +55,8 @@ import Testing
 
         fixture.cluster.advance(seconds: 86_400)
         let script = try fixture.restore("--at", clock(fixture))
-        #expect(fixture.reaches(last, script) && script.said.contains("Warning: that is 1 d 0 h before --at"))
+        expect(fixture.reaches(last, script))
+        expectContains(script.said, "Warning: that is 1 d 0 h before --at")
         expectEqual(refusal { try fixture.restore("--at", clock(fixture), answer: false) }, "nothing was changed")
         expect(try fixture.reaches(last, fixture.restore("--at", clock(fixture), answer: true)))
     }
@@ -92,7 +94,9 @@ import Testing
         let file = try fixture.paths(in: fixture.history().full(at: full))[0]
         try fixture.cut(file)
         let restored = try fixture.restore(answer: false)
-        #expect(fixture.reaches(last, restored) && restored.isDamaged && restored.said.contains("\(file) was cut"))
+        expect(fixture.reaches(last, restored))
+        expect(restored.isDamaged)
+        expectContains(restored.said, "\(file) was cut")
     }
 
     @Test func anEarlierCheckpointNeedsAConfirmationOrAFlag() async throws {
@@ -103,7 +107,7 @@ import Testing
         try await fixture.step(backup)
         try fixture.cut(require(fixture.paths(in: fixture.history().log).last { $0.hasSuffix(".log") }))
 
-        #expect(refusal { try fixture.restore() }.hasSuffix("add --allow-earlier, or --at \(intact)"))
+        expectSuffix(refusal { try fixture.restore() }, "add --allow-earlier, or --at \(intact)")
         expectEqual(refusal { try fixture.restore(answer: false) }, "nothing was changed")
         expect(try fixture.reaches(intact, fixture.restore(answer: true)))
         expect(try fixture.reaches(intact, fixture.restore("--allow-earlier")))
@@ -161,7 +165,7 @@ import Testing
         try expectEqual(history.settingsVersions().count, 3)
 
         try fixture.cut(require(fixture.paths(in: history.settingsFolder).last))
-        #expect(refusal { try fixture.restoreSettings() }.hasSuffix("add --allow-earlier"))
+        expectSuffix(refusal { try fixture.restoreSettings() }, "add --allow-earlier")
         try expectEqual(fixture.restoreSettings("--allow-earlier"), "third")
     }
 }

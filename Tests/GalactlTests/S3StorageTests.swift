@@ -28,7 +28,9 @@ import Testing
             for byte in "<>/.\0".utf8 {
                 var damaged = Self.listing
                 damaged[index] = byte
-                #expect(S3Listing(damaged, prefix: "a/")?.names.allSatisfy { S3Storage.isPlain($0[...]) } != false)
+                expect(
+                    S3Listing(damaged, prefix: "a/")?.names.allSatisfy { S3Storage.isPlain($0[...]) } != false
+                )
             }
         }
     }
@@ -64,29 +66,33 @@ import Testing
         func rule(_ action: String, filter: String = "", status: String = "Enabled") -> S3Storage.Response {
             response(200, "<Rule><ID>x</ID><Filter>\(filter)</Filter><Status>\(status)</Status>\(action)</Rule>")
         }
-        func expect(_ words: [String], _ versioning: S3Storage.Response, _ lifecycle: S3Storage.Response) {
+        func expectAdvice(_ words: [String], _ versioning: S3Storage.Response, _ lifecycle: S3Storage.Response) {
             let warnings = S3Retention(prefix: "gala/", versioning: versioning, lifecycle: lifecycle).warnings
             expectEqual(warnings.count, words.count, "\(warnings)")
-            #expect(zip(warnings, words).allSatisfy { $0.contains($1) }, "\(warnings)")
+            expectAll(zip(warnings, words), "\(warnings)") { $0.contains($1) }
         }
         let (on, off) = (response(200, "<Status>Enabled</Status>"), response(200, "<VersioningConfiguration/>"))
         let old = "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>"
         let markers = "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>"
-        expect([], off, response(404))
-        expect([], response(501), response(501))
-        expect([], on, rule(markers + old, filter: "<Prefix>gala/</Prefix>"))
-        expect([], response(403), rule(old))
+        expectAdvice([], off, response(404))
+        expectAdvice([], response(501), response(501))
+        expectAdvice([], on, rule(markers + old, filter: "<Prefix>gala/</Prefix>"))
+        expectAdvice([], response(403), rule(old))
         for useless in [
             response(404), rule(old, status: "Disabled"), rule(old, filter: "<Prefix>other/</Prefix>"),
             rule(old, filter: "<Tag><Key>a</Key><Value>b</Value></Tag>"),
             rule(old.replacing("7", with: "7</NoncurrentDays><NewerNoncurrentVersions>1")),
             rule(old.replacing("Expiration", with: "Transition")),
-        ] { expect(["Add a lifecycle rule"], on, useless) }
-        expect(["s3:GetBucketVersioning", "s3:GetLifecycleConfiguration"], response(403), response(403))
+        ] { expectAdvice(["Add a lifecycle rule"], on, useless) }
+        expectAdvice(["s3:GetBucketVersioning", "s3:GetLifecycleConfiguration"], response(403), response(403))
         let expiry = "<Expiration><Days>90</Days></Expiration>"
-        expect(["Remove it"], off, rule(expiry))
-        expect(["Remove it"], off, rule("<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>"))
-        expect([], off, rule(expiry, filter: "<Prefix>gala/20</Prefix>"))
+        expectAdvice(["Remove it"], off, rule(expiry))
+        expectAdvice(
+            ["Remove it"],
+            off,
+            rule("<Transition><Days>1</Days><StorageClass>GLACIER</StorageClass></Transition>")
+        )
+        expectAdvice([], off, rule(expiry, filter: "<Prefix>gala/20</Prefix>"))
     }
 
     @Test func anErrorShowsTheServersMessage() {

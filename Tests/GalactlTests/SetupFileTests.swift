@@ -65,11 +65,12 @@ import Testing
         machine.commands = []
         machine.fails = { [unowned machine] _ in machine.commands.count == failingCommand }
         expectThrows(Failure.self) { try move.switchNode(installation) }
-        #expect(!installation.exists(StripeAccess.secretsFile) && !installation.exists("/etc/gala/first-start"))
+        expect(!installation.exists(StripeAccess.secretsFile))
+        expect(!installation.exists("/etc/gala/first-start"))
         try move.switchNode(installation)
         for name in ["engine", "log"] {
             try expectEqual(installation.text("/archive/data/" + name), "rehearsal")
-            #expect(!installation.exists("/var/lib/gala/" + name))
+            expect(!installation.exists("/var/lib/gala/" + name))
         }
         try expectEqual(installation.settings()["cluster", "id"], .text("live-1"))
     }
@@ -78,7 +79,7 @@ import Testing
         let machine = try Machine(cluster: cluster)
         machine.commands = []
         let isAccepted = (try? move.switchNode(machine.installation)) != nil
-        #expect(isAccepted == (cluster == "live-1"))
+        expectEqual(isAccepted, cluster == "live-1")
         expectEmpty(machine.commands)
     }
 
@@ -92,7 +93,7 @@ import Testing
         var expected = try first.settings()
         expected["node", "id"] = .number(2)
         try expectEqual(second.settings(), expected)
-        #expect(second.exists("/archive/data/log"))
+        expect(second.exists("/archive/data/log"))
         try expectEqual(StripeAccess.saved(in: second)?.secrets, move.stripe.secrets)
     }
 
@@ -102,8 +103,8 @@ import Testing
         access.isNewLedger = isNewLedger
         try access.save(in: installation)
         let settings = try installation.settings()
-        #expect(settings["payments", "feesBorneBy"]?.argument == (isNewLedger ? "recipient" : nil))
-        #expect(settings["security", "secondFactor"]?.argument == (isNewLedger ? "admins" : nil))
+        expectEqual(settings["payments", "feesBorneBy"]?.argument, isNewLedger ? "recipient" : nil)
+        expectEqual(settings["security", "secondFactor"]?.argument, isNewLedger ? "admins" : nil)
     }
 
     @Test(arguments: [true, false]) func onlyANewSiteGetsTheStricterRules(isNew: Bool) throws {
@@ -117,7 +118,7 @@ import Testing
     @Test(arguments: ["2.6.2": true, "v2.7.6 h1:x": true, "": true, "v2.8.0 h1:x": false, "v2.11.1": false])
     func onlyAnOldCaddyIsLimitedToHTTP1(version: String, isLimited: Bool) {
         let caddy = Caddy(installation: Installation { _ in (true, version) })
-        #expect(caddy.protocolLimit(hasPeers: false).tls == (isLimited ? ["alpn http/1.1"] : []))
+        expectEqual(caddy.protocolLimit(hasPeers: false).tls, isLimited ? ["alpn http/1.1"] : [])
     }
 
     @Test func caddyKeepsOtherSitesAndRestartsOnlyForAChange() throws {
@@ -171,7 +172,7 @@ import Testing
             try Machines(first).trust(chosen ?? [], isServed: true) { _ in }
             try SharedSettings(of: first).apply(to: second)
             let trusted = try second.settings()["http", "trustedProxies"]?.argument
-            #expect(trusted == (hasTLS ? "10.9.9.9,10.0.0.1,\(third),127.0.0.1" : "10.9.9.9,127.0.0.1"))
+            expectEqual(trusted, hasTLS ? "10.9.9.9,10.0.0.1,\(third),127.0.0.1" : "10.9.9.9,127.0.0.1")
             let upstreams = hasTLS ? "* 127.0.0.1:7001 10.0.0.1:7001 \(third):7001" : "127.0.0.1:7001"
             try expectEqual(second.text("/etc/caddy/gala.d/site.caddy")?.contains("reverse_proxy \(upstreams) {"), true)
         }
@@ -218,7 +219,7 @@ import Testing
         expectEqual(settings["BACKUP_DESTINATION"], "s3://b/p")
         expectEqual(settings["AWS_SECRET_ACCESS_KEY"], "secret")
         _ = try BackupCipher.key(inFile: machine.root + require(settings["BACKUP_KEY_FILE"]))
-        #expect(!machine.commands.contains { $0.suffix(2) == ["unfollow", "s3://b/p"] })
+        expect(!machine.commands.contains { $0.suffix(2) == ["unfollow", "s3://b/p"] })
     }
 
     @Test func aNewDestinationGetsAKeyWhoseCopyMustBeConfirmed() throws {
@@ -268,11 +269,12 @@ import Testing
         try machine.setUpBackups("--backup", "/srv/a", "--second-backup", "/srv/b")
         expectContains(machine.commands, ["systemctl", "enable", "--now", "gala-backup-drill@second.timer"])
         try machine.setUpBackups()
-        #expect(unfollowed.isEmpty && machine.commands.contains(["systemctl", "restart", "gala-backup-follow@second"]))
+        expectEmpty(unfollowed)
+        expect(machine.commands.contains(["systemctl", "restart", "gala-backup-follow@second"]))
         expectThrows(Failure.self) { try machine.setUpBackups("--second-backup", "/srv/a/") }
         try machine.setUpBackups("--backup", "/srv/b")
         expectEqual(unfollowed, ["/srv/a"])
-        #expect(!machine.installation.exists("/etc/gala/backup/settings@second"))
+        expect(!machine.installation.exists("/etc/gala/backup/settings@second"))
         try machine.setUpBackups("--second-backup", "/srv/c")
         try machine.setUpBackups("--second-backup", "none")
         expectEqual(unfollowed, ["/srv/c"])

@@ -5,8 +5,7 @@ import Testing
 @testable import GalactlBackup
 @testable import GalactlKit
 
-@Suite("galactl upgrade")
-struct UpgradeTests {
+@Suite struct UpgradeTests {
     private func view(_ level: Int?, _ known: [Int?], _ upgrade: ClusterView.Upgrade?) -> ClusterView {
         let nodes = known.enumerated().map { place, level in
             ClusterView.Node(id: "\(place + 1)", address: "a:\(place)", state: "up", level: level)
@@ -34,7 +33,7 @@ struct UpgradeTests {
             """
         )
         let ready = view(1, [2, 2], .init(level: 2, underWay: false, obstacles: []))
-        #expect(UpgradeState(ready).text.hasSuffix("level 2 is available: galactl upgrade finalize\n"))
+        expectSuffix(UpgradeState(ready).text, "level 2 is available: galactl upgrade finalize\n")
         expectEqual(ready.upgradeLine, "feature level 1; level 2 is available: galactl upgrade status")
         expectNil(view(2, [2, 2], nil).upgradeLine)
     }

@@ -20,7 +20,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         expectEqual(ids.count, 5_000)
         expectEqual(Set(ids).count, 5_000)
         expectEqual(ids, ids.sorted())
-        #expect(ids.allSatisfy { $0.worker == 3 })
+        expectAll(ids) { $0.worker == 3 }
     }
 
     @Test func aBackwardClockStepDoesNotRewindTheMinter() {
@@ -78,7 +78,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         expectNil(minter.mint(homes: homes, into: &ids, at: start + 1))
         expectEqual(minter.mint(upTo: 10_000, into: &others, at: start + 1), .waitForNextMillisecond)
         expectEqual(others.count, 2 * 4_096 - 100)
-        #expect(ids.allSatisfy { Home(namedBy: TransferID($0.rawValue)) == home })
+        expectAll(ids) { Home(namedBy: TransferID($0.rawValue)) == home }
         expectEqual(ids, ids.sorted())
         expectEqual(others, others.sorted())
         expectEqual(Set(ids + others).count, 2 * 4_096)
@@ -121,7 +121,7 @@ private func lease(milliseconds: UInt64 = 10, worker: UInt16 = 3) -> WorkerLease
         expectNil(minter.mint(homes: Array(repeating: Home(0), count: 130), into: &ids, at: start))
         expectEqual(ids.last.map(\.millisecondsSince1970), start + 7)
         expectEqual(minter.mint(homes: Array(repeating: Home(0), count: 500), into: &ids, at: start), .leaseIsOver)
-        #expect(ids.allSatisfy { $0.millisecondsSince1970 < start + 10 })
+        expectAll(ids) { $0.millisecondsSince1970 < start + 10 }
         expectEqual(Set(ids).count, ids.count)
     }
 

@@ -150,7 +150,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         }
         expectEqual(Set(chosen).count, 24)
         expectEqual(Set(chosen.map { $0 >> 22 }).count, 1)
-        #expect(chosen.allSatisfy { $0 % 64 == 7 })
+        expectAll(chosen) { $0 % 64 == 7 }
         backend.advance(by: .milliseconds(1))
         let later = try await source.mint(at: [Home(7)])[0]
         expectEqual(source.exchange(later) { _ in true }, later + 64)
@@ -159,7 +159,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
     @Test func twoSourcesNeverShareAWorker() async throws {
         let first = try await source().mint(1)[0]
         let second = try await source().mint(1)[0]
-        #expect(SnowflakeID(rawValue: first)?.worker != SnowflakeID(rawValue: second)?.worker)
+        expectComparison(SnowflakeID(rawValue: first)?.worker, !=, SnowflakeID(rawValue: second)?.worker)
     }
 
     @Test func aWorkerMayBeReassignedAfterALongPause() async throws {
@@ -169,7 +169,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         let other = try await source().mint(1)[0]
         let after = try await first.mint(1)[0]
         expectEqual(SnowflakeID(rawValue: other)?.worker, SnowflakeID(rawValue: before)?.worker)
-        #expect(SnowflakeID(rawValue: after)?.worker != SnowflakeID(rawValue: other)?.worker)
+        expectComparison(SnowflakeID(rawValue: after)?.worker, !=, SnowflakeID(rawValue: other)?.worker)
         expectComparison(after, >, before)
     }
 
@@ -195,7 +195,7 @@ func idsAreUniqueUnderClockAndProcessFaults(_ seed: UInt64) async throws {
         )
         await withTaskGroup(of: Void.self) { $0.addTask { await source.keepLease() } }
         let first = sleeps.withLockedValue { $0 }.prefix(3)
-        #expect(first.allSatisfy { (.milliseconds(4_900)...Duration.milliseconds(5_000)).contains($0) })
+        expectAll(first) { (.milliseconds(4_900)...Duration.milliseconds(5_000)).contains($0) }
         // No caller acquired another lease while this one was being renewed.
         expectEqual(backend.contents.count, 1)
     }

@@ -41,7 +41,7 @@ import Testing
         let commits = try await world.commits {
             _ = try await LeaseRemoval(world.service.database, shop.layout).revoke(lease, in: snapshot)
         }
-        #expect(commits.joined().contains(shop.layout.closedLease(lease.id)) == (level == 6))
+        expectEqual(commits.joined().contains(shop.layout.closedLease(lease.id)), level == 6)
         expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 
@@ -78,7 +78,7 @@ import Testing
         _ = try await shop.keys.delete(KeySelection())
         var worker = try await world.worker()
         try await world.pass(seconds: 0.5, &worker)
-        #expect(!world.model.contents.contains { shop.layout.table(of: $0.key) == .attachments })
+        expect(!world.model.contents.contains { shop.layout.table(of: $0.key) == .attachments })
         try await expectEqual(world.breaches, [])
     }
 

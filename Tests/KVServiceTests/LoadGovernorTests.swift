@@ -45,7 +45,7 @@ import Testing
         model.advance(by: LoadGovernor.interval)
         let queueing: @Sendable () async -> Void = { model.advance(by: .milliseconds(probeMilliseconds)) }
         await ModelBackend.$beforeTimestamp.withValue(queueing) { await governor.step() }
-        #expect((throttle.spacing != nil) == isThrottled)
+        expectEqual(throttle.spacing != nil, isThrottled)
 
         model.advance(by: .seconds(5))
         await governor.step()

@@ -127,6 +127,6 @@ import Testing
         let trips = try await world.model.trips {
             try await expectEqual(shop.stayQueued(lease, wait: .seconds(60)), .lockHeld)
         }
-        #expect(trips.allSatisfy { if case .read(let keys) = $0 { keys.count <= 3 } else { false } })
+        expectAll(trips) { if case .read(let keys) = $0 { keys.count <= 3 } else { false } }
     }
 }

@@ -74,7 +74,7 @@ import Testing
         }
         expectEqual(usages[19].bytes, usages[10].bytes)
         expectEqual(usages[19].outcomeBytes, usages[10].outcomeBytes)
-        #expect((1..<(1 << 30) / 2_000).contains(usages[19].outcomeBytes))
+        expect((1..<(1 << 30) / 2_000).contains(usages[19].outcomeBytes), "\(usages[19].outcomeBytes)")
     }
 
     @Test func theUsageNamesEachKind() async throws {

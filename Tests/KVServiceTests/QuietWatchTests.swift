@@ -5,7 +5,8 @@ import Testing
 
 @testable import KVService
 
-@Suite("Resuming a watch from the expired history", .timeLimit(.minutes(1)))
+/// Resuming a watch from the expired history.
+@Suite(.timeLimit(.minutes(1)))
 struct QuietWatchTests {
     enum Write: CaseIterable { case put, deletion, putAndDeletion, leaseExpiry, revert }
 
@@ -83,7 +84,7 @@ struct QuietWatchTests {
         let deleted = try await shop.keys.delete(quiet).timestamp
         try await pass(minutes: 80, watching: open())
         let repeated = try await events(from: deleted)?.first?.utf8.count { $0 == UInt8(ascii: "-") }
-        #expect(repeated == (keys == 40 ? keys : nil))
+        expectEqual(repeated, keys == 40 ? keys : nil)
         try await expectEqual(events(from: deleted.next), [])
     }
 

@@ -5,7 +5,8 @@ import Testing
 
 @testable import KVService
 
-@Suite("Deleting a range in batches", .timeLimit(.minutes(1)))
+/// Deleting a range in batches.
+@Suite(.timeLimit(.minutes(1)))
 struct RangeDeletionTests {
     enum Failure: CaseIterable { case noLeader, lostResponse, lostCommit, lateCommit }
 
@@ -24,7 +25,7 @@ struct RangeDeletionTests {
         }
         let failed = try? await deletion.deleteBatch()
         expectNil(failed)
-        #expect(deletion.mayHaveDeleted == (failure != .noLeader))
+        expectEqual(deletion.mayHaveDeleted, failure != .noLeader)
         world.model.failures = .none
         for key in ["a/0", "a/99", "a/new"] { try await shop.put(key, "2") }
         world.model.settle()

@@ -6,7 +6,8 @@ import Testing
 
 @testable import KVService
 
-@Suite("Revisions, compaction and progress", .timeLimit(.minutes(1)))
+/// Revisions, compaction and progress.
+@Suite(.timeLimit(.minutes(1)))
 struct RevisionTests {
     private func make(level: FeatureLevel = .newest) async throws -> (World, NamespaceView) {
         let world = World(ModelBackend())

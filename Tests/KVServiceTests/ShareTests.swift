@@ -98,7 +98,7 @@ import Testing
         var held: [SharedCommits] = []
         for _ in 0..<20 { held.append(try await hold("a")) }
         try await expectEqual(code { try await hold("") }, .overloaded)
-        #expect((100_000..<101_000).contains(shop.load.heldBytes))
+        expect((100_000..<101_000).contains(shop.load.heldBytes), "\(shop.load.heldBytes)")
         held.removeAll()
         expectEqual(shop.load.heldBytes, 0)
     }

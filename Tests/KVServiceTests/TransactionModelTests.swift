@@ -23,9 +23,12 @@ import Testing
             let request = generator.request(id: "t\(step)", for: model)
             outcomes.insert(try await compare(request, shop.limited(to: model.prefix), with: &model))
             let stored = try await shop.keys.list(KeySelection()).items
-            try #require(stored == model.keys.items(in: KeySelection()), "step \(step): \(request)")
+            try requireComparison(stored, ==, model.keys.items(in: KeySelection()), "step \(step): \(request)")
         }
-        #expect(outcomes.isSuperset(of: [nil, .checkFailed, .wrongType, .outsidePrefix, .staleToken, .leaseNotFound]))
+        expect(
+            outcomes.isSuperset(of: [nil, .checkFailed, .wrongType, .outsidePrefix, .staleToken, .leaseNotFound]),
+            "\(outcomes)"
+        )
         let breaches = try await world.breaches
         expectEqual(breaches, [])
     }

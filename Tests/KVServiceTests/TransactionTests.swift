@@ -166,7 +166,7 @@ import Testing
                 (actions, cursor) = (actions + page.transfers.map(\.action), page.next)
             } while cursor != nil
             expectEqual(actions, Array(repeating: .delete, count: 300) + [.put, .put, .skip, .put, .skip])
-            #expect((world.model.commits == commits) == isPreview)
+            expectEqual(world.model.commits == commits, isPreview)
         }
         try await expectEqual(shop.contents, "changed=1 deleted=1 leased=1 n=#5 same=1")
         try expectComparison(require(await shop.keys.get(b("changed"))).version, >, last)

@@ -149,7 +149,7 @@ extension World {
     fileprivate func exactUsage() async throws -> NamespaceUsage {
         let namespace = try await measured().namespace
         let mismatch = try await namespace.usageMismatch(in: service.database)
-        try #require(mismatch == nil)
+        try require(mismatch == nil)
         return namespace.usage
     }
 

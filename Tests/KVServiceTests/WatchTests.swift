@@ -97,7 +97,7 @@ import Testing
         }
         for (number, watcher) in watchers.enumerated() {
             let (seen, all) = (try await watcher.value, (0..<10).map { "\(number % 4)/key=\($0)" })
-            #expect(number < 10 ? all.starts(with: seen) : all == seen)
+            expect(number < 10 ? all.starts(with: seen) : all == seen)
         }
     }
 

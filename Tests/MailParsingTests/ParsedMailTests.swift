@@ -43,7 +43,8 @@ import Testing
         for mail in [bytes, withCRLF, piped].map(ParsedMail.init) {
             expectEqual(mail.reply.text, text)
             expectEqual(mail.messageID, "\(name)@example.org")
-            #expect(!mail.isAutomatic && !mail.isReport)
+            expect(!mail.isAutomatic)
+            expect(!mail.isReport)
             expectEqual(mail.reply.hasUnmarkedQuote, name.hasPrefix("outlook"))
         }
     }
@@ -53,7 +54,7 @@ import Testing
         expectEqual(mail.from, .init(name: "Müller, Jürgen", address: "Juergen.Mueller@Example.org"))
         expectEqual(mail.subject, "AW: [#1001] Spendenbestätigung – 2026")
         expectEqual(mail.references, ["answer@gala.example.org", "answer@gala.example.org", "first@example.org"])
-        #expect(mail.text.hasSuffix("Which gift do you mean?"))
+        expectSuffix(mail.text, "Which gift do you mean?")
         let group = Self.mail("To: Team: a@example.org, b@example.org;\nDelivered-To: c@example.org\nMessage-ID: bare")
         expectEqual(group.recipients, ["a@example.org", "b@example.org", "c@example.org"])
         expectEqual(group.messageID, "bare")
@@ -99,7 +100,7 @@ import Testing
     @Test func findsACalendarReply() throws {
         let mail = ParsedMail(try Self.fixture("outlook-calendar-reply"))
         expectEqual(mail.recipients, ["gala+mfrggzdf@example.org"])
-        try #require(mail.calendars.count == 1)
+        try requireComparison(mail.calendars.count, ==, 1)
         expectContains(mail.calendars[0], "PARTSTAT=ACCEPTED;CN=Jürgen:")
     }
 
@@ -153,7 +154,7 @@ import Testing
     }
 
     @Test func keepsAForwardedMail() throws {
-        #expect(ParsedMail(try Self.fixture("gmail-forward")).reply.text.hasSuffix("The transfer was made."))
+        expectSuffix(ParsedMail(try Self.fixture("gmail-forward")).reply.text, "The transfer was made.")
     }
 
     // MARK: Programs
@@ -161,13 +162,16 @@ import Testing
     @Test func recognizesAutomaticMailAndReports() throws {
         for name in ["gmail-vacation", "icloud-vacation", "outlook-out-of-office"] {
             let mail = ParsedMail(try Self.fixture(name))
-            #expect(mail.isAutomatic && !mail.isReport, "\(name)")
+            expect(mail.isAutomatic, "\(name)")
+            expect(!mail.isReport, "\(name)")
         }
         expect(ParsedMail(try Self.fixture("postfix-bounce")).isReport)
         expect(Self.mail("X-Failed-Recipients: a@example.org").isReport)
         expect(!Self.mail("Auto-Submitted: No (by hand)").isAutomatic)
         let listed = Self.mail("List-Id: <help.example.org>\nPrecedence: list")
-        #expect(!listed.isAutomatic && listed.refusesReplies && !Self.mail().refusesReplies)
+        expect(!listed.isAutomatic)
+        expect(listed.refusesReplies)
+        expect(!Self.mail().refusesReplies)
         expect(Self.mail("Authentication-Results: mx.example.org; dmarc=fail").isSuspect)
         expect(!Self.mail("Authentication-Results: mx.example.org; spf=fail; dmarc=pass").isSuspect)
     }
@@ -176,7 +180,9 @@ import Testing
         let rule =
             "Resent-From: help@example.org\nAuto-Submitted: auto-generated\nX-MS-Exchange-Inbox-Rules-Loop: help@example.org"
         let person = Self.mail(rule)
-        #expect(person.isRedirected && !person.isAutomatic && person.refusesReplies)
+        expect(person.isRedirected)
+        expect(!person.isAutomatic)
+        expect(person.refusesReplies)
         for sign in [
             "Auto-Submitted: auto-replied", "X-MS-Exchange-Inbox-Rules-Loop: Ada@example.org",
             "Subject: Réponse automatique : Reçu", "X-Apple-Action: VACATION", "Return-Path: <>",

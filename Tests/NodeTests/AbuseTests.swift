@@ -6,7 +6,8 @@ import Testing
 @testable import GalaNode
 @testable import KVStore
 
-@Suite("Abuse of the peer port", .serialized, .timeLimit(.minutes(2)))
+/// Abuse of the peer port.
+@Suite(.serialized, .timeLimit(.minutes(2)))
 struct AbuseTests {
     /// One node of two, without TLS, so that a raw socket reaches the handshake.
     private func openNode(_ adjust: @escaping (inout TransportOptions) -> Void = { _ in }) async throws -> TestCluster {
@@ -41,7 +42,7 @@ struct AbuseTests {
     }
 
     /// Expects the node to drop the given number of connections with this failure.
-    private func expect(
+    private func expectDrops(
         _ node: Node,
         fails count: Int = 1,
         _ what: String,
@@ -50,8 +51,7 @@ struct AbuseTests {
         try await eventually(what) { node.recentFailures.filter { matches($0.reason) }.count == count }
     }
 
-    @Test("garbage ends its connection, with TLS and without")
-    func garbage() async throws {
+    @Test func garbageEndsItsConnectionWithTLSAndWithout() async throws {
         for isSecure in [false, true] {
             let cluster = try TestCluster(2)
             if !isSecure { cluster.adjust = { $0.security = .plaintextForTests } }
@@ -61,7 +61,7 @@ struct AbuseTests {
                 let connection = try RawConnection(to: node.address)
                 connection.send((0..<count).map { _ in UInt8(truncatingIfNeeded: random.next()) })
                 // A short input may be a valid prefix, but the node must not wait forever.
-                if count >= 16 { #expect(connection.isEnded()) }
+                if count >= 16 { expect(connection.isEnded()) }
             }
             try await eventually("they are refused") { node.metrics.connectionsRefused >= 4 }
             expectEqual(node.metrics.connectionsAccepted, 0)
@@ -71,8 +71,7 @@ struct AbuseTests {
         }
     }
 
-    @Test("a frame with a huge declared length is rejected immediately")
-    func hugeFrame() async throws {
+    @Test func aFrameWithAHugeDeclaredLengthIsRejectedImmediately() async throws {
         let cluster = try await openNode()
         let node = try require(cluster.nodes[NodeID(1)])
         let connection = try RawConnection(to: node.address)
@@ -80,14 +79,14 @@ struct AbuseTests {
         let checksum = header.withUnsafeBytes { Checksum.of($0) }
         header += withUnsafeBytes(of: checksum.littleEndian) { Array($0) } + [0, 0, 0, 0]
         connection.send(header)
-        #expect(connection.isEnded())
-        try await expect(node, "the size is refused") { if case .frame(.oversize) = $0 { true } else { false } }
-        #expect(try await isAlive(node))
+        expect(connection.isEnded())
+        try await expectDrops(node, "the size is refused") { if case .frame(.oversize) = $0 { true } else { false } }
+        expect(try await isAlive(node))
         await cluster.stopAll()
     }
 
-    @Test("a silent or slow client is disconnected", arguments: [false, true])
-    func slowLoris(isSecure: Bool) async throws {
+    @Test(arguments: [false, true])
+    func aSilentOrSlowClientIsDisconnected(isSecure: Bool) async throws {
         let cluster = try TestCluster(2)
         cluster.adjust = { configuration in
             if !isSecure { configuration.security = .plaintextForTests }
@@ -104,15 +103,14 @@ struct AbuseTests {
             guard slow.send([byte]) else { break }
             try await Task.sleep(for: .milliseconds(20))
         }
-        #expect(silent.isEnded())
-        #expect(slow.isEnded())
-        try await expect(node, fails: 2, "the time is over") { $0 == .greetingTimedOut }
-        if !isSecure { #expect(try await isAlive(node)) }
+        expect(silent.isEnded())
+        expect(slow.isEnded())
+        try await expectDrops(node, fails: 2, "the time is over") { $0 == .greetingTimedOut }
+        if !isSecure { expect(try await isAlive(node)) }
         await cluster.stopAll()
     }
 
-    @Test("an invalid hello is rejected with the reason")
-    func wrongHello() async throws {
+    @Test func anInvalidHelloIsRejectedWithTheReason() async throws {
         let cluster = try await openNode()
         let node = try require(cluster.nodes[NodeID(1)])
         let cases: [(Hello, String)] = [
@@ -129,12 +127,11 @@ struct AbuseTests {
             }
             expectContains(error.text, reason)
         }
-        #expect(try await isAlive(node))
+        expect(try await isAlive(node))
         await cluster.stopAll()
     }
 
-    @Test("an admitted peer may send only messages, and only under its own id")
-    func wrongMessages() async throws {
+    @Test func anAdmittedPeerMaySendOnlyMessagesAndOnlyUnderItsOwnId() async throws {
         let cluster = try await openNode()
         let node = try require(cluster.nodes[NodeID(1)])
         let foreign = HeartbeatBundle(from: NodeID(5), to: NodeID(1))
@@ -149,32 +146,30 @@ struct AbuseTests {
             var encoder = FrameEncoder()
             try make(&encoder)
             connection.send(encoder.takeBytes())
-            #expect(connection.isEnded())
+            expect(connection.isEnded())
         }
-        try await expect(node, "a message of another is refused") {
+        try await expectDrops(node, "a message of another is refused") {
             $0 == .misaddressed(from: NodeID(5), to: NodeID(1))
         }
-        try await expect(node, fails: 2, "other frames are refused") { $0 == .unexpectedFrame }
+        try await expectDrops(node, fails: 2, "other frames are refused") { $0 == .unexpectedFrame }
         expectEqual(node.metrics.messagesReceived, 0)
-        #expect(try await isAlive(node))
+        expect(try await isAlive(node))
         await cluster.stopAll()
     }
 
-    @Test("connections stay within the limit and do not lock out a peer")
-    func manyConnections() async throws {
+    @Test func connectionsStayWithinTheLimitAndDoNotLockOutAPeer() async throws {
         let cluster = try await openNode { $0.maxConnections = 8 }
         let node = try require(cluster.nodes[NodeID(1)])
         let crowd = try (0..<100).map { _ in try RawConnection(to: node.address) }
         try await eventually("most are turned away") { node.metrics.connectionsRefused >= 92 }
-        #expect(try await isAlive(node))
+        expect(try await isAlive(node))
         try await cluster.start(NodeID(2))
         try await eventually("the peer is let in") { cluster.nodes[NodeID(2)]?.metrics.connects ?? 0 > 0 }
         expectEqual(crowd.count, 100)
         await cluster.stopAll()
     }
 
-    @Test("a peer that goes silent after the handshake is disconnected")
-    func silentPeer() async throws {
+    @Test func aPeerThatGoesSilentAfterTheHandshakeIsDisconnected() async throws {
         let cluster = try await openNode {
             $0.silenceTimeout = .milliseconds(200)
             $0.greetingTimeout = .milliseconds(500)
@@ -182,16 +177,13 @@ struct AbuseTests {
         let node = try require(cluster.nodes[NodeID(1)])
         let connection = try RawConnection(to: node.address)
         connection.send(hello())
-        #expect(connection.isEnded())
-        try await expect(node, "the silence is noticed") { $0 == .silent }
+        expect(connection.isEnded())
+        try await expectDrops(node, "the silence is noticed") { $0 == .silent }
         await cluster.stopAll()
     }
 
-    @Test(
-        "a peer that reads nothing uses no more memory than its queue, and is disconnected",
-        arguments: [4 << 10, 64 << 10]
-    )
-    func deafPeer(chunkBytes: Int) async throws {
+    @Test(arguments: [4 << 10, 64 << 10])
+    func aPeerThatReadsNothingUsesNoMoreMemoryThanItsQueueAndIsDisconnected(chunkBytes: Int) async throws {
         let deaf = try await DeafPeer(hello(traffic: .bulk))
         var options = TransportOptions()
         options.queueBytes = 1 << 20

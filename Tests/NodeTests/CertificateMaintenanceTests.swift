@@ -4,8 +4,8 @@ import Testing
 
 @testable import GalaCertificates
 
-@Suite("Renewal and replacement of certificates")
-struct CertificateMaintenanceTests {
+/// Renewal and replacement of certificates.
+@Suite struct CertificateMaintenanceTests {
     private static let hosts = ["gala.example", "10.0.0.7", "fd00::7"]
 
     private let directory = TemporaryDirectory()
@@ -36,7 +36,7 @@ struct CertificateMaintenanceTests {
     @Test(arguments: [1, 2]) func issuingWithoutHostsKeepsTheNames(node: UInt64) throws {
         let authority = try CertificateAuthority.open(in: directory.path)
         let files = try authority.issue(node: node, in: directory.path, now: Date() + 800 * 86_400)
-        #expect(hasAllHosts(files))
+        expect(hasAllHosts(files))
     }
 
     @Test(arguments: [770.0, 900]) func aRenewalKeepsNamesKeysAndPermissions(days: Double) throws {
@@ -76,7 +76,7 @@ struct CertificateMaintenanceTests {
         for _ in 1...2 { _ = try maintenance().retireOldAuthority() }
         for node in nodes {
             try node.verify()
-            #expect(hasAllHosts(node))
+            expect(hasAllHosts(node))
             expectEqual(TrustRoots(file: node.authority).authorities.count, 1)
             expect(try !keys.contains(node.contents().key))
         }

@@ -6,10 +6,9 @@ import Testing
 
 @testable import GalaCertificates
 
-@Suite("Certificates of a cluster")
-struct CertificateTests {
-    @Test("generating certificates is idempotent")
-    func again() throws {
+/// Certificates of a cluster.
+@Suite struct CertificateTests {
+    @Test func generatingCertificatesIsIdempotent() throws {
         let directory = TemporaryDirectory()
         let first = try CertificateAuthority.create(in: directory.path)
         let files = try first.issue(node: 5, hosts: ["gala.example", "10.0.0.7"], in: directory.path)
@@ -19,8 +18,7 @@ struct CertificateTests {
         try expectEqual(files.contents(), before)
     }
 
-    @Test("only the owner may read the files")
-    func modes() throws {
+    @Test func onlyTheOwnerMayReadTheFiles() throws {
         let directory = TemporaryDirectory()
         let files = try CertificateAuthority.create(in: directory.path).issue(node: 5, in: directory.path)
         for path in [files.certificate, files.key, files.authority, "\(directory.path)/ca.key"] {
@@ -29,8 +27,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("a certificate names its node, this machine, and the requested hosts")
-    func names() throws {
+    @Test func aCertificateNamesItsNodeThisMachineAndTheRequestedHosts() throws {
         let directory = TemporaryDirectory()
         let authority = try CertificateAuthority.create(in: directory.path)
         let files = try authority.issue(node: 5, hosts: ["gala.example"], in: directory.path)
@@ -40,8 +37,7 @@ struct CertificateTests {
         expectEmpty(NodeCertificate.hostNames(in: [1, 2, 3]))
     }
 
-    @Test("files that cannot be used are named")
-    func check() throws {
+    @Test func filesThatCannotBeUsedAreNamed() throws {
         let directory = TemporaryDirectory()
         let authority = try CertificateAuthority.create(in: directory.path)
         let one = try authority.issue(node: 1, in: directory.path)
@@ -55,8 +51,7 @@ struct CertificateTests {
         expectEqual(none.map(\.file), [.certificate, .key, .authority])
     }
 
-    @Test("a certificate is reissued if it expires soon, or has other names or another authority")
-    func renewal() throws {
+    @Test func aCertificateIsReissuedIfItExpiresSoonOrHasOtherNamesOrAnotherAuthority() throws {
         let directory = TemporaryDirectory()
         let now = Date()
         let authority = try CertificateAuthority.create(in: directory.path)
@@ -67,18 +62,17 @@ struct CertificateTests {
         expectEqual(kept, first)
         _ = try authority.issue(node: 5, in: directory.path, now: now + 800 * 86_400)
         let second = try files.contents()
-        #expect(second.certificate != first.certificate)
-        #expect(second.key != first.key)
+        expectComparison(second.certificate, !=, first.certificate)
+        expectComparison(second.key, !=, first.key)
         _ = try authority.issue(node: 5, hosts: ["other.example"], in: directory.path, now: now)
         let third = try files.contents()
-        #expect(third.certificate != second.certificate)
+        expectComparison(third.certificate, !=, second.certificate)
         let other = try CertificateAuthority.create(in: directory.path + "/other")
         _ = try other.issue(node: 5, hosts: ["other.example"], in: directory.path, now: now)
         try expectComparison(files.contents().certificate, !=, third.certificate)
     }
 
-    @Test("an incomplete authority is not replaced")
-    func incomplete() throws {
+    @Test func anIncompleteAuthorityIsNotReplaced() throws {
         for lost in ["ca.key", "ca.pem"] {
             let directory = TemporaryDirectory()
             _ = try CertificateAuthority.create(in: directory.path)
@@ -89,8 +83,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("the list shows whether each certificate is usable")
-    func list() throws {
+    @Test func theListShowsWhetherEachCertificateIsUsable() throws {
         let directory = TemporaryDirectory()
         let now = Date(timeIntervalSince1970: Date().timeIntervalSince1970.rounded(.down))
         let path = directory.path
@@ -118,8 +111,7 @@ struct CertificateTests {
         expectEmpty(found[7].names)
     }
 
-    @Test("of several certificates in a file, the one that expires first counts")
-    func firstEnd() throws {
+    @Test func ofSeveralCertificatesInAFileTheOneThatExpiresFirstCounts() throws {
         let directory = TemporaryDirectory()
         let path = directory.path
         let now = Date(timeIntervalSince1970: 1_800_000_000)
@@ -135,8 +127,7 @@ struct CertificateTests {
         expectNil(CertificateSummary.end(ofFile: path + "/missing.pem"))
     }
 
-    @Test("there is no list without an authority")
-    func noAuthority() {
+    @Test func thereIsNoListWithoutAnAuthority() {
         let directory = TemporaryDirectory()
         expectThrows(CertificateError.self) { try CertificateSummary.list(in: directory.path) }
     }

@@ -4,8 +4,8 @@ import NIOSSL
 import TestAssertions
 import Testing
 
-@Suite("Certificates of clients")
-struct ClientAuthorityTests {
+/// Certificates of clients.
+@Suite struct ClientAuthorityTests {
     private let directory = TemporaryDirectory()
 
     private func bytes(_ file: String) throws -> [UInt8] { try NIOSSLCertificate.fromPEMFile(file)[0].toDERBytes() }

@@ -5,10 +5,10 @@ import Testing
 
 @testable import GalaNode
 
-@Suite("Nodes over real sockets and disks", .serialized, .timeLimit(.minutes(2)))
+/// Nodes over real sockets and disks.
+@Suite(.serialized, .timeLimit(.minutes(2)))
 struct ClusterTests {
-    @Test("three nodes elect, write and read; one stops, the others go on; it comes back and catches up")
-    func stopAndReturn() async throws {
+    @Test func threeNodesGoOnWhileOneIsStoppedAndItCatchesUpOnItsReturn() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
         let leader = try await cluster.waitForLeader()
@@ -26,8 +26,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("two nodes keep all data across a restart of both")
-    func restart() async throws {
+    @Test func twoNodesKeepAllDataAcrossARestartOfBoth() async throws {
         let cluster = try TestCluster(2)
         try await cluster.startAll()
         for number in 0..<50 { try await cluster.put("key \(number)", "\(number)") }
@@ -37,8 +36,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("a leader that stops without a goodbye is replaced immediately")
-    func abandoned() async throws {
+    @Test func aLeaderThatStopsWithoutAGoodbyeIsReplacedImmediately() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
         let leader = try await cluster.waitForLeader()
@@ -51,8 +49,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("a node that shuts down gracefully is not considered dead")
-    func goodbye() async throws {
+    @Test func aNodeThatShutsDownGracefullyIsNotConsideredDead() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
         try await cluster.put("a", "1")
@@ -60,12 +57,11 @@ struct ClusterTests {
         let follower = try require(cluster.ids.first { $0 != leader })
         await cluster.stop(follower)
         try await cluster.put("b", "2")
-        #expect(cluster.nodes.values.allSatisfy { $0.metrics.connectionsLost == 0 })
+        expectAll(cluster.nodes.values) { $0.metrics.connectionsLost == 0 }
         await cluster.stopAll()
     }
 
-    @Test("a node that lacks more than the log has is sent a snapshot, on a connection of its own")
-    func snapshot() async throws {
+    @Test func aNodeThatLacksMoreThanTheLogHasIsSentASnapshotOnAConnectionOfItsOwn() async throws {
         let cluster = try TestCluster(3)
         cluster.adjust = { configuration in
             configuration.loop.store.keptEntries = 8
@@ -87,8 +83,7 @@ struct ClusterTests {
         await cluster.stopAll()
     }
 
-    @Test("forwarded messages carry the client's request id")
-    func traces() async throws {
+    @Test func forwardedMessagesCarryTheClientsRequestId() async throws {
         let cluster = try TestCluster(3)
         try await cluster.startAll()
         try await cluster.put("a", "1")
@@ -111,12 +106,11 @@ struct ClusterTests {
         // If leadership has moved meanwhile, another node proposed the command.
         let stayed = try await cluster.leader() == leader
         let reported = Set(traces.withLock { $0 })
-        #expect(reported == ["r-1"] || (reported.isEmpty && !stayed))
+        expect(reported == ["r-1"] || (reported.isEmpty && !stayed))
         await cluster.stopAll()
     }
 
-    @Test("a stopped node rejects requests and leaves no caller waiting")
-    func afterShutdown() async throws {
+    @Test func aStoppedNodeRejectsRequestsAndLeavesNoCallerWaiting() async throws {
         let cluster = try TestCluster(2)
         try await cluster.startAll()
         try await cluster.put("a", "1")
@@ -128,14 +122,13 @@ struct ClusterTests {
         async let pending = other.put(CommandID(900), [1], [2])
         await other.abandon()
         let response = try? await pending
-        #expect(response == nil || response == .unknown)
+        expect(response == nil || response == .unknown)
         await node.stop()
         await expectThrows(NodeStopped.self) { try await node.withLoop { _ in } }
         await cluster.stopAll()
     }
 
-    @Test("a failed sync ends the process without reporting an uncertain outcome")
-    func failStop() async throws {
+    @Test func aFailedSyncEndsTheProcessWithoutReportingAnUncertainOutcome() async throws {
         let cluster = try TestCluster(1)
         let configuration = try cluster.configuration(of: NodeID(1))
         let fails = FailingStorage.Switch()

@@ -7,16 +7,14 @@ import Testing
 
 @testable import GalaNode
 
-@Suite("The loop's thread")
-struct LoopThreadTests {
+@Suite struct LoopThreadTests {
     /// Written by actions on the loop, and read only after the loop has ended.
     final class Notes: @unchecked Sendable {
         var lines: [Int] = []
         var isOnLoop = true
     }
 
-    @Test("actions of one thread run in their order, on the loop's thread")
-    func order() async {
+    @Test func actionsOfOneThreadRunInTheirOrderOnTheLoopsThread() async {
         let loop = LoopThread()
         let notes = Notes()
         for number in 0..<10_000 {
@@ -30,8 +28,7 @@ struct LoopThreadTests {
         expect(notes.isOnLoop)
     }
 
-    @Test("deferred actions run after all actions from other threads")
-    func later() async {
+    @Test func deferredActionsRunAfterAllActionsFromOtherThreads() async {
         let loop = LoopThread(name: "loop", counters: NodeCounters(), inboxTime: .seconds(3_600))
         let notes = Notes()
         let gate = Monitor(false)
@@ -53,8 +50,7 @@ struct LoopThreadTests {
         expectEqual(notes.lines, [0, 1, 2])
     }
 
-    @Test("a timer does not wait for the end of a long batch from other threads")
-    func longBatch() async {
+    @Test func aTimerDoesNotWaitForTheEndOfALongBatchFromOtherThreads() async {
         let loop = LoopThread()
         let notes = Notes()
         let gate = Monitor(false)
@@ -78,8 +74,7 @@ struct LoopThreadTests {
         expectContains(notes.lines.prefix(2), -1)
     }
 
-    @Test("an action deferred to the end of a round runs last, or promptly outside a round")
-    func afterRound() async {
+    @Test func anActionDeferredToTheEndOfARoundRunsLastOrPromptlyOutsideARound() async {
         let loop = LoopThread()
         let notes = Notes()
         loop.enqueue {
@@ -99,8 +94,7 @@ struct LoopThreadTests {
         expectEqual(notes.lines, [0, 1, 2, 3])
     }
 
-    @Test("responses are delivered together and in order, on the callers' event loops")
-    func replies() async throws {
+    @Test func responsesAreDeliveredTogetherAndInOrderOnTheCallersEventLoops() async throws {
         let loop = LoopThread()
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
         let callers = [group.next(), group.next()]
@@ -117,7 +111,7 @@ struct LoopThreadTests {
                     on: callers[place]
                 )
             }
-            #expect(given.withLock { $0[0].isEmpty && $0[1].isEmpty })
+            expect(given.withLock { $0[0].isEmpty && $0[1].isEmpty })
         }
         await loop.ended()
         try await group.shutdownGracefully()
@@ -126,8 +120,7 @@ struct LoopThreadTests {
         expectEqual(numbers[1], Array(stride(from: 1, to: 100, by: 2)))
     }
 
-    @Test("timers fire in deadline order, and never early")
-    func timers() async {
+    @Test func timersFireInDeadlineOrderAndNeverEarly() async {
         let loop = LoopThread()
         let notes = Notes()
         let start = monotonicNanoseconds()
@@ -145,8 +138,8 @@ struct LoopThreadTests {
         expectEqual(notes.lines, [1, 2, 3])
     }
 
-    @Test("a timer that overruns its interval does not starve other actions", .timeLimit(.minutes(1)))
-    func slowTimers() async {
+    @Test(.timeLimit(.minutes(1)))
+    func aTimerThatOverrunsItsIntervalDoesNotStarveOtherActions() async {
         let loop = LoopThread()
         let notes = Notes()
         /// Reschedules itself before doing its work, as ticks do.
@@ -169,8 +162,7 @@ struct LoopThreadTests {
         expectEqual(notes.lines, [1])
     }
 
-    @Test("connections are polled between long rounds")
-    func longRounds() async throws {
+    @Test func connectionsArePolledBetweenLongRounds() async throws {
         let loop = LoopThread()
         let notes = Notes()
         let isAccepted = Monitor(false)
@@ -199,8 +191,7 @@ struct LoopThreadTests {
         expectComparison(notes.lines.count, <, maxRounds)
     }
 
-    @Test("work runs off the loop, serially per worker, and completes on the loop")
-    func workers() async {
+    @Test func workRunsOffTheLoopSeriallyPerWorkerAndCompletesOnTheLoop() async {
         let loop = LoopThread()
         let notes = Notes()
         for worker in LoopWorker.allCases {
@@ -218,13 +209,12 @@ struct LoopThreadTests {
         expect(notes.isOnLoop)
     }
 
-    @Test("after the end nothing is run, and timers that are not due are dropped")
-    func end() async {
+    @Test func afterTheEndNothingIsRunAndTimersThatAreNotDueAreDropped() async {
         let loop = LoopThread()
         let notes = Notes()
         loop.enqueue(after: .seconds(3600)) { notes.lines.append(1) }
         await loop.ended()
-        #expect(!loop.offer { notes.lines.append(2) })
+        expect(!loop.offer { notes.lines.append(2) })
         loop.perform(on: .log) {
             notes.lines.append(3)
         } completion: {
@@ -232,8 +222,7 @@ struct LoopThreadTests {
         expectEmpty(notes.lines)
     }
 
-    @Test("actions from many threads are all run, each thread's in its order")
-    func manyThreads() async {
+    @Test func actionsFromManyThreadsAreAllRunEachThreadsInItsOrder() async {
         let loop = LoopThread()
         let notes = Notes()
         await withTaskGroup { group in

@@ -39,5 +39,7 @@ import Testing
         expectEqual(limit, expected)
     }
 
-    @Test func theProcessHasALimit() { #expect((1 << 26..<1 << 50).contains(MemoryLimit.ofProcess())) }
+    @Test func theProcessHasALimit() {
+        expect((1 << 26..<1 << 50).contains(MemoryLimit.ofProcess()), "\(MemoryLimit.ofProcess())")
+    }
 }

@@ -25,7 +25,8 @@ import Testing
         let alone = try await cluster.start(NodeID(1))
         expect(try await alone.withLoop { $0.hasCompleteReplicas })
         let isConfirmed: Bool = try await alone.asking { loop, reply in loop.confirmCompleteReplicas(reply: reply) }
-        #expect(!isConfirmed && quarantine.exists)
+        expect(!isConfirmed)
+        expect(quarantine.exists)
 
         try await cluster.start(NodeID(2))
         try await eventually("the files are deleted") { !quarantine.exists }

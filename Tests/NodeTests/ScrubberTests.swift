@@ -5,8 +5,7 @@ import Testing
 
 @testable import GalaNode
 
-@Suite("The scrubber")
-struct ScrubberTests {
+@Suite struct ScrubberTests {
     private let directory = TemporaryDirectory()
     private let counters = NodeCounters()
     private let engine: RocksEngine
@@ -19,8 +18,8 @@ struct ScrubberTests {
         try engine.flush()
     }
 
-    @Test("A later pass finds damage that the cache hides from readers", arguments: [false, true])
-    func laterPass(removesFile: Bool) async throws {
+    @Test(arguments: [false, true])
+    func aLaterPassFindsDamageThatTheCacheHidesFromReaders(removesFile: Bool) async throws {
         try expectEqual(engine.value(of: [1]), [2])
         let file = URL(filePath: try require(engine.tables().last).path)
         let (stream, continuation) = AsyncStream.makeStream(of: Scrubber.Event.self)
@@ -44,8 +43,7 @@ struct ScrubberTests {
         try expectEqual(engine.value(of: [1]), [2])
     }
 
-    @Test("Stopping interrupts a pass, which reports nothing")
-    func stopping() throws {
+    @Test func stoppingInterruptsAPassWhichReportsNothing() throws {
         let events = Monitor<[Scrubber.Event]>([])
         let scrubber = Scrubber(engine, pace: Scrubber.Pace(bytesPerSecond: 1), counters: counters) { event in
             events.withLock { $0.append(event) }

@@ -6,10 +6,9 @@ import Testing
 @testable import GalaNode
 @testable import KVStore
 
-@Suite("Message batching")
-struct SharedFrameTests {
-    @Test("messages from consecutive actions share a frame")
-    func followingActions() async throws {
+/// Message batching.
+@Suite struct SharedFrameTests {
+    @Test func messagesFromConsecutiveActionsShareAFrame() async throws {
         let peer = try await DeafPeer(
             Hello(versions: 1...1, cluster: ClusterID(0xC1), node: NodeID(2), incarnation: 7, traffic: .consensus)
         )

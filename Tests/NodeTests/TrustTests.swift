@@ -7,7 +7,8 @@ import Testing
 
 @testable import GalaNode
 
-@Suite("Peer authentication", .serialized, .timeLimit(.minutes(2)))
+/// Peer authentication.
+@Suite(.serialized, .timeLimit(.minutes(2)))
 struct TrustTests {
     /// Starts two nodes, the second misconfigured, and waits until either rejects the other with this failure.
     private func refusal(
@@ -34,8 +35,7 @@ struct TrustTests {
         return try authority.issue(node: node, in: directory, now: moment)
     }
 
-    @Test("a node with a certificate of another authority is refused")
-    func otherAuthority() async throws {
+    @Test func aNodeWithACertificateOfAnotherAuthorityIsRefused() async throws {
         let directory = TemporaryDirectory()
         try await refusal("another authority's certificate is refused") { configuration in
             configuration.security = .mutualTLS(try self.files(2, in: directory.path + "/other"))
@@ -44,8 +44,7 @@ struct TrustTests {
         }
     }
 
-    @Test("a node with an expired certificate is refused")
-    func expired() async throws {
+    @Test func aNodeWithAnExpiredCertificateIsRefused() async throws {
         try await refusal("an expired certificate is refused") { configuration in
             guard case .mutualTLS(let good) = configuration.security else { return }
             let directory = String(good.authority.dropLast("/ca.pem".count))
@@ -58,8 +57,7 @@ struct TrustTests {
         }
     }
 
-    @Test("a node with another node's certificate is refused")
-    func otherNode() async throws {
+    @Test func aNodeWithAnotherNodesCertificateIsRefused() async throws {
         try await refusal("another node's certificate is refused") { configuration in
             guard case .mutualTLS(let good) = configuration.security else { return }
             let directory = String(good.authority.dropLast("/ca.pem".count))
@@ -70,8 +68,7 @@ struct TrustTests {
         }
     }
 
-    @Test("a node of another cluster is refused")
-    func otherCluster() async throws {
+    @Test func aNodeOfAnotherClusterIsRefused() async throws {
         try await refusal("another cluster's node is refused") { configuration in
             configuration.cluster = ClusterID(0xC2)
         } as: {
@@ -79,8 +76,7 @@ struct TrustTests {
         }
     }
 
-    @Test("a node that is not a peer is rejected despite a valid certificate")
-    func stranger() async throws {
+    @Test func aNodeThatIsNotAPeerIsRejectedDespiteAValidCertificate() async throws {
         let cluster = try TestCluster(2)
         let first = try await cluster.start(NodeID(1))
         let files = try cluster.authority.issue(node: 9, in: "\(cluster.directory.path)/certificates")
@@ -102,8 +98,7 @@ struct TrustTests {
         await cluster.stopAll()
     }
 
-    @Test("repaired files are reloaded without a restart")
-    func reload() async throws {
+    @Test func repairedFilesAreReloadedWithoutARestart() async throws {
         let cluster = try TestCluster(2)
         let copies = "\(cluster.directory.path)/copies"
         let wrong = try files(2, in: copies)
@@ -122,8 +117,7 @@ struct TrustTests {
         await cluster.stopAll()
     }
 
-    @Test("a peer's open connections end when its authority is retired")
-    func retired() async throws {
+    @Test func aPeersOpenConnectionsEndWhenItsAuthorityIsRetired() async throws {
         let cluster = try TestCluster(2)
         let (own, leaked) = ("\(cluster.directory.path)/own", "\(cluster.directory.path)/leaked")
         let firstFiles = try files(1, in: own)
@@ -149,30 +143,26 @@ struct TrustTests {
         await cluster.stopAll()
     }
 
-    @Test("a node without usable certificate files does not start, and says so")
-    func missingFiles() async throws {
+    @Test func aNodeWithoutUsableCertificateFilesDoesNotStartAndSaysSo() async throws {
         let cluster = try TestCluster(2)
         cluster.adjust = {
             $0.security = .mutualTLS(
                 NodeCertificateFiles(certificate: "/nowhere", key: "/nowhere", authority: "/nowhere")
             )
         }
-        await #expect {
+        let failure = await expectThrows(NodeStartFailure.self) {
             try await cluster.start(NodeID(1))
-        } throws: {
-            if case NodeStartFailure.transport(.noCredentials) = $0 { true } else { false }
         }
+        if case .transport(.noCredentials)? = failure {} else { Issue.record("\(String(describing: failure))") }
     }
 
-    @Test("two processes do not open one data directory")
-    func locked() async throws {
+    @Test func twoProcessesDoNotOpenOneDataDirectory() async throws {
         let cluster = try TestCluster(2)
         try await cluster.start(NodeID(1))
-        await #expect {
+        let failure = await expectThrows(NodeStartFailure.self) {
             _ = try await Node.start(try cluster.configuration(of: NodeID(1)), logger: quiet)
-        } throws: {
-            if case NodeStartFailure.store = $0 { true } else { false }
         }
+        if case .store? = failure {} else { Issue.record("\(String(describing: failure))") }
         await cluster.stopAll()
     }
 }

@@ -21,7 +21,8 @@ import Testing
         expect(report.isUnknownMailbox)
         expectEqual(report.proof, "abc")
         expectEqual(report.reason, "5.1.1 smtp; 550 5.1.1 no such mailbox")
-        #expect(Bouncer.isDead("BOUNCE+1@example.org") && !Bouncer.isDead("ada+bounce@example.org"))
+        expect(Bouncer.isDead("BOUNCE+1@example.org"))
+        expect(!Bouncer.isDead("ada+bounce@example.org"))
     }
 
     @Test func aNodeIsNotifiedEvenIfAnotherIsDown() async throws {
@@ -38,13 +39,13 @@ import Testing
         running.cancel()
         try await running.value
         let seen = node.seen.received
-        #expect(seen.hasPrefix("POST /v1/inbound HTTP/1.1\r\n"))
+        expectPrefix(seen, "POST /v1/inbound HTTP/1.1\r\n")
         let end = try require(seen.firstRange(of: "\r\n\r\n"))
         let fields = MailPart(Array(seen[..<end.lowerBound].utf8)[...])
         let signature = try require(fields.value("Gala-Signature"))
         let now = Int64(Date().timeIntervalSince1970)
         let body = Array(seen[end.upperBound...].utf8)
-        #expect(BodySignature.holds(signature, over: body, secrets: ["secret"], at: now))
+        expect(BodySignature.holds(signature, over: body, secrets: ["secret"], at: now))
         expectContains(String(decoding: body, as: UTF8.self), "Final-Recipient: rfc822; Bounce.1@example.org\r\n")
         await node.stop()
     }

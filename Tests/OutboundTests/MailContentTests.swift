@@ -61,7 +61,7 @@ import Testing
         ]
         for _ in 0..<5_000 {
             let content = MailContent(random.bytes(of: pieces, upTo: 25))
-            #expect(content.links.allSatisfy { MailLinks.isAddress($0[...]) })
+            expectAll(content.links) { MailLinks.isAddress($0[...]) }
         }
     }
 

@@ -64,9 +64,7 @@ import Testing
         expectEqual(last.result, .done)
         expectEqual(mail.connections, 2)
         expectEqual(oauth.connections, 1)
-        #expect(
-            oauth.received.hasSuffix("grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
-        )
+        expectSuffix(oauth.received, "grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
         let credentials = Base64.encode(Array("user=a@example.org\u{1}auth=Bearer t0ken\u{1}\u{1}".utf8))
         expectContains(mail.received, String(decoding: credentials, as: UTF8.self))
     }
@@ -98,7 +96,7 @@ import Testing
         expectEqual(rows.count, 1)
         for row in rows {
             guard case .bytes(let value) = row.entry.content else { throw CancellationError() }
-            #expect(["first", "third"].allSatisfy { (row.key + value).firstRange(of: Array($0.utf8)) == nil })
+            expectAll(["first", "third"]) { (row.key + value).firstRange(of: Array($0.utf8)) == nil }
         }
     }
 

@@ -35,7 +35,7 @@ import Testing
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
         expectEqual(isUnanswered(end), hasMail, "\(end)")
-        #expect(isRefusedForNow(end) != hasMail, "\(end)")
+        expectComparison(isRefusedForNow(end), !=, hasMail, "\(end)")
         await server.stop()
     }
 
@@ -44,7 +44,7 @@ import Testing
         let outside = outside(server.port)
         let end = await outside.send(mail())
         expectEqual(isUnanswered(end), hasMail, "\(end)")
-        #expect(isRefusedForNow(end) != hasMail, "\(end)")
+        expectComparison(isRefusedForNow(end), !=, hasMail, "\(end)")
         await outside.shutDown()
         await server.stop()
     }
@@ -59,7 +59,7 @@ import Testing
         await server.hasEnded()
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
-        #expect(isRefusedForNow(end), "\(end)")
+        expect(isRefusedForNow(end), "\(end)")
         await server.stop()
     }
 
@@ -88,9 +88,9 @@ import Testing
         let port = try ClosedPort()
         defer { port.end() }
         let outside = outside(port.number)
-        #expect(isRefusedForNow(await outside.send(mail())))
+        expect(isRefusedForNow(await outside.send(mail())))
         await outside.shutDown()
-        #expect(isRefusedForNow(await outside.send(mail())))
+        expect(isRefusedForNow(await outside.send(mail())))
     }
 
     /// Mails, and a refused one in between, need one connection. When the server has closed it, the next mail opens another and

@@ -93,7 +93,7 @@ import Testing
 
     @Test(arguments: operatorErrors) func anOperatorErrorLetsTheMailWait(stage: Stage, reply: String) async throws {
         let result = try await send(script(stage, reply)).result
-        #expect(isRefusedForNow(result), "\(result)")
+        expect(isRefusedForNow(result), "\(result)")
         expectEqual(result.reason?.prefix(3), reply.prefix(3))
     }
 
@@ -107,7 +107,7 @@ import Testing
     func aSuspendedSenderIsAFailureOfTheAccount(reply: String) async throws {
         for stage in [Stage.sender, .recipient, .message] {
             let result = try await send(script(stage, "550 \(reply)")).result
-            #expect(isRefusedForNow(result), "\(result)")
+            expect(isRefusedForNow(result), "\(result)")
             expectEqual(MailDeferral(result.reason ?? "").party, .account, "\(result)")
         }
     }

@@ -97,9 +97,9 @@ import Testing
         )
         await outbound.shutDown()
         await server.stop()
-        #expect((trace.result == .done) == isAccepted)
+        expectEqual(trace.result == .done, isAccepted)
         expectEqual(trace.dialogue.first, "S: 220 here")
-        #expect(trace.dialogue.contains(["C: AUTH PLAIN", "S: 334 ", "C: [hidden]"]))
+        expect(trace.dialogue.contains(["C: AUTH PLAIN", "S: 334 ", "C: [hidden]"]))
         expectEqual(trace.dialogue.contains(["C: RCPT TO:<b@example.org>", "S: 250 ok"]), isAccepted)
         let text = trace.dialogue.joined() + (trace.result.reason ?? "")
         expectNotContains(text, "secret")
@@ -144,7 +144,7 @@ import Testing
         let (_, context) = try certificate()
         let (other, _) = try certificate("b")
         let server = try await ScriptedServer.start(Self.upgrade + Self.login, tls: context)
-        #expect(isRefusedForNow(await send(server, .startTLS, other)))
+        expect(isRefusedForNow(await send(server, .startTLS, other)))
         expectNotContains(server.seen.received, "AUTH")
     }
 

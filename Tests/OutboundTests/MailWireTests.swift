@@ -39,7 +39,7 @@ import Testing
             expectEqual(actions, [.keep(expected)], "\(text.debugDescription)")
             // No message can inject a command, even into a server that accepts bare LF.
             let lines = String(decoding: data, as: UTF8.self).unicodeScalars.split(separator: "\n")
-            #expect(lines.dropLast().allSatisfy { String($0) != ".\r" && String($0) != "." })
+            expectAll(lines.dropLast()) { String($0) != ".\r" && String($0) != "." }
         }
     }
 
@@ -74,7 +74,7 @@ import Testing
             var received = random.bytes(of: ["250", "-", " ", "\r\n", "5.1.1", "x", "\n"], upTo: 10)
             let before = received
             if let reply = try? MailReply.take(from: &received) {
-                #expect((200..<600).contains(reply.code))
+                expect((200..<600).contains(reply.code), "\(reply.code)")
                 expectComparison(received.count, <, before.count)
             } else {
                 expectEqual(received, before)
@@ -97,7 +97,10 @@ import Testing
         ending.begin(gracePeriod: .seconds(5))
         let now = ending.begun?.time ?? .now
         expectEqual(time.milliseconds(isAllSent: false, now: now), 0)
-        #expect((4_000...5_001).contains(time.milliseconds(isAllSent: true, now: now)))
+        expect(
+            (4_000...5_001).contains(time.milliseconds(isAllSent: true, now: now)),
+            "\(time.milliseconds(isAllSent: true, now: now))"
+        )
         expectEqual(time.milliseconds(isAllSent: true, now: now + .seconds(5)), 0)
     }
 

@@ -59,7 +59,7 @@ import Testing
         }
         try await SandboxServer.serve(router) { gateway, _ in
             let response = await gateway.createSession(Self.payment, attempt: 1, timeout: SandboxServer.timeout)
-            #expect(response.error?.kind == (status == 400 ? .rejected : .unknown))
+            expectEqual(response.error?.kind, status == 400 ? .rejected : .unknown)
         }
         let seen = requests.withLockedValue { $0 }
         expectEqual(seen.map(\.optOut), sent)

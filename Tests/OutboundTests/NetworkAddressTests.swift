@@ -95,8 +95,8 @@ import Testing
         (memory + place).copyMemory(from: address.bytes, byteCount: address.bytes.count)
         let rule = SocketRule(allowed)
         let socket = rule.open(requested)
-        #expect((socket >= 0) == isMade)
-        #expect(rule.refused == (isMade ? nil : address))
+        expectEqual(socket >= 0, isMade)
+        expectEqual(rule.refused, isMade ? nil : address)
         if socket >= 0 { close(socket) }
     }
 }

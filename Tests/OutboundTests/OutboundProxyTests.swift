@@ -29,7 +29,7 @@ import Testing
     @Test func aProviderIsReachedThroughATunnel() async throws {
         let (result, proxy) = try await post("http://provider.invalid/texts")
         expectEqual(result, .done)
-        #expect(proxy.received.hasPrefix("CONNECT provider.invalid:80 "))
+        expectPrefix(proxy.received, "CONNECT provider.invalid:80 ")
     }
 
     @Test func theGatewayIsReachedThroughATunnel() async throws {
@@ -39,13 +39,13 @@ import Testing
         _ = await gateway.webhookEndpoints(timeout: .seconds(30))
         await gateway.shutDown()
         await server.stop()
-        #expect(server.seen.received.hasPrefix("CONNECT gateway.invalid:80 "))
+        expectPrefix(server.seen.received, "CONNECT gateway.invalid:80 ")
         expectContains(server.seen.received, "GET /v1/webhook_endpoints")
     }
 
     @Test func theProxysResponseIsNotTakenForTheProviders() async throws {
         let refusal: Script = [.expect("\r\n\r\n"), .say("HTTP/1.1 410 Gone\r\nContent-Length: 0\r\n\r\n")]
-        #expect(isRefusedForNow(try await post("http://provider.invalid/", through: refusal).result))
+        expect(isRefusedForNow(try await post("http://provider.invalid/", through: refusal).result))
         let lost = try await post("http://provider.invalid/", through: Self.tunnel + [.expect("\r\n\r\n"), .close])
             .result
         expectEqual(lost, .unanswered(reason: lost.reason ?? ""))

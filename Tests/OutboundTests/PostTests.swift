@@ -33,7 +33,7 @@ import Testing
         expectEqual(result, .done)
         let lines = seen.received.split(separator: "\r\n", omittingEmptySubsequences: false).map(String.init)
         expectEqual(lines.first, "POST /hooks/a%20b?x=%c3%bc HTTP/1.1")
-        #expect(
+        expect(
             Set(lines.dropFirst(2)).isSuperset(of: ["webhook-id: msg_1", "Content-Type: application/json", "empty:"])
         )
         expectContains(lines, "Content-Length: \(Self.body.utf8.count)")
@@ -76,7 +76,7 @@ import Testing
     @Test(arguments: ["", "HTTP/1.", "HTTP/1.1 100 Continue\r\n\r\n", "hello\r\n"])
     func theServerClosesWithoutAResponse(answer: String) async throws {
         let (result, seen) = try await result([.say(answer), .close])
-        #expect(isUnanswered(result), "\(result)")
+        expect(isUnanswered(result), "\(result)")
         expectEqual(seen.connections, 1)
     }
 
@@ -88,7 +88,7 @@ import Testing
         // Simulates the call's timeout.
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
-        #expect(isUnanswered(end), "\(end)")
+        expect(isUnanswered(end), "\(end)")
         await server.stop()
     }
 
@@ -99,7 +99,7 @@ import Testing
         await server.hasEnded()
         await outside.shutDown(gracePeriod: .zero)
         let end = await result
-        #expect(isRefusedForNow(end), "\(end)")
+        expect(isRefusedForNow(end), "\(end)")
         await server.stop()
     }
 
@@ -107,9 +107,9 @@ import Testing
         let port = try ClosedPort()
         defer { port.end() }
         let outside = outside()
-        #expect(isRefusedForNow(await outside.post(post(port.number))))
+        expect(isRefusedForNow(await outside.post(post(port.number))))
         await outside.shutDown()
-        #expect(isRefusedForNow(await outside.post(post(port.number))))
+        expect(isRefusedForNow(await outside.post(post(port.number))))
     }
 
     /// User input cannot inject a header field or a request.

@@ -112,7 +112,7 @@ import Testing
             expectNotContains(mails.1, "sms")
             let id = try require(outbox.items.last?.id)
             let download = try await get("/outbox/\(id)/source")
-            #expect(download == (200, String(decoding: source, as: UTF8.self)))
+            expectComparison(download, ==, (200, String(decoding: source, as: UTF8.self)))
             expect(try await get("/outbox/\(id)").1.contains("<a href=\"https://example.org/x\""))
             expect(try await get("/outbox").1.contains("<a href=\"/outbox/\(id)\">Hello</a>"))
             try await expectEqual(get("/outbox/nothing").0, 404)

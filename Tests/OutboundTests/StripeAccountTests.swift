@@ -26,7 +26,7 @@ import Testing
             }
             let sessions = try await server.journal.read { book, now in book.allSessions(at: now) }
             expectEqual(Set(sessions.map(\.status)), [.expired])
-            #expect(sessions.allSatisfy { $0.parameters.metadata.isEmpty })
+            expectAll(sessions) { $0.parameters.metadata.isEmpty }
         }
     }
 
@@ -48,7 +48,7 @@ import Testing
             try await server.post("/checkout/\(id)", "number=4242424242424242&method=\(method)")
             let intent = try await server.gateway.fetchSession(id, timeout: Self.timeout).get().intent
             expectEqual(intent?.status, .succeeded)
-            #expect(intent?.method?.name == (method == "card" ? nil : method))
+            expectEqual(intent?.method?.name, method == "card" ? nil : method)
         }
     }
 
@@ -76,7 +76,7 @@ import Testing
                 let made = try await server.gateway.createSession(request, attempt: attempt, timeout: Self.timeout)
                     .get()
                 let stored = try await server.journal.read { book, now in book.session(made.id, at: now)?.parameters }
-                #expect((made.methodsRefusal != nil) == isRefused)
+                expectEqual(made.methodsRefusal != nil, isRefused)
                 expectEqual(stored?.statementSuffix, "A WELL")
                 return stored?.methods
             }

@@ -57,7 +57,7 @@ import Testing
             let refunds = try await server.gateway.refunds(ofIntent: intent, timeout: Self.timeout).get()
             expectEqual(refunds.map(\.refund), [RefundID(9), nil])
             expectEqual(refunds.map(\.ledger), ["L1", nil])
-            try #require(refunds.map(\.money?.amount) == [1_000, 3_000])
+            try requireComparison(refunds.map(\.money?.amount), ==, [1_000, 3_000])
             expectEqual(refunds[0].failureCode, "expired_or_canceled_card")
             let dispute = try await server.gateway.fetchDispute(id, timeout: Self.timeout).get()
             expect(dispute.isLost)
@@ -73,7 +73,7 @@ import Testing
             expectEqual(all.prefix(2).map(\.charge), ["ch_\(intent)", nil])
             if case .payout = all.last?.source {} else { Issue.record("the last transaction is not a payout") }
             expectEqual(all.map(\.money?.amount), [10_000, -1_000, -3_000, 1_000, -10_000, 3_000, 5_000, nil, nil])
-            #expect(all.prefix(6).allSatisfy { $0.intent == intent && $0.payment == PaymentID(7) && $0.ledger == "L1" })
+            expectAll(all.prefix(6)) { $0.intent == intent && $0.payment == PaymentID(7) && $0.ledger == "L1" }
             let balance = try await server.gateway.account(timeout: Self.timeout).get().balances
             expectEqual(balance, [Money(all.reduce(0) { $0 + ($1.settled?.net ?? 0) }, "USD")])
         }
@@ -127,7 +127,7 @@ import Testing
             "balance_type": "\(balance)"}
             """
         let found = try JSONDecoder().decode(StripeBalanceTransaction.self, from: Data(json.utf8)).transaction
-        #expect((found.settled != nil) == counts)
+        expectEqual(found.settled != nil, counts)
     }
 
     @Test func aPreventedDisputeIsFinalAndMovesWhatItsTransactionsSay() throws {

@@ -44,7 +44,7 @@ import Testing
 
             let listed = try await server.gateway.intents(ofCustomer: card.customer, timeout: Self.timeout).get()
             expectEqual(listed.map(\.id), [second.id, first.id])
-            #expect(listed.allSatisfy { $0.memo == request.memo && $0.created != nil })
+            expectAll(listed) { $0.memo == request.memo && $0.created != nil }
             for (intent, address) in [(first.id, "ada@example.org"), (stranger.id, nil)] {
                 try await expectEqual(
                     server.gateway.payerAddress(ofIntent: intent, timeout: Self.timeout).get(),
@@ -141,7 +141,7 @@ import Testing
             try await server.post("/checkout/\(made.id)", Self.good)
             let done = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
             expectEqual(done.status, .complete)
-            #expect(done.reference == (isSetup ? "gift-9" : nil))
+            expectEqual(done.reference, isSetup ? "gift-9" : nil)
             let card = try require(done.keptCard)
             var charge = CardCharge(payment: PaymentID(8), money: Money(500, "USD"), source: card.method)
             charge.keptCard = card

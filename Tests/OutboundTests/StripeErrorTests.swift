@@ -97,7 +97,7 @@ import Testing
             for _ in 0..<2 { await expectEqual(gateway.account(timeout: Self.timeout).error?.kind, .rateLimited) }
         }
         let arrivals = times.withLockedValue { $0 }
-        try #require(arrivals.count == 2)
+        try requireComparison(arrivals.count, ==, 2)
         expectComparison(arrivals[1] - arrivals[0], >=, RequestPacer<Void>.pause)
     }
 }

@@ -162,7 +162,8 @@ import Testing
                 Issue.record("the card was not kept")
                 return
             }
-            #expect(card.customer.hasPrefix("cus_") && card.method.hasPrefix("pm_"))
+            expectPrefix(card.customer, "cus_")
+            expectPrefix(card.method, "pm_")
             var again = Self.charge(card.method, payment: 8)
             again.keptCard = card
             guard case .done(let next) = await gateway.create(again, attempt: 3, patience: timeout),

@@ -75,14 +75,14 @@ import Testing
             <=,
             4_096
         )
-        #expect(String(decoding: payload, as: UTF8.self).hasSuffix(#""url":"/me/inbox/7"}"#))
+        expectSuffix(String(decoding: payload, as: UTF8.self), #""url":"/me/inbox/7"}"#)
     }
 
     @Test func aTokenIsForTheOriginAndIsReused() throws {
         let tokens = VAPIDTokens()
         let header = try tokens.authorization(for: Self.message(to: "HTTPS://Push.Example.org:443/a?b"))
-        #expect(WebPushReceiver.accepts(header, origin: "https://push.example.org", now: Self.now))
-        #expect(!WebPushReceiver.accepts(header, origin: "https://push.example.org:8443", now: Self.now))
+        expect(WebPushReceiver.accepts(header, origin: "https://push.example.org", now: Self.now))
+        expect(!WebPushReceiver.accepts(header, origin: "https://push.example.org:8443", now: Self.now))
         expectEqual(VAPIDTokens.verify(header)?.sub, "mailto:gala@example.org")
         try expectEqual(tokens.authorization(for: Self.message(to: "https://push.example.org/c")), header)
         let later = Self.now.advanced(by: .seconds(13 * 3_600))
@@ -107,7 +107,7 @@ import Testing
     @Test func onlyPointsOnTheCurveAreKeys() async throws {
         let transport = CurlTransport(OutboundOptions(mail: nil, allowsPrivateAddresses: false))
         let point = try require(transport.publicKey(of: Array(repeating: 1, count: 32)))
-        #expect(transport.isPublicKey(point) && !transport.isPublicKey(point.dropLast() + [point[64] ^ 1]))
+        expect(transport.isPublicKey(point) && !transport.isPublicKey(point.dropLast() + [point[64] ^ 1]))
         expectNil(transport.publicKey(of: Array(repeating: 255, count: 32)))
         await transport.shutDown()
     }

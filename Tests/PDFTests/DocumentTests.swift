@@ -37,9 +37,9 @@ import Testing
         let printed = try Self.document([.paragraph("Text")], language: .german).print()
         try Reader.read(printed.bytes) { reader in
             let properties = try reader.properties()
-            #expect(properties.contains(/Title: +Gifts of أمل/))
-            #expect(properties.contains(/CreationDate: +Sat Jun 12 17:00:00 2027/))
-            #expect(properties.contains(/Tagged: +yes/))
+            expect(properties.contains(/Title: +Gifts of أمل/), "\(properties)")
+            expect(properties.contains(/CreationDate: +Sat Jun 12 17:00:00 2027/), "\(properties)")
+            expect(properties.contains(/Tagged: +yes/), "\(properties)")
         }
         expectContains(String(decoding: printed.bytes, as: UTF8.self), "/Lang (de)")
     }

@@ -31,7 +31,7 @@ import Testing
         var note = Self.invoice(in: language)
         note.corrects = "2027-000011"
         expectEqual(note.lines.map(\.amount.minorUnits), [-10_000, -5_000, 1_500, -13_500, -1_095, -2_000, -16_595])
-        #expect(note.title != Self.invoice(in: language).title)
-        #expect(note.facts.contains { $0.value == "2027-000011" })
+        expectComparison(note.title, !=, Self.invoice(in: language).title)
+        expect(note.facts.contains { $0.value == "2027-000011" })
     }
 }

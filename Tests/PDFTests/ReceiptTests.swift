@@ -74,18 +74,20 @@ import Testing
         while try receipt.document(in: .english).print().pages == 1 { receipt.terms.notes.insert("A note.", at: 0) }
         try Reader.read(receipt.document(in: .english).print().bytes) { reader in
             let pages = try reader.text().split(separator: "\u{C}")
-            #expect(pages.contains { $0.contains("Our own words.") && $0.contains("Amelie Roy") })
+            expect(pages.contains { $0.contains("Our own words.") && $0.contains("Amelie Roy") }, "\(pages)")
         }
     }
 
     @Test func aReceiptShowsLaterRefunds() throws {
         try Reader.read(Self.receipt(returned: 2_500).document(in: .english).print().bytes) { reader in
             let text = try reader.text()
-            #expect(text.contains(/Returned to you +−25.00/) && text.contains(/Your gift +25.00/))
+            expect(text.contains(/Returned to you +−25.00/), "\(text)")
+            expect(text.contains(/Your gift +25.00/), "\(text)")
         }
         try Reader.read(Self.receipt(returned: 5_000).document(in: .english).print().bytes) { reader in
             let text = try reader.text()
-            #expect(text.contains("returned to you in full") && text.contains(/Your gift +0.00/))
+            expectContains(text, "returned to you in full")
+            expect(text.contains(/Your gift +0.00/), "\(text)")
         }
     }
 
@@ -107,9 +109,9 @@ import Testing
             for line in [
                 /From/, /Paid with +Wallet/, /7288104420917310 +25.00.USD/, /Plain +7288104420917311 +25.00.USD/,
             ] {
-                #expect(text.contains(line))
+                expect(text.contains(line), "\(text)")
             }
-            #expect(text.contains(/Total +50.00.USD/))
+            expect(text.contains(/Total +50.00.USD/), "\(text)")
         }
     }
 }
@@ -141,7 +143,7 @@ import Testing
                 /Your gifts in 2027/, /1 January 2027 +Cause 0 +0000 +12.50/, /1 February 2027 +Cause 31 +31000 +900/,
                 /31 December 2027 +Cause 364/, /Returned to you +−5.00/, /Total +900 +JPY/, /Total +27.50.+USD/,
             ] {
-                #expect(text.contains(line))
+                expect(text.contains(line), "\(text)")
             }
         }
     }

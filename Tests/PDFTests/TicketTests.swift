@@ -72,7 +72,8 @@ import Testing
         ] {
             try Reader.read(TicketDocument.document([Self.ticket(code)], in: .english).print().bytes) { reader in
                 let (text, found) = (try reader.text(), try reader.code(onPage: 1))
-                #expect(text.contains(reason) && found.isEmpty)
+                expect(text.contains(reason), "\(text)")
+                expectEmpty(found)
             }
         }
     }

@@ -3,8 +3,7 @@ import TestAssertions
 import Testing
 
 /// Invalid messages are counted, and never corrupt or crash a replica.
-@Suite("Bad input")
-struct BadInputTests {
+@Suite struct BadInputTests {
     private func envelope(
         _ message: Message,
         from: UInt64 = 2,
@@ -24,8 +23,7 @@ struct BadInputTests {
         return leader
     }
 
-    @Test("For another group, another replica, or from itself")
-    func wrongAddress() {
+    @Test func forAnotherGroupAnotherReplicaOrFromItself() {
         var replica = leader()
         let before = replica.core.status
         replica.core.step(envelope(.heartbeat(), term: 9, partition: PartitionID(2)))
@@ -77,7 +75,7 @@ struct BadInputTests {
         ]
     }()
 
-    @Test("Impossible fields", arguments: BadInputTests.impossible)
+    @Test(arguments: BadInputTests.impossible)
     func impossibleFields(message: Message) {
         var replica = leader()
         let before = replica.core.status
@@ -87,16 +85,15 @@ struct BadInputTests {
         expectEmpty(replica.takeSent())
     }
 
-    @Test("Terms beyond every election", arguments: [UInt64.max, 1 << 63, (1 << 62) + 1] as [UInt64])
-    func impossibleTerms(term: UInt64) {
+    @Test(arguments: [UInt64.max, 1 << 63, (1 << 62) + 1] as [UInt64])
+    func termsBeyondEveryElection(term: UInt64) {
         var replica = leader()
         replica.core.step(envelope(.heartbeat(), term: term))
         expectEqual(replica.core.term, Term(1))
         expectEqual(replica.core.rejections[.impossibleFields], 1)
     }
 
-    @Test("Responses from a non-member")
-    func strangers() {
+    @Test func responsesFromANonMember() {
         var replica = leader()
         let before = replica.core.status
         for message in [
@@ -110,8 +107,7 @@ struct BadInputTests {
         expectEqual(replica.core.rejections[.notAMember], 3)
     }
 
-    @Test("Votes from non-voters elect no leader")
-    func strangersDoNotElect() {
+    @Test func votesFromNonVotersElectNoLeader() {
         var candidate = Replica(1)
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 1), from: 77, term: 0)
@@ -120,8 +116,7 @@ struct BadInputTests {
         expectEqual(candidate.core.rejections[.notAMember], 2)
     }
 
-    @Test("A second leader of one term is not followed")
-    func secondLeader() {
+    @Test func aSecondLeaderOfOneTermIsNotFollowed() {
         var replica = leader()
         replica.core.step(envelope(.append(after: .origin, [entry(1, 1)])))
         expectEqual(replica.core.role, .leader)
@@ -133,8 +128,7 @@ struct BadInputTests {
         expectEqual(replica.core.rejections[.secondLeader] + follower.core.rejections[.secondLeader], 2)
     }
 
-    @Test("An acknowledgement past the log's end, or of a nonexistent round")
-    func beyondTheLog() {
+    @Test func anAcknowledgementPastTheLogsEndOrOfANonexistentRound() {
         var replica = leader()
         replica.core.step(envelope(.appended(AppendAcknowledgement(match: LogIndex(5)))))
         replica.core.step(envelope(.heartbeatReply(HeartbeatReply(readRound: ReadRound(5)))))
@@ -142,8 +136,7 @@ struct BadInputTests {
         expectEqual(replica.core.rejections[.impossibleFields], 2)
     }
 
-    @Test("Entries that contradict the compacted prefix")
-    func contradictsBase() {
+    @Test func entriesThatContradictTheCompactedPrefix() {
         var state = restored([1, 1, 3, 3, 3], term: 7, commit: 5, applied: 5)
         state.log = TermHistory(base: at(3, 5))
         var replica = Replica(1, restoring: state)
@@ -155,16 +148,14 @@ struct BadInputTests {
         expectEqual(replica.core.rejections[.contradictsCommitted], 2)
     }
 
-    @Test("A heartbeat that assumes missing entries gets a response but is not trusted")
-    func heartbeatBeyondTheLog() {
+    @Test func aHeartbeatThatAssumesMissingEntriesGetsAResponseButIsNotTrusted() {
         var follower = Replica(2)
         follower.receive(.heartbeat(commit: 9), from: 1, term: 1)
         expectEqual(follower.core.status.committed, .zero)
         expectEqual(follower.core.rejections[.contradictsCommitted], 1)
     }
 
-    @Test("Messages that are years late")
-    func staleMessages() {
+    @Test func messagesThatAreYearsLate() {
         var replica = Replica(1, restoring: restored([1, 4], term: 9, commit: 1))
         let before = replica.core.status
         for message in [
@@ -181,8 +172,7 @@ struct BadInputTests {
         expectEqual(responses, [Term(9)], "leaders and candidates of old terms learn the term")
     }
 
-    @Test("Options that cannot work name the field and the rule")
-    func options() {
+    @Test func optionsThatCannotWorkNameTheFieldAndTheRule() {
         var options = RaftOptions()
         options.electionTicks = options.heartbeatTicks
         let problem = expectThrows(RaftOptions.Invalid.self) { try options.validate() }
@@ -194,8 +184,7 @@ struct BadInputTests {
         }
     }
 
-    @Test("A replica does not start from inconsistent state")
-    func inconsistentState() {
+    @Test func aReplicaDoesNotStartFromInconsistentState() {
         expectThrows(RestoredState.Inconsistency.termBehindLog) { try restored([1, 5], term: 4).validate() }
         expectThrows(RestoredState.Inconsistency.commitBehindLog) { try restored([1], commit: 2).validate() }
         expectThrows(RestoredState.Inconsistency.appliedBehindLog) { try restored([1], applied: 2).validate() }

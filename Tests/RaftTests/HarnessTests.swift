@@ -5,8 +5,7 @@ import TestTier
 import Testing
 
 /// The randomised cluster harness, as part of every test run. `GALA_RAFT_SEEDS=A..B` runs other seeds.
-@Suite("Randomised clusters")
-struct HarnessTests {
+@Suite struct HarnessTests {
     /// Seed 1,006 is the last that a mutation needs to be caught.
     private static let defaultSeeds: ClosedRange<UInt64> = 1...TestTier.choose(short: 1_100, long: 5_000)
 
@@ -17,8 +16,7 @@ struct HarnessTests {
         return bounds[0]...bounds[1]
     }
 
-    @Test("Clusters keep every invariant under faults, and recover when faults stop")
-    func campaign() async {
+    @Test func clustersKeepEveryInvariantUnderFaultsAndRecoverWhenFaultsStop() async {
         let campaign = await RaftCampaign(seeds: Self.seeds, steps: 2_000, workers: 2) { $0.violation == nil }
         for run in campaign.failures {
             let again = RaftRun(seed: run.seed, steps: 2_000, isRecording: true)
@@ -34,8 +32,8 @@ struct HarnessTests {
         print("\(campaign.runs) seeds: \(campaign.coverage)")
     }
 
-    @Test("A seed determines the run", arguments: UInt64(1)...20)
-    func determinism(seed: UInt64) {
+    @Test(arguments: UInt64(1)...20)
+    func aSeedDeterminesTheRun(seed: UInt64) {
         let first = RaftRun(seed: seed, steps: 2_000, isRecording: true)
         let second = RaftRun(seed: seed, steps: 2_000, isRecording: true)
         expectNil(first.violation)

@@ -53,7 +53,8 @@ import Testing
         ("# a comment\nplain words\n", "line 2: a line is empty, '# comment', '> command' or indented output"),
     ])
     func malformedScriptsAreRejected(_ text: String, _ reason: String) {
-        #expect { try Script(parsing: text) } throws: { "\($0)" == reason }
+        let error = expectThrows((any Error).self) { try Script(parsing: text) }
+        expectEqual(error.map { "\($0)" }, reason)
     }
 
     @Test(arguments: [
@@ -64,7 +65,8 @@ import Testing
         ("> nodes 2\n> deliver 1→2 vote\n", "line 2: deliver 1→2 vote: no such message is on its way"),
     ])
     func invalidCommandsAreReported(_ text: String, _ reason: String) {
-        #expect { try Script(parsing: text).run() } throws: { "\($0)" == reason }
+        let error = expectThrows((any Error).self) { try Script(parsing: text).run() }
+        expectEqual(error.map { "\($0)" }, reason)
     }
 
     @Test(arguments: [

@@ -28,7 +28,7 @@ import Testing
             return
         }
         let difference = LineDifference(expected: expected, actual: actual)
-        #expect(difference.isEmpty, "\(name) (- expected, + actual)\n\(difference)")
+        expect(difference.isEmpty, "\(name) (- expected, + actual)\n\(difference)")
     }
 
     @Test func scriptsAreFound() { expectComparison(Self.names.count, >=, 32) }
@@ -36,7 +36,7 @@ import Testing
     @Test func everyScriptStartsWithADescription() throws {
         for name in Self.names {
             let text = try String(contentsOfFile: "\(Self.folder)/\(name)", encoding: .utf8)
-            #expect(text.hasPrefix("# "), "\(name) has no heading")
+            expectPrefix(text, "# ", "\(name) has no heading")
         }
     }
 

@@ -44,7 +44,7 @@ import Testing
         var cores = [core(2, voters: [1, 2, 3]), core(3, voters: [1, 2, 3])]
         for index in cores.indices { _ = cores[index].castVote(in: term, for: NodeID(1)) }
         run(&cores)
-        #expect(cores.allSatisfy { $0.role == .follower && $0.term == term && $0.isDurable })
+        expectAll(cores) { $0.role == .follower && $0.term == term && $0.isDurable }
     }
 
     @Test func aReplicaVotesForOneSuccessorInEachEra() {

@@ -61,7 +61,7 @@ import Testing
         expectNil(patient.result)
         expectEqual(hasty.result, .failure(.unknown))
         expectComparison(store.writeStallTicks, >, 0)
-        #expect(store.appliedPosition(of: StoreLoop.metaPartition) != metaIndex)
+        expectComparison(store.appliedPosition(of: StoreLoop.metaPartition), !=, metaIndex)
         setBacklogs(WriteBacklog())
         cluster.run { patient.result != nil }
         expect(patient.isCommitted)
@@ -98,7 +98,7 @@ import Testing
         cluster.run { write.result != nil }
         cluster.run(seconds: 3)
         expect(write.isCommitted)
-        #expect(leader != old)
+        expectComparison(leader, !=, old)
     }
 
     @Test func onlyTheHeavyWriterWaits() throws {
@@ -111,10 +111,10 @@ import Testing
         let light = try (0..<3).map { try write(key($0, inNamespace: 2)) }
         let site = try (0..<3).map { try write([KeySpace.domain, 0, 0, $0], bytes: 5_000) }
         cluster.run(seconds: 0.2)
-        expect((light + site).allSatisfy(\.isCommitted))
+        expectAll(light + site) { $0.isCommitted }
         expectEqual(heavy.count(where: \.isCommitted), 1)
         cluster.run(seconds: 3.5)
-        expect(heavy.allSatisfy(\.isCommitted))
+        expectAll(heavy) { $0.isCommitted }
         expectEqual(late.result, .failure(.overloaded))
         try expectNil(cluster.get(key(9)))
     }

@@ -49,7 +49,7 @@ import Testing
         try work()
         let duration = cluster.world.scheduler.now - start
         cluster.run(seconds: 0.2)
-        #expect(caches.map(\.misses) != misses, sourceLocation: sourceLocation)
+        expectComparison(caches.map(\.misses), !=, misses, sourceLocation: sourceLocation)
         expectEqual(caches.map(\.loopDiskReads), loopReads, sourceLocation: sourceLocation)
         return duration
     }
@@ -120,13 +120,13 @@ import Testing
         setReadTime(milliseconds: 1)
         try cluster.split()
         cluster.run { results.count == 8 }
-        #expect(results.allSatisfy { $0 == .bytes([1]) })
+        expectAll(results) { $0 == .bytes([1]) }
     }
 
     @Test(arguments: 0..<3 as Range<UInt64>)
     func seedsWithColdRowsPass(offset: UInt64) {
         let runner = SeedRunner("repartitioning", simulate: SimulationRun.repartitioning)
         let run = runner.run(ColdRowsMix.firstColdSeed + offset, seconds: 2)
-        #expect(run.coverage.figures.contains { $0.name == "cache misses" && $0.count > 0 })
+        expect(run.coverage.figures.contains { $0.name == "cache misses" && $0.count > 0 })
     }
 }

@@ -1,6 +1,7 @@
 import NamespaceSimulation
 import Simulation
 import SimulationTestSupport
+import TestAssertions
 import TestTier
 import Testing
 
@@ -27,7 +28,7 @@ import Testing
 
     @Test func aMeasurementDoesNotEndWithOutdatedExpiriesCounted() {
         let run = runner.run(1_000_119, seconds: 10)
-        #expect(run.coverage.figures.contains { $0.name == "usages compared" && $0.count > 0 })
+        expect(run.coverage.figures.contains { $0.name == "usages compared" && $0.count > 0 })
     }
 
     /// The snapshot of a transaction that checks for an empty range expires. The caller has named no time of their own.

@@ -47,8 +47,8 @@ import Testing
         return cluster.world.scheduler.now - began
     }
 
-    @Test("A quiesced partition fails over as fast as one that is awake", arguments: Fault.allCases)
-    func failoverTime(after fault: Fault) throws {
+    @Test(arguments: Fault.allCases)
+    func aQuiescedPartitionFailsOverAsFastAsOneThatIsAwake(after fault: Fault) throws {
         let seeds: ClosedRange<UInt64> = 1...6
         let awake = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: nil) }
         let asleep = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: 200) }
@@ -58,8 +58,8 @@ import Testing
         expectComparison(quiesced, <=, usual + allowance, "\(asleep) against \(awake)")
     }
 
-    @Test("A leader can be drained, however soon after a quorum check its group has quiesced", arguments: 200...204)
-    func draining(quiesceTicks: Int) throws {
+    @Test(arguments: 200...204)
+    func aLeaderCanBeDrainedHoweverSoonAfterAQuorumCheckItsGroupHasQuiesced(quiesceTicks: Int) throws {
         let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: quiesceTicks)
         let status = try require(try cluster.loop(leader).store.status(of: cluster.partition))
         expectEqual(status.followers.map(\.isActive), [true, true])
@@ -67,8 +67,7 @@ import Testing
         cluster.run { cluster.world.leader(of: cluster.partition).map { $0.0.node != NodeID(leader) } ?? false }
     }
 
-    @Test("The survivor of a quiesced cluster recovers")
-    func recovery() throws {
+    @Test func theSurvivorOfAQuiescedClusterRecovers() throws {
         let (cluster, leader) = try idleCluster(seed: 2, quiesceTicks: 200)
         let lost = [1, 2, 3].filter { $0 != leader }
         cluster.loseForGood(lost)
@@ -76,8 +75,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("An idle loop wakes for fewer than half of its ticks, and loses none")
-    func batchedTicks() throws {
+    @Test func anIdleLoopWakesForFewerThanHalfOfItsTicksAndLosesNone() throws {
         func count(quiesceTicks: Int?) throws -> (ticks: Int, timers: Int) {
             let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: quiesceTicks)
             let loop = try cluster.loop(leader)
@@ -92,8 +90,7 @@ import Testing
         expectComparison(abs(idle.ticks - usual.ticks), <=, usual.ticks / 10)
     }
 
-    @Test("A write ends the batching of ticks")
-    func alertAfterWrite() throws {
+    @Test func aWriteEndsTheBatchingOfTicks() throws {
         let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: 200)
         let loop = try cluster.loop(leader)
         cluster.run { loop.tickTimer.owedTicks == 5 }
@@ -104,11 +101,8 @@ import Testing
         expectComparison(loop.tickTimer.number - timers, >=, 4)
     }
 
-    @Test(
-        "An idle node notices a silent peer at the tick at which a busy one does",
-        arguments: 1...4 as ClosedRange<UInt64>
-    )
-    func silence(seed: UInt64) throws {
+    @Test(arguments: 1...4 as ClosedRange<UInt64>)
+    func anIdleNodeNoticesASilentPeerAtTheTickAtWhichABusyOneDoes(seed: UInt64) throws {
         let (cluster, _) = try idleCluster(seed: seed, quiesceTicks: 200)
         let meta = try require(cluster.world.leader(of: StoreLoop.metaPartition)).0.node.rawValue
         let (loop, peer) = (try cluster.loop(meta), meta % 3 + 1)
@@ -121,8 +115,7 @@ import Testing
         expectEqual(loop.ticks, ticksBefore + 1)
     }
 
-    @Test("A cluster whose placement has settled splits, merges and grows")
-    func changesAfterSettling() throws {
+    @Test func aClusterWhosePlacementHasSettledSplitsMergesAndGrows() throws {
         let (cluster, _) = try idleCluster(seed: 1, quiesceTicks: 200)
         let changes: [() throws -> Void] = [
             { try cluster.split() }, { try cluster.merge(ScriptedCluster.parent) }, { cluster.join(1) },

@@ -5,8 +5,7 @@ import TestTier
 import Testing
 
 /// Clusters of simulated machines under faults. `galasim run` runs more seeds.
-@Suite("Simulated clusters")
-struct WorldTests {
+@Suite struct WorldTests {
     private let runner = SeedRunner("store", services: nil)
 
     /// In the first two, a flush that began on a slow disk delays the creation or removal of a replica. In the next
@@ -20,8 +19,7 @@ struct WorldTests {
         expectEqual(Set(hashes).count, seeds.count)
     }
 
-    @Test("Under every kind of fault, no acknowledged result is lost or contradicted, and clients make progress")
-    func invariantsHold() {
+    @Test func underEveryKindOfFaultNoAcknowledgedResultIsLostOrContradictedAndClientsMakeProgress() {
         let coverage = runner.run(seeds: 1...TestTier.choose(short: 44, long: 60))
         for kind in coverage.kinds where kind.name != "phase" {
             expectComparison(kind.count, >, 0, "\(kind.name) never happened")

@@ -3,21 +3,19 @@ import Testing
 
 @testable import TransactionExplorer
 
-@Suite("Transactions: exploration")
-struct ExplorationTests {
+@Suite struct ExplorationTests {
     /// Small enough for every run; the command visits all of each world.
     private static let budget = 1_500
 
-    @Test("The first states of every world have no violation", arguments: TransactionExplorer.entries.map(\.name))
-    func worlds(name: String) throws {
+    @Test(arguments: TransactionExplorer.entries.map(\.name))
+    func theFirstStatesOfEveryWorldHaveNoViolation(name: String) throws {
         let report = try require(TransactionExplorer.explore(name, limit: Self.budget))
         expectNil(report.violation, "\(report.path.joined(separator: "\n"))")
         expectComparison(report.states, >, 10)
         expectComparison(report.ends, >, 0)
     }
 
-    @Test("An exploration always visits the same number of states")
-    func isDeterministic() throws {
+    @Test func anExplorationAlwaysVisitsTheSameNumberOfStates() throws {
         let first = try require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         let second = try require(TransactionExplorer.explore("write-skew", limit: Self.budget))
         expectEqual(first.states, second.states)
@@ -25,15 +23,13 @@ struct ExplorationTests {
         expectEqual(first.depth, second.depth)
     }
 
-    @Test("The state limit is enforced and reported")
-    func limit() throws {
+    @Test func theStateLimitIsEnforcedAndReported() throws {
         let report = try require(TransactionExplorer.explore("two-writers", limit: 100))
         expectEqual(report.states, 100)
         expect(!report.isComplete)
     }
 
-    @Test("An unlisted name has no world")
-    func unknownName() { expectNil(TransactionExplorer.explore("nowhere")) }
+    @Test func anUnlistedNameHasNoWorld() { expectNil(TransactionExplorer.explore("nowhere")) }
 
     // MARK: The explorer itself
 
@@ -57,8 +53,7 @@ struct ExplorationTests {
         func violationAtTheEnd() -> String? { left + right == 6 ? nil : "it ends too soon" }
     }
 
-    @Test("Every state is visited once, whichever path reaches it")
-    func everyState() {
+    @Test func everyStateIsVisitedOnceWhicheverPathReachesIt() {
         let exploration = Exploration(of: Counters(), limit: .max)
         expectEqual(exploration.states, 16)
         expectEqual(exploration.transitions, 24)
@@ -67,8 +62,7 @@ struct ExplorationTests {
         expectNil(exploration.violation)
     }
 
-    @Test("A violation is reported with a path to it")
-    func violation() throws {
+    @Test func aViolationIsReportedWithAPathToIt() throws {
         let violation = try require(Exploration(of: Counters(forbidden: 2), limit: .max).violation)
         var world = Counters(forbidden: 2)
         for choice in violation.path { world.take(choice) }

@@ -6,10 +6,8 @@ import Testing
 
 /// Event orders that broke other stores, or would break this one if a rule were missing. The patches in
 /// `Tests/Mutations/Transactions` remove one rule each, and exploration then finds these histories.
-@Suite("Transactions: histories")
-struct HistoryTests {
-    @Test("A single read waits for writers that got their timestamps before it arrived")
-    func singleReadsWait() throws {
+@Suite struct HistoryTests {
+    @Test func aSingleReadWaitsForWritersThatGotTheirTimestampsBeforeItArrived() throws {
         var scenario = Scenario.singleReads
         scenario.granularity.delaysTimestamps = true
         var script = Script(scenario)
@@ -44,8 +42,7 @@ struct HistoryTests {
         script.finish()
     }
 
-    @Test("Reading a counter conflicts with adding to it")
-    func readersAndAdders() throws {
+    @Test func readingACounterConflictsWithAddingToIt() throws {
         var script = Script(.counterRead)
         try script.play(
             """
@@ -59,14 +56,14 @@ struct HistoryTests {
             W prepare at P1
             """
         )
-        #expect(!script.isPossible("P1 applies W prepare at P1") && !script.isPossible("P2 applies V prepare at P2"))
+        expect(!script.isPossible("P1 applies W prepare at P1"))
+        expect(!script.isPossible("P2 applies V prepare at P2"))
         script.finish()
         expect(script.commit(of: "V") != nil)
         expectEqual(script.outcome(of: "W"), .failed(.conflict(key: key("c"))), "the younger one gives way")
     }
 
-    @Test("A deposed oracle serves no request, even one from before its successor began")
-    func deposedOracle() throws {
+    @Test func aDeposedOracleServesNoRequestEvenOneFromBeforeItsSuccessorBegan() throws {
         var world = OracleWorld(callers: 2, leaders: 1, resends: 0)
         func play(_ lines: String) throws {
             for line in lines.split(separator: "\n") {
@@ -99,8 +96,7 @@ struct HistoryTests {
         expectNil(world.violation)
     }
 
-    @Test("A proposal from another term is rejected: a read may have occurred above its timestamp")
-    func proposedInAnotherTerm() throws {
+    @Test func aProposalFromAnotherTermIsRejectedBecauseAReadMayHaveOccurredAboveItsTimestamp() throws {
         var script = Script(.lostLeader)
         try script.play(
             """
@@ -123,8 +119,7 @@ struct HistoryTests {
         expectComparison(commit, >, script.start(of: "R") ?? .max)
     }
 
-    @Test("Latches cover reads")
-    func latchesCoverReads() throws {
+    @Test func latchesCoverReads() throws {
         var script = Script(.readOneWriteOther)
         try script.play(
             """
@@ -134,14 +129,13 @@ struct HistoryTests {
             W one round at P1
             """
         )
-        #expect(!script.isPossible("time for W one round at P1"), "it would get a timestamp before it is its turn")
+        expect(!script.isPossible("time for W one round at P1"), "it would get a timestamp before it is its turn")
         script.finish()
         let (reader, writer) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
         expectComparison(reader, <, writer)
     }
 
-    @Test("A record stays until every participant has resolved it")
-    func recordsStay() throws {
+    @Test func aRecordStaysUntilEveryParticipantHasResolvedIt() throws {
         var script = Script(.collectedRecords)
         try script.play(
             """
@@ -166,8 +160,7 @@ struct HistoryTests {
         expectEqual(script.stored("x", at: first), "V")
     }
 
-    @Test("A duplicate of a committed request gets its outcome, however the partition has changed")
-    func outcomesSurviveMoves() throws {
+    @Test func aDuplicateOfACommittedRequestGetsItsOutcomeHoweverThePartitionHasChanged() throws {
         var script = Script(.movedPartition)
         try script.play(
             """
@@ -186,8 +179,7 @@ struct HistoryTests {
         expectEqual(script.stored("c"), "2")
     }
 
-    @Test("A transaction reported as having no effect has been barred")
-    func barred() throws {
+    @Test func aTransactionReportedAsHavingNoEffectHasBeenBarred() throws {
         var script = Script(.unknownOutcome)
         try script.play(
             """
@@ -210,8 +202,7 @@ struct HistoryTests {
         expectEqual(script.stored("c"), "1")
     }
 
-    @Test("A key read under a lock does not change, however many writers wait")
-    func lockedReads() throws {
+    @Test func aKeyReadUnderALockDoesNotChangeHoweverManyWritersWait() throws {
         var script = Script(
             Scenario("hot", "", [.lockAndAppend("V", to: "a"), .write("W", put("a", "W")), .write("X", put("a", "X"))])
         )
@@ -237,8 +228,7 @@ struct HistoryTests {
         expectEqual(script.stored("a", at: commit), "V")
     }
 
-    @Test("A transaction that read below the safe point cannot commit: later changes may be garbage-collected")
-    func safePoint() throws {
+    @Test func aTransactionThatReadBelowTheSafePointCannotCommitBecauseLaterChangesMayBeGarbageCollected() throws {
         var script = Script(.collectedTombstone)
         try script.play(
             """
@@ -260,8 +250,7 @@ struct HistoryTests {
         script.finish()
     }
 
-    @Test("A withdrawal stays reserved until it is decided")
-    func escrow() throws {
+    @Test func aWithdrawalStaysReservedUntilItIsDecided() throws {
         var script = Script(.escrow)
         try script.play(
             """
@@ -281,8 +270,7 @@ struct HistoryTests {
         expectEqual(script.stored("c"), "-1")
     }
 
-    @Test("A pending withdrawal alone causes no sold-out rejection")
-    func noFalseRefusal() throws {
+    @Test func aPendingWithdrawalAloneCausesNoSoldOutRejection() throws {
         var script = Script(.escrowAbandoned)
         try script.play(
             """
@@ -298,8 +286,7 @@ struct HistoryTests {
         expectEqual(script.stored("c"), "0")
     }
 
-    @Test("An acknowledged deposit can be withdrawn, whatever the state of its participants")
-    func acknowledgedTopUp() throws {
+    @Test func anAcknowledgedDepositCanBeWithdrawnWhateverTheStateOfItsParticipants() throws {
         var script = Script(.escrowAfterTopUp)
         try script.play(
             """
@@ -319,8 +306,7 @@ struct HistoryTests {
         expectEqual(script.stored("x"), "0")
     }
 
-    @Test("An older transaction waiting at its primary is not aborted by waiters elsewhere before it expires")
-    func olderWaits() throws {
+    @Test func anOlderTransactionWaitingAtItsPrimaryIsNotAbortedByWaitersElsewhereBeforeItExpires() throws {
         var script = Script(.olderWaits)
         try script.play(
             """
@@ -332,11 +318,11 @@ struct HistoryTests {
             """
         )
         script.finish()
-        #expect(script.commit(of: "V") != nil && script.commit(of: "W") != nil)
+        expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "W") != nil)
     }
 
-    @Test("A validated range is locked against inserts below the commit")
-    func rangesAreHeld() throws {
+    @Test func aValidatedRangeIsLockedAgainstInsertsBelowTheCommit() throws {
         var script = Script(.scanAndInsert)
         try script.play(
             """
@@ -347,14 +333,13 @@ struct HistoryTests {
             W one round at P1
             """
         )
-        #expect(!script.isPossible("time for W one round at P1"))
+        expect(!script.isPossible("time for W one round at P1"))
         script.finish()
         let (scanner, inserter) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
         expectComparison(scanner, <, inserter)
     }
 
-    @Test("A late addition keeps its bound at its own timestamp and in every later version")
-    func laterVersions() throws {
+    @Test func aLateAdditionKeepsItsBoundAtItsOwnTimestampAndInEveryLaterVersion() throws {
         var script = Script(.laterVersions)
         try script.play(
             """
@@ -371,7 +356,7 @@ struct HistoryTests {
             P1 applies W one round at P1
             """
         )
-        #expect(script.isPossible("time for W one round at P1"), "it takes a newer timestamp")
+        expect(script.isPossible("time for W one round at P1"), "it takes a newer timestamp")
         script.finish()
         let (putIn, takenOut) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
         expectComparison(putIn, <, takenOut)
@@ -379,8 +364,7 @@ struct HistoryTests {
         expectEqual(script.stored("c"), "0")
     }
 
-    @Test("A read at a timestamp waits at the leader for writers that may commit below it")
-    func snapshotsWait() throws {
+    @Test func aReadAtATimestampWaitsAtTheLeaderForWritersThatMayCommitBelowIt() throws {
         var script = Script(.lateApplication)
         try script.play(
             """
@@ -402,8 +386,7 @@ struct HistoryTests {
         script.finish()
     }
 
-    @Test("A new leader admits no step before it has applied its predecessor's prepares")
-    func newLeaders() throws {
+    @Test func aNewLeaderAdmitsNoStepBeforeItHasAppliedItsPredecessorsPrepares() throws {
         var script = Script(.newLeader)
         try script.play(
             """
@@ -416,8 +399,9 @@ struct HistoryTests {
             W one round at P1
             """
         )
-        #expect(!script.isPossible("time for W one round at P1"), "V's reads are locked, but not applied here")
+        expect(!script.isPossible("time for W one round at P1"), "V's reads are locked, but not applied here")
         script.finish()
-        #expect(script.commit(of: "V") != nil && script.commit(of: "W") != nil)
+        expect(script.commit(of: "V") != nil)
+        expect(script.commit(of: "W") != nil)
     }
 }

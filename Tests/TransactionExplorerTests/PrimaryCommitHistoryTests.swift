@@ -9,9 +9,11 @@ import Testing
     @Test func theTimestampIsFetchedAfterAllPreparesAndUnderThePrimarysLatches() throws {
         var script = Script(.slowPrimary.at(4))
         try script.play("V prepare at P2")
-        #expect(!script.isPossible("V commit at P1") && !script.isPossible("V prepare at P1"))
+        expect(!script.isPossible("V commit at P1"))
+        expect(!script.isPossible("V prepare at P1"))
         try script.play("P2 applies V prepare at P2")
-        #expect(!script.isPossible("time for V to commit") && !script.isPossible("time for V commit at P1"))
+        expect(!script.isPossible("time for V to commit"))
+        expect(!script.isPossible("time for V commit at P1"))
         try script.play(
             """
             V commit at P1
@@ -60,7 +62,7 @@ import Testing
             a moment passes
             """
         )
-        #expect(!script.isPossible("P2 asks about V"))
+        expect(!script.isPossible("P2 asks about V"))
         expectNil(script.outcome(of: "R"))
         script.finish()
         expect(script.commit(of: "V") != nil)
@@ -106,7 +108,7 @@ import Testing
             """
         )
         // A duplicate of W's commit could still succeed, so the primary records the rollback first.
-        #expect(!script.isPossible("W rollback at P2"))
+        expect(!script.isPossible("W rollback at P2"))
         try script.play(
             """
             W bars itself at P1
@@ -127,7 +129,7 @@ import Testing
             given up: V commit at P1
             """
         )
-        #expect(!script.isPossible("V rollback at P2"))
+        expect(!script.isPossible("V rollback at P2"))
         try script.play(
             """
             V commit at P1
@@ -158,9 +160,9 @@ import Testing
             P2 proposes a batch
             """
         )
-        #expect(!script.isPossible("P1 proposes a batch"))
+        expect(!script.isPossible("P1 proposes a batch"))
         try script.play("P2 applies a batch")
-        #expect(script.isPossible("P1 proposes a batch"))
+        expect(script.isPossible("P1 proposes a batch"))
         expectEqual(script.stored("x"), "1")
         script.finish()
     }
@@ -178,7 +180,7 @@ import Testing
             W one round at P1
             """
         )
-        #expect(!script.isPossible("time for W one round at P1"))
+        expect(!script.isPossible("time for W one round at P1"))
         script.finish()
         try expectComparison(require(script.commit(of: "V")), <, script.commit(of: "W") ?? .zero)
     }

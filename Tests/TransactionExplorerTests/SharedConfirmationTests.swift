@@ -33,7 +33,7 @@ import Testing
             """
         )
         expectNil(script.outcome(of: "S"))
-        #expect(script.isPossible("confirmed: S reads at P1"))
+        expect(script.isPossible("confirmed: S reads at P1"))
     }
 
     /// A job worker polls dozens of ranges of one partition at the same timestamp.
@@ -48,10 +48,10 @@ import Testing
             return PartitionRequest.changes(ChangesRequest(range: range, after: .zero, through: through, limit: limit))
         }
         let first = leader.receive(polls[0], now: now, contents: contents)
-        #expect(!leader.sharesConfirmation(first))
+        expect(!leader.sharesConfirmation(first))
         leader.confirmed(first, now: now, contents: contents)
         let second = leader.receive(polls[1], now: now, contents: contents)
-        #expect(leader.sharesConfirmation(second))
+        expect(leader.sharesConfirmation(second))
     }
 
     @Test mutating func noneIsSharedAfterAProposalIsLost() throws {
@@ -68,9 +68,9 @@ import Testing
         let (now, contents) = (script.world.moment, script.world.contents(0, isDeposed: false))
         let read = PartitionRequest.read(keys: [key("a")], at: script.start(of: "R"), attempt: nil)
         let before = leader.receive(read, now: now, contents: contents)
-        #expect(leader.sharesConfirmation(before))
+        expect(leader.sharesConfirmation(before))
         leader.lost(1, now: now, contents: contents)
         let after = leader.receive(read, now: now, contents: contents)
-        #expect(!leader.sharesConfirmation(after))
+        expect(!leader.sharesConfirmation(after))
     }
 }

@@ -10,10 +10,7 @@ import Testing
 /// The pages of dispatch and reports, with lists that are longer than one page.
 @Suite struct LongListPageTests {
     private func browser(_ name: String, _ api: DispatchAPI) async throws -> Browser {
-        let browser = Browser(api.client.client)
-        let fields = ["username": name, "password": "password of \(name)"]
-        _ = try await browser.send(browser.open("/sign-in").form(), fields)
-        return browser
+        try await Browser(api.client.client, username: name, password: "password of \(name)")
     }
 
     @Test func requestFormOffersAllOpenEvents() async throws {

@@ -56,13 +56,13 @@ import Testing
                 expectEqual(page.html.ranges(of: "<h1").count, 1, "\(page.address)")
             }
             let overview = try require(pages.first { $0.address.hasPrefix("/dashboards/") })
-            #expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
+            expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
             let positions = pages.map(Self.position)
             for start in [
                 "Gifts > Matching > Causes and events", "Donors > Import", "Reports > Queries",
                 "Meetings", "Helpers and orders > Invoices",
             ] {
-                #expect(positions.contains { $0.hasPrefix(start) }, "\(positions)")
+                expect(positions.contains { $0.hasPrefix(start) }, "\(positions)")
             }
         }
     }
@@ -114,7 +114,7 @@ import Testing
         try await TestServer(hasMail: true).browse { browser async throws in
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let reached = try await Self.walk(from: "/console", browser).map(\.address)
-            #expect(Set(reached).isSuperset(of: ["/console/debts", "/console/meetings", "/console/support"]))
+            expect(Set(reached).isSuperset(of: ["/console/debts", "/console/meetings", "/console/support"]))
         }
     }
 
@@ -134,7 +134,7 @@ import Testing
             expectEqual(Self.sections(of: before, in: "Event"), ["Summary", "Gifts", "Balance", "Edit"])
             try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)
             let pages = try await Self.walk(from: start, browser).filter { !$0.menu("Event").isEmpty }
-            #expect(Set(pages.flatMap { $0.entries(of: "Event") }).isSuperset(of: ["Sales", "Seating", "Door"]))
+            expect(Set(pages.flatMap { $0.entries(of: "Event") }).isSuperset(of: ["Sales", "Seating", "Door"]))
             for page in pages {
                 let sections = Self.sections(of: page, in: "Event")
                 expectEqual(sections, ["Summary", "Gifts", "Tickets", "Guests", "Balance", "Edit"], "\(page.address)")
@@ -172,7 +172,7 @@ import Testing
             let browser = try await world.browser(berta)
             let before = try await browser.open("/me").entries(of: "Sections")
             expectContains(before, "Gifts")
-            #expect(
+            expect(
                 Set(before).isDisjoint(with: [
                     "Tickets", "Recurring gifts", "Invitations", "Meetings", "Orders", "Shift",
                 ])

@@ -91,7 +91,7 @@ import Testing
     @Test func messagesOfServicesAreMatchedWithTheirValues() {
         expectEqual(text(in: .german) { Form.sentence("must be from 1 to 20") }, "Muss zwischen 1 und 20 liegen.")
         expectEqual(text(in: .german) { Form.sentence("must be unknown here") }, "Must be unknown here.")
-        #expect(text(in: .spanish) { Problem(DomainError.stale).message }.hasPrefix("Los datos han cambiado"))
+        expectPrefix(text(in: .spanish) { Problem(DomainError.stale).message }, "Los datos han cambiado")
     }
 
     @Test func messagesOfServicesFollowTheGlossary() {
@@ -153,11 +153,11 @@ import Testing
         let pieces = ["msgid ", "msgstr[0] ", "\"", "\\", "\n", "#,", "de", ";q=", "0.5", ",", "*", "{", "}", "1", "é"]
         for _ in 0..<500 {
             let text = (0..<12).compactMap { _ in pieces.randomElement(using: &random) }.joined()
-            #expect(WeightedChoice.list(text).allSatisfy { (0...1).contains($0.weight) && !$0.name.isEmpty })
+            expectAll(WeightedChoice.list(text)) { (0...1).contains($0.weight) && !$0.name.isEmpty }
             var catalogue = TextCatalogue()
             catalogue.add(text)
-            #expect(catalogue.entries.allSatisfy { !$0.key.isEmpty && !$0.value.contains("") })
-            #expect(TranslatableText.fill(text, with: ["{1}"]) == text || text.contains("{1"))
+            expectAll(catalogue.entries) { !$0.key.isEmpty && !$0.value.contains("") }
+            expect(TranslatableText.fill(text, with: ["{1}"]) == text || text.contains("{1"))
             expectEqual(ServiceMessages.arguments(of: "a \(text) b", matching: "a {1} b"), [text])
         }
     }

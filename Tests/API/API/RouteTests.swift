@@ -52,7 +52,7 @@ import Testing
             let first = try await client.send(.get, "/livez").headers[.requestID]
             let second = try await client.send(.get, "/livez").headers[.requestID]
             expectEqual(first?.utf8.count, 16)
-            #expect(first != second)
+            expectComparison(first, !=, second)
             for bad in ["with space", "a\"b", String(repeating: "a", count: 129), ""] {
                 try await expectComparison(client.send(.get, "/livez", [.requestID: bad]).headers[.requestID], !=, bad)
             }

@@ -12,7 +12,7 @@ struct RoutingTests {
         let service = try await TestServer().service
         let router = Router()
         for path in service.apiPaths + service.pagePaths { router.get(RouterPath(path)) { _, _ in "" } }
-        #expect(throws: Never.self) { try router.validate() }
+        expectNoThrow { try router.validate() }
     }
 
     @Test(arguments: [("/v1/events", 405), ("/livez", 405), ("/v1/cluster", 401), ("/v1/unknown", 404)])
@@ -23,6 +23,6 @@ struct RoutingTests {
             return try await client.send(.trace, path, [.authorization: ""])
         }
         expectEqual(response.status, status)
-        #expect((response.headers[.allow]?.contains("HEAD") == true) == (status == 405))
+        expectEqual(response.headers[.allow]?.contains("HEAD") == true, status == 405)
     }
 }

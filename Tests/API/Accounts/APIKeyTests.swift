@@ -66,14 +66,14 @@ import Testing
     @Test(arguments: [true, false]) func aRevocationOnAnotherNodeEndsRequestsAndWatches(readsLog: Bool) async throws {
         try await withShop { server, client, key async throws in
             let caller = try require(server.knownCaller(key))
-            #expect(await !server.authentication.isRevoked(caller))
+            expect(await !server.authentication.isRevoked(caller))
             _ = try await server.platform.apiKeys.revoke(
                 require(APIKeyID(key.id)),
                 Actor(user: UserID(1), roles: .admin)
             )
             if readsLog { try await server.readRevocations() } else { server.advance(seconds: 2) }
             expectNil(server.knownCaller(key))
-            #expect(await server.authentication.isRevoked(caller))
+            expect(await server.authentication.isRevoked(caller))
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
     }
@@ -119,7 +119,7 @@ import Testing
             server.advance(seconds: 10)
             try await server.readRevocations()
             expectNil(server.knownCaller(key))
-            #expect(await server.authentication.isRevoked(caller))
+            expect(await server.authentication.isRevoked(caller))
             try await expectEqual(client.send(.get, Self.shop, key.headers).status, 401)
         }
     }
@@ -194,7 +194,7 @@ import Testing
                         body: #"{"password": "\#(carl.password)"}"#
                     )
                 }
-            try #require(ended.status < 300, "\(ended.text)")
+            try requireComparison(ended.status, <, 300, "\(ended.text)")
             try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, status)
         }
     }

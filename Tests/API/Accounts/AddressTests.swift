@@ -112,7 +112,7 @@ extension TestServer.Client {
     }
 
     @Test func addressesThatOnlyLookAlikeAreDifferent() {
-        #expect(FoldedAddress("mi\u{212A}e@example.org") != FoldedAddress("mike@example.org"))
+        expectComparison(FoldedAddress("mi\u{212A}e@example.org"), !=, FoldedAddress("mike@example.org"))
         expectEqual(FoldedAddress("A@BU\u{308}CHER.example"), FoldedAddress("a@bücher.example"))
         expectEqual(FoldedAddress("Ada+1@example.org").mailbox, "ada@example.org")
     }
@@ -176,7 +176,7 @@ extension TestServer.Client {
             // Another account, even with a tag, shares the limit. It gets its link, without the sender's words.
             _ = try await client.signedUp("trudy", email: "stranger+2@example.org")
             let second = try await site.mails(to: "stranger+2@example.org")
-            try #require(second.map(\.kind) == ["confirm-email"])
+            try requireComparison(second.map(\.kind), ==, ["confirm-email"])
             expectNotContains(second[0].text, "Buy now")
 
             let topUp = #"{"amount": 10, "currency": "USD", "source": "tok_ok"}"#
@@ -299,7 +299,7 @@ extension TestServer.Client {
             try await client.askForReset("username", "ada")
             try await expectEqual(site.mails(to: "ada@example.org", "password-reset").count, 1)
             try await expectEqual(site.mails(to: "king@example.org", "password-reset").count, 1)
-            #expect(!site.server.backend.contents.contains { String(decoding: $0.key, as: UTF8.self).contains("ada@") })
+            expect(!site.server.backend.contents.contains { String(decoding: $0.key, as: UTF8.self).contains("ada@") })
         }
     }
 

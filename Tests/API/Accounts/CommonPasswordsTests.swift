@@ -6,8 +6,8 @@ import Testing
 @Suite struct CommonPasswordsTests {
     @Test func theEmbeddedListIsCompleteAndOmitsItsCredit() {
         expectEqual(CommonPasswords.all.count, 12_369)
-        #expect(CommonPasswords.contains("Password"))
-        #expect(CommonPasswords.contains("broderick"))
-        #expect(!CommonPasswords.contains("# MIT License"))
+        expect(CommonPasswords.contains("Password"))
+        expect(CommonPasswords.contains("broderick"))
+        expect(!CommonPasswords.contains("# MIT License"))
     }
 }

@@ -67,7 +67,7 @@ import Testing
             try await expectEqual(client.send(.delete, "\(path)/members/\(site.olga.id)", as: remover).status, 204)
             try await expectEqual(client.send(.delete, "\(path)/members/\(dora.id)").code, "last-owner")
             let left = try await client.send(.delete, "\(path)/members/\(dora.id)", as: dora)
-            #expect(left.status == (["nothing", "reads"].contains(action) ? 204 : 409))
+            expectEqual(left.status, ["nothing", "reads"].contains(action) ? 204 : 409)
         }
     }
 

@@ -102,7 +102,7 @@ import Testing
         try await TestServer().test { client async throws in
             let answer = try await client.send(.post, "/v1/sessions", body: body)
             expectEqual(answer.status, status)
-            #expect(answer.code == (status == 413 ? "body-too-large" : pointer == nil ? "malformed-json" : "invalid"))
+            expectEqual(answer.code, status == 413 ? "body-too-large" : pointer == nil ? "malformed-json" : "invalid")
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
     }

@@ -55,11 +55,11 @@ import Testing
                 "/v1/password-resets/complete",
                 strings: ["token": token, "password": "xxxxxxxxxx"]
             )
-            #expect([signUp, change, reset].map(\.status) == (refuses ? [422, 422, 422] : [201, 204, 204]))
+            expectEqual([signUp, change, reset].map(\.status), refuses ? [422, 422, 422] : [201, 204, 204])
             guard refuses else { return }
             let errors = [signUp, change, reset].compactMap { $0.json["errors"].array?.first }
             expectEqual(errors.map { $0["pointer"].string }, ["/password", "/newPassword", "/password"])
-            #expect(errors.allSatisfy { $0["code"].string == "common-password" })
+            expectAll(errors) { $0["code"].string == "common-password" }
         }
     }
 }

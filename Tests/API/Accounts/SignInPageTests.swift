@@ -87,7 +87,7 @@ import Testing
             let form = try await browser.open("/nowhere").form("/sign-out")
             let refused = try await browser.send(form, headers: headers)
             expectEqual(refused.status, 403)
-            #expect(refused.text.contains("came from another site") || refused.text.contains("Please fill it in again"))
+            expect(refused.text.contains("came from another site") || refused.text.contains("Please fill it in again"))
             expect(browser.session != nil)
             expectEqual(server.backend.contents, before)
         }
@@ -125,7 +125,7 @@ import Testing
                 try await server.readRevocations()
                 browser.session = old
                 expect(try await browser.open("/nowhere").text.contains("Ada"))
-                #expect(browser.session != old)
+                expectComparison(browser.session, !=, old)
             }
         }
     }
@@ -139,7 +139,7 @@ import Testing
             for session in try await server.users.accounts.sessions(of: user) {
                 server.users.revocations.note(try await server.users.accounts.endSession(session.id, of: user))
             }
-            #expect(!(try await browser.open("/nowhere").text.contains("Ada")))
+            expect(!(try await browser.open("/nowhere").text.contains("Ada")))
             expectNil(browser.session)
         }
     }
@@ -156,7 +156,7 @@ import Testing
             server.advance(seconds: 500)
             expect(try await browser.open("/nowhere").text.contains("admin"))
             server.advance(seconds: 700)
-            #expect(!(try await browser.open("/nowhere").text.contains("admin")))
+            expect(!(try await browser.open("/nowhere").text.contains("admin")))
         }
     }
 }

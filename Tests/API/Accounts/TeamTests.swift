@@ -123,7 +123,7 @@ import Testing
             let log = (try await world.get(world.uri + "/activity").json["items"].array ?? []).prefix(2)
             expectEqual(log.map { $0["action"].string }, ["payout-requested", "gift-refunded"])
             expectEqual(log.map { $0["amount"]["amount"].int }, [300, 200])
-            #expect(log.allSatisfy { $0["userId"].string == world.owner.id && $0["eventId"].string == world.event })
+            expectAll(log) { $0["userId"].string == world.owner.id && $0["eventId"].string == world.event }
         }
     }
 
@@ -143,16 +143,16 @@ import Testing
             }
             try await world.advance(to: "2025-07-02T06:59:00-04:00")
             let summaries = try await world.notifications("new-gifts", of: world.owner)
-            try #require(summaries.count == 2)
-            #expect(summaries[0].hasPrefix("New gifts: 2"))
-            #expect(summaries[0].hasSuffix("5.00 USD: Roofs"))
+            try requireComparison(summaries.count, ==, 2)
+            expectPrefix(summaries[0], "New gifts: 2")
+            expectSuffix(summaries[0], "5.00 USD: Roofs")
             try await expectEqual(world.notifications("new-gifts", of: manager), [])
 
             try await world.advance(to: "2025-07-02T07:00:01-04:00")
             let daily = try await world.notifications("new-gifts", of: manager)
-            try #require(daily.count == 1)
-            #expect(daily[0].hasPrefix("New gifts: 3"))
-            #expect(daily[0].hasSuffix("6.00 USD: Roofs"))
+            try requireComparison(daily.count, ==, 1)
+            expectPrefix(daily[0], "New gifts: 3")
+            expectSuffix(daily[0], "6.00 USD: Roofs")
 
             try await world.put("/notification-settings", #"{"frequency": "never"}"#)
             try await world.give(400, as: donor)

@@ -75,7 +75,7 @@ import Testing
                 for _ in 0..<5 { group.addTask { try await client.send(.post, "/v1/users", headers, body: body) } }
                 return try await group.reduce(into: []) { $0.append($1) }
             }
-            #expect(answers.allSatisfy { $0.status == 201 })
+            expectAll(answers) { $0.status == 201 }
             expectEqual(Set(answers.map(\.bytes)).count, 1)
             expectEqual(Set(answers.map { $0.headers[.eTag] }).count, 1)
             expectEqual(answers.filter { $0.headers[.idempotentReplayed] == nil }.count, 1)
@@ -87,13 +87,13 @@ import Testing
             for isReplay in [false, true] {
                 let taken = try await client.send(.post, "/v1/users", late, body: body)
                 expectEqual(taken.code, "username-taken")
-                #expect((taken.headers[.idempotentReplayed] == "true") == isReplay)
+                expectEqual(taken.headers[.idempotentReplayed] == "true", isReplay)
             }
             // Neither the password nor a fast digest of it is stored.
             let secret = Array("password of amelie".utf8)
             for entry in server.backend.contents {
                 guard case .bytes(let bytes) = entry.entry.content else { continue }
-                #expect(!bytes.contains(secret))
+                expect(!bytes.contains(secret), "\(bytes)")
             }
         }
     }
@@ -111,7 +111,7 @@ import Testing
                 let answer = try await client.send(.post, "/v1/users", headers, body: other)
                 expectEqual(answer.status, 422)
                 expectEqual(answer.code, "idempotency-key-reused")
-                #expect(!answer.text.contains(try require(first.json["id"].string)))
+                expect(!answer.text.contains(try require(first.json["id"].string)))
             }
             // These guesses share the login's failure limit, which is now exhausted.
             try await expectEqual(client.send(.post, "/v1/users", headers, body: other).status, 429)
@@ -140,7 +140,7 @@ import Testing
                 let answer = try await client.send(.post, "/v1/users", headers, body: body)
                 expectEqual(answer.status, 409)
                 expectEqual(answer.code, "username-taken")
-                #expect((answer.headers[.idempotentReplayed] == "true") == isReplay)
+                expectEqual(answer.headers[.idempotentReplayed] == "true", isReplay)
             }
             try await expectComparison(client.signUp("berta").status, !=, 201)
         }
@@ -260,7 +260,7 @@ import Testing
     func malformedRefreshTokensAreRefused(_ text: String) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.refresh(text)
-            #expect(answer.status == (1...256 ~= text.utf8.count ? 401 : 422))
+            expectEqual(answer.status, 1...256 ~= text.utf8.count ? 401 : 422)
         }
     }
 

@@ -61,7 +61,7 @@ import Testing
             let removed = try await admin.send(form, ["step": "remove-second-factor", "sure": "on"])
             expectContains(removed.text, "They have no second factor.")
             let gate = try await ada.open("/me")
-            #expect(gate.address.hasPrefix("/sign-in"))
+            expectPrefix(gate.address, "/sign-in")
             expect(try await client.login("ada", "password of ada").json["accessToken"].string != nil)
         }
     }
@@ -70,8 +70,7 @@ import Testing
         try await GuestScene.run { scene in
             _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
             let before = try await scene.mails().count
-            let admin = Browser(scene.client.client)
-            _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let admin = try await Browser(scene.client.client, username: "admin", password: "secret")
             let page = try await admin.open("/console/deliveries?q=Vera%40example.org")
             expectContains(page.text, "Gift receipt Email")
             for _ in 0..<2 { expect(try await admin.send(page.form()).text.contains("will be sent again")) }
@@ -110,7 +109,7 @@ import Testing
             for path in ["/v1/deliveries", "/v1/jobs?status=waiting&kind=mail", "/v1/cluster/checks"] {
                 texts.append(try await site.client.send(.get, path).text)
             }
-            for text in texts { #expect(text.contains("554 [hidden] Relay denied") && !text.contains("dora@")) }
+            for text in texts { expect(text.contains("554 [hidden] Relay denied") && !text.contains("dora@")) }
         }
     }
 

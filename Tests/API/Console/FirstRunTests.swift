@@ -35,7 +35,8 @@ import Testing
             try await expectEqual(world.post("/v1/events/\(world.event)/close", "{}").status, 200)
 
             let cause = try await browser.send(form, Self.typed)
-            #expect(cause.address.hasPrefix("/causes/") && cause.text.contains("£5,000"), "\(cause.text)")
+            expectPrefix(cause.address, "/causes/", "\(cause.text)")
+            expectContains(cause.text, "£5,000", "\(cause.text)")
             try await expectEqual(browser.send(form, Self.typed).address, cause.address)
             let start = try await Browser(world.client.client).open("/?q=floor").html
             expectContains(start, "A new floor")

@@ -147,7 +147,7 @@ import Testing
             try await expectEqual(client.login("dora", dora.password).code, "user-blocked")
             try await expectEqual(client.login("dora", "a wrong guess").code, "unauthenticated")
             let signIn = try await browser.open("/me")
-            #expect(signIn.address.hasPrefix("/sign-in"))
+            expectPrefix(signIn.address, "/sign-in")
             let refused = try await browser.send(signIn.form(), ["username": "dora", "password": dora.password])
             expectEqual(refused.status, 403)
             expectContains(refused.text, "This account is blocked")

@@ -34,8 +34,7 @@ import Testing
             world.mode = mode
             let server = try await TestServer(sandbox: world)
             try await server.test { client async throws in
-                let admin = Browser(client.client)
-                _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+                let admin = try await Browser(client.client, username: "admin", password: "secret")
                 let (organizer, donor) = (try await client.user("olga"), try await client.user("dora"))
                 let body = #"{"name": "A <well>", "currency": "USD"}"#
                 let event = try require(
@@ -117,13 +116,13 @@ import Testing
         try await Site.run(mode) { site in
             for address in ["/", "/causes/\(site.event)", "/console", "/nothing-here", "/password-reset"] {
                 let text = try await site.admin.open(address).text
-                #expect(text.contains("Test mode: no real money moves.") == (mode == .test), "\(address)")
+                expectEqual(text.contains("Test mode: no real money moves."), mode == .test, "\(address)")
             }
             expect(try await site.client.send(.get, "/v1/cluster").text.contains("\"testMode\":\(mode == .test)"))
             try await expectEqual(site.check("mode"), mode == .test ? "warning" : "ok")
             try await site.give(10_000)
             let payout = try await site.admin.open(site.requestPayout(5_000))
-            #expect(payout.text.contains("$50.00 (test)") == (mode == .test))
+            expectEqual(payout.text.contains("$50.00 (test)"), mode == .test)
         }
     }
 
@@ -149,7 +148,7 @@ import Testing
             expectEqual(statuses, Array(repeating: 402, count: 10) + [429, 429])
             let refused = try await site.give(500)
             expectEqual(refused.code, "rate-limited")
-            #expect((1...600).contains(Int(refused.headers[.retryAfter] ?? "") ?? 0))
+            expect((1...600).contains(Int(refused.headers[.retryAfter] ?? "") ?? 0))
             expectEqual(site.world.with { $0.allIntents(at: 0) }.count, 10)
         }
     }
@@ -226,7 +225,7 @@ import Testing
                 #"{\#(gift), "interval": "weekly", \#(source)}"#
             )
             let first = try require(site.world.sessions().last)
-            #expect(site.world.pay(session: first.id))
+            expect(site.world.pay(session: first.id))
             let payment = try require(first.parameters.metadata["payment"].flatMap { PaymentID($0) })
             try await site.server.platform.payments.heard(ofSession: first.id, payment: payment)
             let path = try require(made.headers[.location]) + "/card"

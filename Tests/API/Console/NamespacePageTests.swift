@@ -18,8 +18,7 @@ import Testing
     ) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let admin = Browser(client.client)
-            _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let admin = try await Browser(client.client, username: "admin", password: "secret")
             let created = try await admin.send(admin.open("/console/namespaces").form(), ["name": "shop"])
             expectEqual(created.address, Self.home)
             expectContains(created.text, "0 bytes of 1 GiB")

@@ -107,7 +107,12 @@ import Testing
             func isGuaranteed(_ cause: String) async throws -> Bool {
                 let text = try await Browser(world.client.client).open("/causes/\(cause)").text
                 let isGuaranteed = text.contains("The organizer does not see it either")
-                #expect(isGuaranteed != text.contains("the organizer can find it in its payment records"), "\(text)")
+                expectComparison(
+                    isGuaranteed,
+                    !=,
+                    text.contains("the organizer can find it in its payment records"),
+                    "\(text)"
+                )
                 return isGuaranteed
             }
             if let setting { try await world.client.configure(setting, "\"\(world.organization)\"") }
@@ -135,7 +140,7 @@ import Testing
             for isOwn in [false, true] {
                 try await world.ownSite(isOwn)
                 let money = try await browser.open("/organize/\(world.event)/money").html
-                #expect(money.contains(#"name="bankAccount""#) != isOwn)
+                expectComparison(money.contains(#"name="bankAccount""#), !=, isOwn)
                 expectEqual(money.contains("Deposits and fees"), isOwn)
                 try await expectComparison(browser.open("/me/wallet").html.contains(#"name="amount""#), !=, isOwn)
                 expectEqual(world.server.platform.payments.deductsFees, isOwn)
@@ -232,7 +237,7 @@ import Testing
     @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {
         let (passing, failing) = (try require(BrandColor("#767676")), try require(BrandColor("#777777")))
         expectEqual(passing.darkened(), passing)
-        #expect(failing.darkened() != failing)
+        expectComparison(failing.darkened(), !=, failing)
         expectEqual(BrandColor("#FFFF00")?.darkened().description, "#7a7a00")
         for text in ["", "#fff", "ff00000", "#+fffff", "#ＦＦＦＦＦＦ"] { expectNil(BrandColor(text)) }
     }

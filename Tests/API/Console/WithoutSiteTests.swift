@@ -45,7 +45,7 @@ import Testing
         try await Self.server().test { client async throws in
             let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array ?? []
             let names = Set(checks.compactMap { $0["name"].string })
-            #expect(names.isSuperset(of: ["site", "backup"]))
+            expect(names.isSuperset(of: ["site", "backup"]), "\(names)")
             expectEqual(names.filter { $0.contains(#/mail|gateway|mode|owner|listing|reconcil/#) }, [])
         }
     }
@@ -74,7 +74,7 @@ import Testing
                     pages.append(try await browser.open("\(link.1)"))
                 }
             }
-            #expect(seen.isSuperset(of: ["/me/password", "/me/second-factor", "/console/jobs"]))
+            expect(seen.isSuperset(of: ["/me/password", "/me/second-factor", "/console/jobs"]), "\(seen)")
         }
     }
 }

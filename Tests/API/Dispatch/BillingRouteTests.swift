@@ -146,7 +146,7 @@ import Testing
             expectEqual(begun.headers[.location], order)
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
             let url = try require(begun.json["nextAction"]["url"].string)
-            #expect(sandbox.pay(session: url, method: "paypal", at: now))
+            expect(sandbox.pay(session: url, method: "paypal", at: now))
             try await api.pass(seconds: 10)
             let closed = try await api.get(order, as: api.rita).json
             expectEqual(closed["status"].string, "closed")

@@ -212,8 +212,9 @@ import Testing
             try await api.engage(max, at: 200)
             let jobs = try await api.client.send(.get, "/v1/jobs?limit=1000").json["items"].array ?? []
             let kinds = Set(jobs.compactMap { $0["kind"].string })
-            #expect(
-                kinds.isSuperset(of: ["dispatch-manager-alert", "matching-notification", "engagement-notification"])
+            expect(
+                kinds.isSuperset(of: ["dispatch-manager-alert", "matching-notification", "engagement-notification"]),
+                "\(kinds)"
             )
             expectNotContains(kinds, "dispatch-event")
 

@@ -107,7 +107,7 @@ extension DispatchAPI {
             }
             try await expectEqual(api.status(of: booked), "cancelled")
             let kinds = try await api.list("kind", "/v1/notifications", as: bea)
-            #expect(kinds.contains("associate-engaged") == (target == "service"))
+            expectEqual(kinds.contains("associate-engaged"), target == "service")
             guard target == "service" else { return }
             try await expectEqual(api.alerts(of: api.mia), ["dispatch-service-hidden"])
             try await api.moderate("/v1/services/\(service)/show")

@@ -146,7 +146,7 @@ extension DispatchAPI {
             let tracking = try await orders.tracking(of: id, for: actor)
             for (meters, isShared) in [(-6_000, false), (-150, true)] {
                 try api.move(api.rita, to: meters)
-                #expect((orders.position(in: tracking) != nil) == isShared)
+                expectEqual(orders.position(in: tracking) != nil, isShared)
                 try await expectEqual(alan.open(page.address).html.contains("south of the location"), isShared)
             }
         }

@@ -186,7 +186,7 @@ import Testing
             let request = try await api.request(service, details)
             let export = try await api.get("/v1/users/me/export", as: api.rita).json["dispatchRequests"].array?.first
             expectEqual(export?["note"].string, "Zebra")
-            #expect(export?["place"] != .null)
+            expectComparison(export?["place"], !=, .null)
             let own = try await api.get("/v1/users/me/export", as: api.alan).json
             expectEqual(own["engagements"].array?.count, 1)
             expectEqual(own["dispatchOffers"].array?.count, 1)

@@ -148,7 +148,7 @@ import Testing
                 try await expectEqual(api.earnings(of: api.alan), earnings)
                 let entries = try await api.get("/v1/associates/me/entries", as: api.alan).json["items"].array ?? []
                 expectEqual(entries.compactMap { $0["amount"].int }.reduce(0, +), earnings)
-                #expect(entries.allSatisfy { $0["orderId"] == found["id"] })
+                expectAll(entries) { $0["orderId"] == found["id"] }
             }
             try await check("paid", earnings: 8_500)
             try await api.post(order + "/refunds", as: api.mia, Self.tenth)
@@ -225,7 +225,7 @@ extension DispatchAPI {
     fileprivate func cardOrder() async throws -> String {
         let order = try await billedOrder()
         let paid = try await post(order + "/payment", as: rita, #"{"source": {"type": "card", "token": "tok_ok"}}"#)
-        try #require(paid.status == 200, "\(paid.text)")
+        try requireComparison(paid.status, ==, 200, "\(paid.text)")
         return order
     }
 
@@ -239,7 +239,7 @@ extension DispatchAPI {
     fileprivate func pay(payout: String) async throws {
         for (step, body) in [("/approve", "{}"), ("/pay", #"{"bankReference": "R1"}"#)] {
             let response = try await client.send(.post, payout + step, body: body)
-            try #require(response.status == 200, "\(response.text)")
+            try requireComparison(response.status, ==, 200, "\(response.text)")
         }
     }
 

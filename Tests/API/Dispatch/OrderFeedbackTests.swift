@@ -78,14 +78,19 @@ import Testing
             WebhookSignature(id: "msg_p5jXN8AQM9LWM0D4loKWxJek", timestamp: "\(time)", signatures: signatures)
                 .holds(over: Array(body.utf8), keys: [[1], key], at: time + seconds)
         }
-        #expect(holds("v1,\(digest)") && holds("v1,AAAA v2,x v1,\(digest)", after: 300))
-        #expect(!holds("v1,\(digest)", after: 301) && !holds("v1,\(digest)", after: -301))
-        #expect(!holds("v1,\(digest)", "{}") && !holds("v2,\(digest)") && !holds("v1,") && !holds(""))
+        expect(holds("v1,\(digest)"))
+        expect(holds("v1,AAAA v2,x v1,\(digest)", after: 300))
+        expect(!holds("v1,\(digest)", after: 301))
+        expect(!holds("v1,\(digest)", after: -301))
+        expect(!holds("v1,\(digest)", "{}"))
+        expect(!holds("v2,\(digest)"))
+        expect(!holds("v1,"))
+        expect(!holds(""))
         var random = SeededGenerator(seed: 1)
         for _ in 0..<300 {
             var bytes = Array("v1,\(digest)".utf8)
             bytes[Int.random(in: 0..<bytes.count - 2, using: &random)] ^= UInt8.random(in: 1...255, using: &random)
-            #expect(!holds(String(decoding: bytes, as: UTF8.self)))
+            expect(!holds(String(decoding: bytes, as: UTF8.self)))
         }
     }
 

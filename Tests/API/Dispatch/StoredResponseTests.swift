@@ -21,14 +21,14 @@ private struct Sent {
     /// Checks that an immediate replay is identical, and that only level 6 stores personal data.
     init(_ api: DispatchAPI, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
         let first = try await api.post(path, as: user, body, key: "once")
-        try #require(first.status < 300, "\(first.text)")
+        try requireComparison(first.status, <, 300, "\(first.text)")
         (self.api, self.path, self.user, self.body, response) = (api, path, user, body, first.text)
         key = RequestKey(caller: try require(UserID(user.id)), route: "POST " + path, key: "once", fingerprint: [])
         for text in try await replays() { expectContains(text, first.text, "\(path)") }
         let outcome = try await api.server.platform.requests.outcome(caller: key.caller, route: key.route, key: "once")
         guard case .concluded(.answered(let stored)) = outcome else { throw DomainError.notFound }
         let text = String(decoding: stored.content, as: UTF8.self)
-        #expect(api.server.backend.level == 6 ? text == first.text : !isPersonal(text), "\(path)")
+        expect(api.server.backend.level == 6 ? text == first.text : !isPersonal(text), "\(path)")
     }
 
     func replays() async throws -> [String] {
@@ -56,7 +56,7 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
             for (step, body) in [("arrive", code), ("start", code), ("stop", "{}"), ("cash", #"{"received": false}"#)] {
                 sent.append(try await Sent(api, "\(order)/\(step)", as: api.alan, body))
             }
-            #expect(sent.allSatisfy { hasDetails($0.response) })
+            expectAll(sent) { hasDetails($0.response) }
             _ = try await Sent(api, order + "/cash", as: api.mia, #"{"received": true}"#)
             _ = try await Sent(api, order + "/refunds", as: api.mia, #"{"amount": 100}"#)
             _ = try await Sent(api, order + "/feedback", as: api.alan, #"{"rating": 4, "comment": "Zebra"}"#)
@@ -87,7 +87,7 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
                 try await Sent(api, order + "/reassign", as: max), try await Sent(api, request + "/cancel", as: max),
                 try await Sent(api, "/v1/dispatch/requests", as: max, call),
             ]
-            #expect(sent.allSatisfy { hasDetails($0.response) })
+            expectAll(sent) { hasDetails($0.response) }
             _ = try await api.client.send(.delete, member, as: api.mia)
             for request in sent { expect(try await !request.replays().contains(where: isPersonal), "\(request.path)") }
         }

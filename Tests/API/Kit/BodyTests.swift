@@ -82,7 +82,8 @@ import Testing
         expectEqual(json["properties"]["days"]["items"]["format"].string, "date")
         // The generated example is valid.
         var errors = ValidationErrors()
-        #expect(Body.read(example, &errors, Pledge.read) != nil && errors.isEmpty)
+        expect(Body.read(example, &errors, Pledge.read) != nil)
+        expect(errors.isEmpty, "\(errors)")
     }
 
     @Test func aPatchDistinguishesAbsentFromNull() throws {

@@ -7,8 +7,7 @@ import Testing
 @testable import API
 @testable import APIKit
 
-@Suite("Log lines")
-struct LineWriterTests {
+@Suite struct LineWriterTests {
     private let pipe = Pipe()
     private let writer: LineWriter
 
@@ -21,31 +20,29 @@ struct LineWriterTests {
         let descriptor = pipe.fileHandleForReading.fileDescriptor
         var bytes = [UInt8](repeating: 0, count: 1 << 20)
         let count = Glibc.read(descriptor, &bytes, bytes.count)
-        try #require(count > 0)
+        try requireComparison(count, >, 0)
         return String(decoding: bytes[..<count], as: UTF8.self).split(separator: "\n").map(String.init)
     }
 
-    @Test("A full pipe drops lines, and the next write reports their number")
-    func fullPipe() throws {
+    @Test func aFullPipeDropsLinesAndTheNextWriteReportsTheirNumber() throws {
         let line = String(repeating: "x", count: 999)
         // A pipe holds 64 KiB, so a blocking writer would hang here.
         for _ in 0..<200 { write(line) }
         let taken = try read()
         expectComparison(taken.count, <, 200)
-        #expect(taken.dropLast().allSatisfy { $0 == line })
+        expectAll(taken.dropLast()) { $0 == line }
         write("again")
         let later = try read()
         let whole = taken.filter { $0 == line }.count
-        try #require(later.count == 2)
+        try requireComparison(later.count, ==, 2)
         expectContains(later[0], "\"lines\":\(200 - whole)")
         expectEqual(later.last, "again")
     }
 
-    @Test("A truncated line does not run into the next")
-    func truncatedLine() throws {
+    @Test func aTruncatedLineDoesNotRunIntoTheNext() throws {
         write(String(repeating: "y", count: 100_000))
         let taken = try read()
-        try #require(taken.count == 1)
+        try requireComparison(taken.count, ==, 1)
         expectComparison(taken[0].count, <, 100_000)
         write("next")
         try expectEqual(read().last, "next")

@@ -22,7 +22,7 @@ import Testing
             let tags = page.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }
             let plain = try await browser.send(form, ["name": "a", "username": "a b", "email": "a"])
             expectEqual(Set(tags), Set(plain.html.matches(of: #/<([a-z]+)/#).map { String($0.1) }))
-            #expect(!page.html.contains(#/ on[a-z]+="/#))
+            expect(!page.html.contains(#/ on[a-z]+="/#))
         }
     }
 

@@ -70,7 +70,7 @@ import Testing
     func wrongParametersAreNamed(query: String, parameter: String?) async throws {
         try await TestServer().test { client async throws in
             let answer = try await client.send(.get, "/v1/kv?\(query)")
-            #expect(answer.status == (parameter == nil ? 200 : 422))
+            expectEqual(answer.status, parameter == nil ? 200 : 422)
             expectEqual(answer.json["errors"].array?.first?["parameter"].string, parameter)
         }
     }

@@ -36,12 +36,12 @@ import Testing
         expectEqual(read, hash)
         expectEqual(read.matches("secret"), true)
         expectEqual(read.matches(""), false)
-        #expect(PasswordHash.of("secret", cost: TestServer.cost) != hash)
+        expectComparison(PasswordHash.of("secret", cost: TestServer.cost), !=, hash)
     }
 
     @Test func theStandardCostIsAffordable() throws {
         let hash = try require(PasswordHash.of("secret"))
-        #expect(hash.text.hasPrefix("$scrypt$ln=17,r=8,p=1$"))
+        expectPrefix(hash.text, "$scrypt$ln=17,r=8,p=1$")
         expectEqual(hash.matches("secret"), true)
     }
 

@@ -32,7 +32,8 @@ import Testing
 
     @Test func knownCallersAreRecognized() throws {
         let known = try head(Self.put, knowing: "Bearer x\r\n")
-        #expect(known.isCallerKnown && known.isSimple)
+        expect(known.isCallerKnown)
+        expect(known.isSimple)
         try expectEqual(known.authorization, head(Self.put).authorization)
         for other in ["Bearer \r\n", "Bearer xy\r\n", "Bearer y\r\n"] {
             expect(try !head(Self.put, knowing: other).isCallerKnown)
@@ -116,7 +117,7 @@ import Testing
             let text = String(decoding: bytes, as: UTF8.self)
             let parts = try Self.parts(bytes + Array("GET /next HTTP/1.1\r\n\r\n".utf8))
             let hasBody = head.length > head.end
-            try #require(parts.count == (hasBody ? 5 : 4), "\(text)")
+            try requireComparison(parts.count, ==, hasBody ? 5 : 4, "\(text)")
             guard case .head(let read) = parts[0], case .head(let next) = parts[parts.count - 2] else {
                 Issue.record("\(text)")
                 continue
@@ -127,7 +128,7 @@ import Testing
             expectEqual([read.uri], value(head.target), "\(text)")
             expectEqual(next.uri, "/next", "\(text)")
             expect(read.isKeepAlive, "\(text)")
-            #expect(text.hasPrefix("\(read.method) "))
+            expectPrefix(text, "\(read.method) ")
             if hasBody, case .body(let body) = parts[1] {
                 expectEqual(Array(body.readableBytesView), Array(bytes[head.end...]))
             }

@@ -64,9 +64,9 @@ import Testing
             for (site, isCompressed) in [("same-origin", true), ("same-site", false), ("cross-site", false)] {
                 let headers: HTTPFields = [.acceptEncoding: "gzip", .cookie: "a=b", .fetchSite: site]
                 let page = try await Self.get("/sign-in", headers, client)
-                #expect((page.headers[.contentEncoding] == "gzip") == isCompressed, "\(site)")
+                expectEqual(page.headers[.contentEncoding] == "gzip", isCompressed, "\(site)")
                 let html = Self.gunzip(page.bytes) ?? page.bytes
-                #expect(String(decoding: html, as: UTF8.self).hasSuffix("</html>"))
+                expectSuffix(String(decoding: html, as: UTF8.self), "</html>")
                 // The flag for a file name, which is the padding.
                 if isCompressed { expectEqual(page.bytes[3], 8) }
             }
@@ -76,9 +76,9 @@ import Testing
     }
 
     @Test func gzipIsUsedOnlyIfAccepted() {
-        for header in ["gzip", "GZIP;q=0.1", "*", "deflate, gzip"] { #expect(ResponseCompression.acceptsGzip(header)) }
+        for header in ["gzip", "GZIP;q=0.1", "*", "deflate, gzip"] { expect(ResponseCompression.acceptsGzip(header)) }
         for header in [nil, "", "identity", "br", "gzip;q=0", "*, gzip;q=0"] {
-            #expect(!ResponseCompression.acceptsGzip(header))
+            expect(!ResponseCompression.acceptsGzip(header))
         }
     }
 }

@@ -56,7 +56,7 @@ import Testing
             var response = Response(status: .ok, headers: [.contentType: type], body: Self.body(pages: []))
             expectEqual(framing.needsSpool(response), !isLive, "\(type)")
             response.headers[.contentDisposition] = "attachment"
-            #expect(framing.needsSpool(response), "\(type)")
+            expect(framing.needsSpool(response), "\(type)")
         }
     }
 
@@ -65,7 +65,7 @@ import Testing
         let budget = MemoryBudget(limitBytes: limitBytes)
         let body = try await BodySpool.measure(Self.body(pages: pages), within: budget) { false }
         expectEqual(body.contentLength, 20 * Self.pageBytes)
-        #expect(pages.count == 1 ? budget.held >= 20 * Self.pageBytes : budget.held == 0)
+        expect(pages.count == 1 ? budget.held >= 20 * Self.pageBytes : budget.held == 0)
         let isSame = try await Self.content(of: body) == Self.content(of: Self.body(pages: [20]))
         expect(isSame)
     }

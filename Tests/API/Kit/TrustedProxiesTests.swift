@@ -68,7 +68,7 @@ import Testing
     ])
     func onlyListedPeersMayNameTheClient(peer: String, isTrusted: Bool) {
         let client = proxies.client(peer: peer, forwarded: [], forwardedFor: ["203.0.113.7"])
-        #expect(client == (isTrusted ? "203.0.113.7" : peer))
+        expectEqual(client, isTrusted ? "203.0.113.7" : peer)
     }
 
     @Test func aMappedNetworkIsAnIPv4Network() throws {

@@ -19,15 +19,15 @@ import Testing
 
     @Test func onlyAnIdenticalTokenHitsTheCache() {
         tokens.remember("header.claims.signature", caller, until: 10, now: 0)
-        #expect(isKnown("header.claims.signature"))
+        expect(isKnown("header.claims.signature"))
         for other in [
             "headers.claims.signature", "Header.claims.signature", "header.claims.signaturf", "signature", "",
         ] {
-            #expect(!isKnown(other))
+            expect(!isKnown(other))
         }
-        #expect(isKnown(field: "Bearer header.claims.signature"))
+        expect(isKnown(field: "Bearer header.claims.signature"))
         for other in ["bearer header.claims.signature", "Basic! header.claims.signature", "header.claims.signature"] {
-            #expect(!isKnown(field: other))
+            expect(!isKnown(field: other))
         }
     }
 
@@ -40,6 +40,7 @@ import Testing
     @Test func aCollidingTokenReplacesTheEarlierOne() {
         tokens.remember("first.claims.signature", caller, until: 10, now: 0)
         tokens.remember("other.claims.signature", caller, until: 10, now: 0)
-        #expect(!isKnown("first.claims.signature") && isKnown("other.claims.signature"))
+        expect(!isKnown("first.claims.signature"))
+        expect(isKnown("other.claims.signature"))
     }
 }

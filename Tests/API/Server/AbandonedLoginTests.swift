@@ -37,7 +37,7 @@ import Testing
                 return try await connection.receive()
             }
             try await occupied
-            #expect(received.hasPrefix(waits ? "HTTP/1.1 201 " : "HTTP/1.1 503 "))
+            expectPrefix(received, waits ? "HTTP/1.1 201 " : "HTTP/1.1 503 ")
         }
         try await checks.shutDown()
     }

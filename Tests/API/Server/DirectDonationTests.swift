@@ -55,7 +55,7 @@ import Testing
         expectEqual(direct.code, routed.code)
         expectEqual(Self.common(direct), Self.common(routed))
         expectEqual(direct.headers[.idempotentReplayed], routed.headers[.idempotentReplayed])
-        #expect((direct.headers[.location] == nil) == (routed.headers[.location] == nil))
+        expectEqual(direct.headers[.location] == nil, routed.headers[.location] == nil)
         if direct.status < 400 { expectEqual(Self.withoutIDs(direct.text), Self.withoutIDs(routed.text)) }
         return direct
     }

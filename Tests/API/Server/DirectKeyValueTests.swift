@@ -229,7 +229,7 @@ import Testing
             }
             try await tasks.waitForAll()
         }
-        #expect((server.store.directRequests > 0) == isDirect)
+        expectEqual(server.store.directRequests > 0, isDirect)
     }
 }
 

@@ -16,7 +16,7 @@ extension RawConnection.Conversation {
         while !received.contains(text) {
             let before = received
             try await receiveSome()
-            try #require(received != before, "the feed ended: \(before)")
+            try requireComparison(received, !=, before, "the feed ended: \(before)")
         }
     }
 }

@@ -114,7 +114,7 @@ import Testing
         // Step 14: the user pays through the gateway, with a tip.
         let body = #"{"source": {"type": "card", "token": "tok_ok"}, "tip": 200}"#
         let paid = try await api.post(order + "/payment", as: api.rita, body)
-        try #require(paid.status == 200, "step 14: \(paid.text)")
+        try requireComparison(paid.status, ==, 200, "step 14: \(paid.text)")
 
         // Step 15: the invoice names the amount and the way it was paid.
         let invoice = try await api.get("/v1/invoices/\(paid.json["invoiceId"].string ?? "")", as: api.rita).json
@@ -130,7 +130,7 @@ import Testing
         // Step 17: the associate is available for the next request.
         try await report("47", of: bea, api)
         try await api.request(closed["serviceId"].string ?? "", by: api.mia)
-        #expect(closed["releasedAt"] != .null, "step 17")
+        expectComparison(closed["releasedAt"], !=, .null, "step 17")
         try await expectComparison(api.me(bea)["offer"], !=, .null, "step 17")
 
         // Step 18: both parties are notified, and asked for feedback.

@@ -66,7 +66,7 @@ import Testing
                     return try await connection.receive(until: "}}")
                 }
             }
-            #expect(response.hasPrefix("HTTP/1.1 200"))
+            expectPrefix(response, "HTTP/1.1 200")
         }
     }
 
@@ -81,7 +81,7 @@ import Testing
             replies.sort { $0.revision < $1.revision }
             let ranges = replies.map { $0.list(3)[1].list(1)[0] }
             expectEqual(ranges.map { $0[4] }, Array(1...30))
-            expect(ranges.allSatisfy { $0.list(2)[0][2] == replies[0].revision })
+            expectAll(ranges) { $0.list(2)[0][2] == replies[0].revision }
             let repeated = try await client.call("KV/Txn", Self.contender("lock/0"))
             expectEqual(repeated[2], 0)
             expectEqual(repeated.list(3).count, 1)

@@ -27,9 +27,9 @@ import Testing
             var revisions: Set<Int64> = []
             for call in calls { revisions.insert(try await client.next(on: call).revision) }
             let found = try await client.call("KV/Range", .key("a"))
-            #expect(revisions.count == 250)
-            #expect(found.list(2)[0][4] == 250)
-            #expect(found.revision == revisions.max())
+            expectEqual(revisions.count, 250)
+            expectEqual(found.list(2)[0][4], 250)
+            expectEqual(found.revision, revisions.max())
         }
     }
 
@@ -99,10 +99,10 @@ import Testing
                     try await expectComparison(etcd.service.open("etcd").load.heldBytes, <, Holding.maxBytes)
                     client.write(.windowUpdate(windowSizeIncrement: 1 << 30), on: range)
                     let found = try await client.next(on: range)
-                    #expect(found.list(2).map { $0.text(1) } == keys.dropLast())
-                    #expect(found[3] == 1)
-                    #expect(found[4] == 14)
-                    expect(found.list(2).allSatisfy { $0.text(5) == value })
+                    expectEqual(found.list(2).map { $0.text(1) }, keys.dropLast())
+                    expectEqual(found[3], 1)
+                    expectEqual(found[4], 14)
+                    expectAll(found.list(2)) { $0.text(5) == value }
                     try await expectNil(client.end(of: range))
                 }
             }
@@ -122,8 +122,8 @@ import Testing
             // The next page, one after a page from another node, an earlier one, and the last one.
             for number in [2, 6, 1, 7] {
                 let found = try await page(after: number, at: revision)
-                #expect(found[4] == 9 - number)
-                #expect((found[3] == 1) == (number < 7))
+                expectEqual(found[4], Int64(9 - number))
+                expectEqual(found[3] == 1, number < 7)
             }
             try await expectEqual(page(after: 3, at: 0)[4], 5)
         }
@@ -142,9 +142,9 @@ import Testing
             for stale in [0, created, -1, .max] {
                 let failed = try await update(from: stale)
                 let record = try require(failed.list(3).first?.list(1).first?.list(2).first)
-                #expect(failed[2] == 0)
-                #expect(failed.revision == modified)
-                #expect([record[2], record[3], record[4]] == [created, modified, 2])
+                expectEqual(failed[2], 0)
+                expectEqual(failed.revision, modified)
+                expectEqual([record[2], record[3], record[4]], [created, modified, 2])
             }
         }
     }
@@ -170,8 +170,8 @@ import Testing
             ]
             for fields in expected {
                 let response = try await client.next(on: stream)
-                #expect((2...5).map { response[$0] } == fields)
-                #expect(response.list(1).count == 1)
+                expectEqual((2...5).map { response[$0] }, fields)
+                expectEqual(response.list(1).count, 1)
             }
             for key in ["a", "b"] { try await client.call("KV/Put", .key(key)) }
             try await expectEqual(client.next(on: stream)[2], 1)
@@ -187,7 +187,7 @@ import Testing
             for put in puts { _ = try await client.next(on: put) }
             for _ in puts {
                 let events = try await client.next(on: stream).list(11)
-                try #require(events.count == 1)
+                try requireComparison(events.count, ==, 1)
             }
         }
     }
@@ -202,9 +202,9 @@ import Testing
             var responses = [try await client.next(on: stream)]
             while responses.last?[2] != -1 { responses.append(try await client.next(on: stream)) }
             let events = responses.flatMap { $0.list(11) }
-            #expect(events.map { $0.list(2)[0][3] } == revisions)
-            #expect(responses.last?.revision == revisions.last)
-            #expect(events.flatMap { $0.list(3) }.map { $0[3] } == revisions.dropLast())
+            expectEqual(events.map { $0.list(2)[0][3] }, revisions)
+            expectEqual(responses.last?.revision, revisions.last)
+            expectEqual(events.flatMap { $0.list(3) }.map { $0[3] }, revisions.dropLast())
             expectComparison(responses.count, <, 10)
         }
     }
@@ -234,8 +234,8 @@ import Testing
                 _ = try await client.next(on: stream)
                 for flag in flags {
                     let response = try await client.next(on: stream)
-                    #expect(response[7] == flag)
-                    #expect(response.list(11).count == 2 / flags.count)
+                    expectEqual(response[7], Int64(flag))
+                    expectEqual(response.list(11).count, 2 / flags.count)
                 }
             }
         }

@@ -121,14 +121,14 @@ import Testing
                 let refusal = try await RawConnection.with(port: port, sending: request) {
                     try await $0.receive(until: "}")
                 }
-                #expect(refusal.hasPrefix("HTTP/1.1 403"))
+                expectPrefix(refusal, "HTTP/1.1 403")
                 let watch = Self.post("/v3/watch", #"{"create_request": \#(Self.everything)}"#, "Accept: */*")
                 let stream = try await RawConnection.with(port: port, sending: watch) { connection in
                     _ = try await connection.receive(until: "\"created\":true}}\n\r\n")
                     await group.triggerGracefulShutdown()
                     return try await connection.receive()
                 }
-                #expect(stream.hasSuffix("\r\n0\r\n\r\n"))
+                expectSuffix(stream, "\r\n0\r\n\r\n")
             }
         }
     }

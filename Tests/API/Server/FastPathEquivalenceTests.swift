@@ -46,8 +46,7 @@ import Testing
     }
 
     private func withBoth(_ script: @Sendable (ServerPair) async throws -> Void) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
+        var options = HTTPOptions.unthrottled
         let direct = try await TestServer(options)
         options.usesFastPath = false
         let routed = try await TestServer(options)
@@ -76,7 +75,7 @@ import Testing
             ]
             for (number, request) in requests.enumerated() {
                 let received = try await both.receive([request])
-                #expect(received[0].hasPrefix("HTTP/1.1 "))
+                expectPrefix(received[0], "HTTP/1.1 ")
                 expectEqual(received[0], received[1])
                 expectEqual(both.direct.store.directRequests, min(number + 1, 6))
             }
@@ -88,7 +87,7 @@ import Testing
             for error in errors {
                 for server in [both.direct, both.routed] { server.store.fail(with: error) }
                 let received = try await both.receive([Self.request("PUT /v1/kv/a%20b", body: "1")])
-                #expect(received[0].hasPrefix("HTTP/1.1 "))
+                expectPrefix(received[0], "HTTP/1.1 ")
                 expectEqual(received[0], received[1])
             }
         }

@@ -37,7 +37,7 @@ import Testing
                 _ = try await client.send(.post, "/v1/events", as: olga, body: draft)
                 expectContains(try await receive(#""openRefunds":0}"#), #""available":7"#)
                 _ = try await client.send(.put, member, as: olga, body: #"{"role": "member"}"#)
-                #expect(try await connection.receive(until: "\r\n0\r\n\r\n").hasSuffix("\r\n0\r\n\r\n"))
+                try await expectSuffix(connection.receive(until: "\r\n0\r\n\r\n"), "\r\n0\r\n\r\n")
             }
             try await expectEqual(client.send(.get, "/v1/organizations/\(id)/dashboard", as: max).status, 403)
         }
@@ -81,10 +81,11 @@ import Testing
                         fields,
                         body: #"{"currency": "USD", \#(members)}"#
                     )
-                    try #require(sent.status < 300, "\(sent.text)")
+                    try requireComparison(sent.status, <, 300, "\(sent.text)")
                 }
                 let response = try await connection.receive(until: "\r\n0\r\n\r\n")
-                #expect(response.hasPrefix("HTTP/1.1 200") && !response.contains("Name of rita"))
+                expectPrefix(response, "HTTP/1.1 200")
+                expectNotContains(response, "Name of rita")
             }
         }
     }
@@ -107,7 +108,8 @@ import Testing
                 try await connection.receiveSome()
                 try await expectEqual(client.send(.delete, "/v1/users/\(olga.id)/sessions").status, 204)
                 let response = try await connection.receive(until: "\r\n0\r\n\r\n")
-                #expect(response.hasPrefix("HTTP/1.1 200") && response.hasSuffix("\r\n0\r\n\r\n"))
+                expectPrefix(response, "HTTP/1.1 200")
+                expectSuffix(response, "\r\n0\r\n\r\n")
             }
         }
     }
@@ -132,7 +134,7 @@ import Testing
                             let before = received
                             try await connection.receiveSome()
                             received = try await connection.receive(until: "")
-                            try #require(received != before, "the feed ended: \(received)")
+                            try requireComparison(received, !=, before, "the feed ended: \(received)")
                         }
                         try await then()
                     }

@@ -44,7 +44,7 @@ import Testing
             expectEqual(String(buffer: first.body), events)
             let headers: HTTPFields = [.lastEventID: "3"]
             let next = try await client.executeRequest(uri: "/feed", method: .get, headers: headers, body: nil)
-            #expect(String(buffer: next.body).hasPrefix("id: 4\n"))
+            expectPrefix(String(buffer: next.body), "id: 4\n")
         }
     }
 
@@ -70,7 +70,7 @@ import Testing
             try await tasks.waitForAll()
             return received
         }
-        #expect(received.hasSuffix("data: 3\n\n\r\n0\r\n\r\n"))
+        expectSuffix(received, "data: 3\n\n\r\n0\r\n\r\n")
     }
 
     @Test func onlyAnUpdateDelaysTheNextOne() async throws {
@@ -101,6 +101,7 @@ import Testing
             }
         }
         expectEqual(sent, (256 << 10) / (1_000 + "id: 1\ndata: \"\"\n\n".utf8.count))
-        #expect(isClosed.withLockedValue { $0 } && client.isOverrun)
+        expect(isClosed.withLockedValue { $0 })
+        expect(client.isOverrun)
     }
 }

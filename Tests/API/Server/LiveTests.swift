@@ -34,8 +34,8 @@ import Testing
                 )
                 return try await connection.receive()
             }
-            #expect(received.hasPrefix("HTTP/1.1 408 "))
-            #expect(received.hasSuffix(#""status":408,"code":"request-timeout"}"#))
+            expectPrefix(received, "HTTP/1.1 408 ")
+            expectSuffix(received, #""status":408,"code":"request-timeout"}"#)
         }
     }
 
@@ -65,8 +65,8 @@ import Testing
             try await tasks.waitForAll()
             return received
         }
-        #expect(received.hasPrefix("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 503 "))
-        #expect(received.hasSuffix(#""code":"stopping"}"#))
+        expectPrefix(received, "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 503 ")
+        expectSuffix(received, #""code":"stopping"}"#)
     }
 
     @Test func aConnectionThatWaitsForItsTaskIsClosedIfTheServerIsCancelled() async throws {
@@ -119,13 +119,13 @@ import Testing
                     let two = try await second.receive()
                     try await RawConnection.with(port: port, sending: last) { third in
                         let three = try await third.receive()
-                        #expect(three.hasPrefix("HTTP/1.1 503 "))
-                        #expect(three.contains("retry-after: 1") || three.contains("Retry-After: 1"))
-                        #expect(three.hasSuffix(#""code":"overloaded"}"#))
+                        expectPrefix(three, "HTTP/1.1 503 ")
+                        expect(three.contains("retry-after: 1") || three.contains("Retry-After: 1"))
+                        expectSuffix(three, #""code":"overloaded"}"#)
                     }
-                    #expect(two.hasPrefix("HTTP/1.1 200 ") || two.hasPrefix("HTTP/1.1 503 "))
+                    expect(two.hasPrefix("HTTP/1.1 200 ") || two.hasPrefix("HTTP/1.1 503 "))
                 }
-                #expect(one.hasPrefix("HTTP/1.1 200 "))
+                expectPrefix(one, "HTTP/1.1 200 ")
             }
         }
     }
@@ -146,9 +146,9 @@ import Testing
             }
             let isRejected =
                 received.hasPrefix("HTTP/1.1 400 ") && received.hasSuffix(#""status":400,"code":"malformed"}"#)
-            #expect(isRejected || received == "", "\(received)")
+            expect(isRejected || received == "", "\(received)")
             let alive = try await RawConnection.with(port: port) { try await $0.get("/livez", until: "ok\n") }
-            #expect(alive.hasPrefix("HTTP/1.1 200 "))
+            expectPrefix(alive, "HTTP/1.1 200 ")
         }
     }
 
@@ -160,7 +160,7 @@ import Testing
             }
             expectContains(received, "ok\nHTTP/1.1 400 ")
             expectContains(received.lowercased(), "content-type: application/problem+json\r\n")
-            #expect(received.hasSuffix(#""status":400,"code":"malformed"}"#))
+            expectSuffix(received, #""status":400,"code":"malformed"}"#)
         }
     }
 
@@ -173,7 +173,7 @@ import Testing
                 )
                 return try await connection.receive()
             }
-            #expect(received.hasPrefix("HTTP/1.1 400 "))
+            expectPrefix(received, "HTTP/1.1 400 ")
             expectContains(received, #""code":"malformed""#)
         }
     }

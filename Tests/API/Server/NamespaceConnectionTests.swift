@@ -95,7 +95,7 @@ import Testing
             while !events.contains(where: { $0.contains(#""timestamp":"\#(written[written.count - 1])""#) }) {
                 let count = connection.received.utf8.count
                 try await connection.receiveSome()
-                try #require(connection.received.utf8.count > count, "the stream has ended")
+                try requireComparison(connection.received.utf8.count, >, count, "the stream has ended")
                 guard connection.received.utf8.count > written.count * Self.valueBytes / 3 * 4 else { continue }
                 events = Self.completeEvents(in: connection.received)
             }

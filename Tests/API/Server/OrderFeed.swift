@@ -41,14 +41,14 @@ struct OrderFeed {
             }
             if received.hasSuffix("\r\n0\r\n\r\n") { return nil }
             try await connection.receiveSome()
-            try #require(connection.received != received, "the connection closed: \(received)")
+            try requireComparison(connection.received, !=, received, "the connection closed: \(received)")
         }
     }
 
     /// Returns the data of the next event, which must have this name.
     mutating func next(_ name: String) async throws -> ReadJSON {
         let event = try await next()
-        try #require(event?.name == name)
+        try requireComparison(event?.name, ==, name)
         return event?.data ?? .null
     }
 }

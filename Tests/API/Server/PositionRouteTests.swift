@@ -60,7 +60,7 @@ import Testing
             let export = try await client.send(.get, "/v1/users/\(ada.id)/export").text
             expectContains(export, #"{"place":{"latitude":47.376887,"longitude":-180},"accuracyMeters":13,"#)
             expectContains([202, 204], try await client.send(.delete, "/v1/users/\(ada.id)").status)
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             expectNil(server.platform.positions.position(of: try require(UserID(ada.id))))
         }
     }

@@ -103,7 +103,7 @@ import Testing
             for headers in requests { _ = try await client.send(.get, "/v1/kv/a", headers) }
         }
         expectEqual(logged.withLockedValue { $0 }, ["proxy", Self.ada, "2001:db8::1", "proxy", "proxy", Self.bob])
-        #expect(server.store.directRequests == (usesFastPath ? 4 : 0))
+        expectEqual(server.store.directRequests, usesFastPath ? 4 : 0)
     }
 }
 

@@ -42,8 +42,8 @@ import Testing
             expectEqual(certificate.current(), good)
 
             try files.put(second)
-            #expect(certificate.current().chain != good.chain)
-            #expect(certificate.current().key != good.key)
+            expectComparison(certificate.current().chain, !=, good.chain)
+            expectComparison(certificate.current().key, !=, good.key)
         }
     }
 

@@ -64,7 +64,7 @@ import Testing
         func incidents() async -> [String] { await server.platform.notifications.incidents.open().map(\.title) }
 
         func notifications() async throws -> Int {
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             let inbox = try await server.platform.notifications.inbox.list(of: admin, PageRequest())
             return inbox.items.count { $0.kind == "incident" }
         }

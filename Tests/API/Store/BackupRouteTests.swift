@@ -85,7 +85,7 @@ import Testing
             try await expectEqual(client.send(.post, "/v1/sessions/refresh", body: refresh).status, 401)
             let effects = try await server.platform.effects.setting().record
             expectEqual(effects.mode, .hold)
-            #expect(server.platform.effects.isCopy(effects))
+            expect(server.platform.effects.isCopy(effects))
         }
     }
 

@@ -20,13 +20,13 @@ import Testing
         let found = check([7 * Self.day, 7 * Self.day, 0])
         expectEqual(found.status, .failed)
         expectContains(found.detail, "cluster time is at 2027-01-15")
-        #expect(found.detail.hasSuffix("galactl clock confirm 2027-01-22"))
+        expectSuffix(found.detail, "galactl clock confirm 2027-01-22")
     }
 
     @Test func doctorWarnsOfOtherSkew() {
         expectEqual(check([-3_000, 100, 20_000]).status, .ok)
         expectContains(check([0, -600_000, 0]).detail, "node 2 is 10 min behind")
-        #expect(check([3_600_000, 3_600_000, 3_600_000]).detail.hasPrefix("cluster time is 60 min behind"))
+        expectPrefix(check([3_600_000, 3_600_000, 3_600_000]).detail, "cluster time is 60 min behind")
         let ahead = check([-700 * Self.day, -700 * Self.day, -700 * Self.day])
         expectEqual(ahead.status, .warning)
         expectContains(ahead.detail, "cannot go back")

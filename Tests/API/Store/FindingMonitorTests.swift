@@ -59,7 +59,7 @@ import Testing
 
         /// Returns the numbers of mails and of webhook requests about incidents.
         func messages() async throws -> [Int] {
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             let mails = outside.accepted.withLockedValue { $0 }.map { String(decoding: $0.message, as: UTF8.self) }
             return [mails.count { $0.contains("Gala-Notice: incident") }, outside.posts.withLockedValue { $0.count }]
         }

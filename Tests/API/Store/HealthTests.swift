@@ -98,9 +98,9 @@ import Testing
                 try await expectEqual(join(bad, key: "c").status, 422)
             }
             let tickets = server.cluster.state.withLockedValue { $0.tickets }
-            try #require(tickets.count == 3)
+            try requireComparison(tickets.count, ==, 3)
             expectEqual(tickets[0], tickets[1])
-            #expect(tickets[1] != tickets[2])
+            expectComparison(tickets[1], !=, tickets[2])
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/replace").status, 200)
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/decommission").status, 204)
             try await expectEqual(client.send(.post, "/v1/cluster/nodes/2/recommission").status, 204)

@@ -242,8 +242,8 @@ import Testing
                 expectEqual(answer.headers[.retryAfter], retryAfter)
             }
             let put = try await client.send(.put, "/v1/kv/a%20b", body: "1")
-            #expect(put.headers[.location] == (status == 504 ? "/v1/kv/a%20b" : nil))
-            #expect(put.json["outcome"] == (status == 504 ? .string("unknown") : .null))
+            expectEqual(put.headers[.location], status == 504 ? "/v1/kv/a%20b" : nil)
+            expectEqual(put.json["outcome"], status == 504 ? .string("unknown") : .null)
         }
     }
 }

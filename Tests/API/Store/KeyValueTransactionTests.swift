@@ -215,7 +215,7 @@ import Testing
                 let withID = try await client.send(.post, Self.uri, body: #"{"id": "t", "adds": [\#(most)]}"#)
                 expectEqual(withID.status, 200)
             }
-            #expect(server.backend.contents.allSatisfy { $0.entry.content != .counter(3) })
+            expectAll(server.backend.contents) { $0.entry.content != .counter(3) }
         }
     }
 
@@ -314,7 +314,7 @@ import Testing
                 server.backend.failures = .none
                 let location = try require(lost.headers[.location])
                 expectEqual(lost.status, 504)
-                #expect(location.hasPrefix("/v1/kv-transactions/"))
+                expectPrefix(location, "/v1/kv-transactions/")
                 try await expectEqual(client.send(.get, location).status, status)
             }
         }

@@ -152,9 +152,9 @@ import Testing
             await server.platform.maintenance.round()
             let outcome = try await client.send(.get, OutcomeURL.path(key)).json
             expectEqual(outcome["status"].string, "completed")
-            #expect(outcome["response"]["status"].int == (source == "tok_ok" ? 201 : 402))
+            expectEqual(outcome["response"]["status"].int, source == "tok_ok" ? 201 : 402)
             let said = outcome["response"]["body"]
-            #expect(
+            expect(
                 source == "tok_ok" ? said["status"].string == "succeeded" : said["code"].string == "payment-declined"
             )
         }

@@ -83,7 +83,7 @@ import Testing
                 let before = scene.server.backend.contents
                 let response = try await scene.send(request.line, as: key)
                 let isAllowed = request.needs?.isSubset(of: scopes) == true
-                #expect(isAllowed ? response.status < 300 : response.status == 403, "\(request.line): \(response.text)")
+                expect(isAllowed ? response.status < 300 : response.status == 403, "\(request.line): \(response.text)")
                 if !isAllowed || scopes == ["read"] {
                     expectEqual(scene.server.backend.contents, before, "\(request.line)")
                 }
@@ -103,7 +103,7 @@ import Testing
                 expectNotContains(response.text, "secret", "\(request.line)")
                 expectNotContains(response.text, lease, "\(request.line)")
             }
-            #expect(before.allSatisfy(scene.server.backend.contents.contains))
+            expect(before.allSatisfy(scene.server.backend.contents.contains))
         }
     }
 

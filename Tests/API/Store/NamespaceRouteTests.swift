@@ -44,8 +44,8 @@ import Testing
             let at = try require(try await send(#""writes": [\#(writes)]"#)["timestamp"].string)
             let first = try await get("?start=b&reverse&keysOnly=true&limit=2")
             expectEqual(Self.keys(first), ["d", "c"])
-            #expect((first.json["items"][0]["value"] == .null) == (list != "/v1/kv"))
-            #expect(first.json["items"][0]["valueBytes"].int == (list == "/v1/kv" ? nil : 1))
+            expectEqual(first.json["items"][0]["value"] == .null, list != "/v1/kv")
+            expectEqual(first.json["items"][0]["valueBytes"].int, list == "/v1/kv" ? nil : 1)
             let deleted = try await send(
                 #""ranges": [{"prefix": "", "limit": 1}], "writes": [{"end": "c", "delete": true}]"#
             )

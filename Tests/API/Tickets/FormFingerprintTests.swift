@@ -22,7 +22,7 @@ import Testing
         let form = try await browser.open("/organize/\(world.event)/\(page)").form()
         let attempt = try require(form.fields["attempt"])
         let sent = try await browser.send(form, typed)
-        try #require(sent.status == 200, "\(sent.text)")
+        try requireComparison(sent.status, ==, 200, "\(sent.text)")
         let digest = BodyDigest.of(try JSONParser.parse(ByteBuffer(string: fingerprint)))
         let key = RequestKey(
             caller: UserID(1),

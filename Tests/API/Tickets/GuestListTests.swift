@@ -161,9 +161,9 @@ import Testing
             try await expectEqual(evening.names(matching: ""), ["Zoë O’Neil", "Bo"])
             try await expectEqual(evening.names(matching: "o%27neil%20ZOE"), ["Zoë O’Neil"])
             let rows = try await evening.world.get(uri + "/guests/export").text.split(separator: "\r\n")
-            try #require(rows.count == 3)
-            #expect(rows[0].hasSuffix(",Meal,Note,First name,Last name,Company,Unpaid,Staff note"))
-            #expect(rows[1].hasPrefix("Zoë O’Neil,ada@example.org,") && rows[1].contains(",Vegan,'=1+1,Zoë,"))
+            try requireComparison(rows.count, ==, 3)
+            expectSuffix(rows[0], ",Meal,Note,First name,Last name,Company,Unpaid,Staff note")
+            expect(rows[1].hasPrefix("Zoë O’Neil,ada@example.org,") && rows[1].contains(",Vegan,'=1+1,Zoë,"))
         }
     }
 
@@ -217,7 +217,7 @@ import Testing
             expectEqual(passed.status, 200, "\(passed.text)")
             expectNotContains(passed.text, "Code")
             let mail = try require(try await evening.world.mails("ticket-received", to: "cleo").first)
-            #expect(mail.attachedFiles.contains { $0.isPDF })
+            expect(mail.attachedFiles.contains { $0.isPDF })
             try await expectEqual(evening.world.notifications("ticket-passed-on", of: evening.ada).count, 1)
             try await expectEqual(evening.scan(code, nonce: "1")["reason"], .string("transferred"))
             try await expectEqual(evening.names(matching: "cleo%40example"), ["Cleo"])
@@ -242,7 +242,7 @@ import Testing
             try await evening.move(to: "Town Hall")
             let mails = try await evening.world.mails("event-moved", to: "ada")
             expectEqual(mails.count, 1)
-            #expect(mails.allSatisfy { $0.firstText.contains("Town Hall") && $0.attachedFiles.count == 2 })
+            expectAll(mails) { $0.firstText.contains("Town Hall") && $0.attachedFiles.count == 2 }
             for place in ["Barn", "Big Barn"] { try await evening.move(to: place) }
             try await expectEqual(evening.world.notifications("event-moved", of: evening.ada).count, 1)
             try await evening.world.runJobs(after: .seconds(601))

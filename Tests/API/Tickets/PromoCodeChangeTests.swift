@@ -17,7 +17,7 @@ import Testing
             uri = "/v1/events/\(world.event)/promo-codes"
             type = try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "A", "price": 1000}"#)
             let made = try await world.post(uri, code)
-            try #require(made.status == 201)
+            try requireComparison(made.status, ==, 201)
         }
 
         func reserve(_ code: String) async throws -> APIResponse {

@@ -17,7 +17,7 @@ import Testing
             let (client, event) = (scene.client, "/v1/events/\(scene.event)")
             let code = #"{"code": "SPRING", "percentOff": 10}"#
             let made = try await client.send(.post, event + "/promo-codes", as: scene.organizer, body: code)
-            try #require(made.status == 201)
+            try requireComparison(made.status, ==, 201)
             let types = try await client.send(.get, event + "/ticket-types", as: scene.organizer)
             type = try require(types.json["items"].array?.first?["id"].string)
         }

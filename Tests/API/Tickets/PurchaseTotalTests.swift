@@ -20,7 +20,8 @@ import Testing
         try await Self.run { scene, browser, held in
             let review = try await browser.send(held.form(), ["gift": "50"])
             expectContains(review.text, "Your gift $50.00 To pay $86.00")
-            #expect(review.text.contains("Pay $86") && scene.world.sessions(at: scene.now).isEmpty)
+            expectContains(review.text, "Pay $86")
+            expectEmpty(scene.world.sessions(at: scene.now))
             expect(try await browser.send(review.form()).text.contains("$86 for A well"))
             expectEqual(
                 scene.world.sessions(at: scene.now).map(\.parameters.item),
@@ -35,10 +36,7 @@ import Testing
             let paid = try await scene.payByCard(browser)
             expectContains(paid.text, "You paid $86 in total, including your gift of $50.")
             let mails = try await scene.mails()
-            #expect(
-                mails.contains { $0.contains("Your gift: $50") && $0.contains("Total: $86") },
-                "\(mails)"
-            )
+            expect(mails.contains { $0.contains("Your gift: $50") && $0.contains("Total: $86") }, "\(mails)")
             expectEqual(scene.world.charges(at: scene.now).map(\.amount), [8_600])
         }
     }

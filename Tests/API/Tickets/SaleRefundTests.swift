@@ -345,11 +345,6 @@ private struct CardSale {
 
 extension GuestScene {
     fileprivate func browser(_ user: TestUser) async throws -> Browser {
-        let browser = Browser(client.client)
-        _ = try await browser.send(
-            browser.open("/sign-in").form(),
-            ["username": user.username, "password": user.password]
-        )
-        return browser
+        try await Browser(client.client, as: user)
     }
 }

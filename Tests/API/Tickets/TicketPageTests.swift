@@ -11,7 +11,7 @@ import Testing
         try await TicketScene.browse { scene, browser in
             // The selection survives signing in.
             let gate = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "2"])
-            #expect(gate.address.hasPrefix("/sign-in"))
+            expectPrefix(gate.address, "/sign-in")
             try await scene.guest(browser)
             let form = try await browser.open("/events/\(scene.event)?places1=2").form()
             expectEqual(form.fields["places1"], "2")
@@ -151,7 +151,7 @@ import Testing
             expectEqual(file.headers[.contentType], "text/calendar; charset=utf-8")
             expectContains(file.html, "DTSTART:20310920T160000Z\r\n")
             expectContains(file.html, #"SUMMARY:Soup\, bread\; and \\ more"#)
-            #expect(file.html.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 75 })
+            expectAll(file.html.split(separator: "\r\n")) { $0.utf8.count <= 75 }
             expectContains(file.html.replacing("\r\n ", with: ""), "Grüße Grüße")
         }
     }

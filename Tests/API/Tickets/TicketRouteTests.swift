@@ -59,7 +59,7 @@ import Testing
             expectEqual(paid.status, 200)
             expectEqual(paid.json["status"].string, "paid")
             let tickets = try require(paid.json["tickets"].array)
-            try #require(tickets.count == 2)
+            try requireComparison(tickets.count, ==, 2)
             expectEqual(tickets[0]["price"]["amount"].int, 1_200)
             let again = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "p", body: Self.wallet)
             expectEqual(again.bytes, paid.bytes)
@@ -73,7 +73,7 @@ import Testing
             let code = try require(tickets[0]["code"].string)
             let picture = try await client.send(.get, "/v1/tickets/\(ticket)/qr")
             expectEqual(picture.headers[.contentType], "image/svg+xml")
-            #expect(picture.text.hasPrefix("<svg "))
+            expectPrefix(picture.text, "<svg ")
             let foreign = try await client.send(.get, "/v1/tickets/\(ticket)", as: .organizer).json
             expectEqual(foreign["id"].string, ticket)
             expectEqual(foreign["code"], .null)
@@ -364,8 +364,8 @@ import Testing
         expectEqual((code.width - 17) % 4, 0)
         expectEqual(code.modules.count, code.width * code.width)
         for (row, column) in [(0, 0), (0, code.width - 7), (code.width - 7, 0)] {
-            #expect((0..<7).allSatisfy { code.modules[row * code.width + column + $0] })
-            #expect(!code.modules[(row + 1) * code.width + column + 1])
+            expectAll(0..<7) { code.modules[row * code.width + column + $0] }
+            expect(!code.modules[(row + 1) * code.width + column + 1])
         }
         expectContains(code.svg, "viewBox=\"0 0 \(code.width + 8) \(code.width + 8)\"")
     }
@@ -393,9 +393,9 @@ import Testing
         for (secret, key, message, signature) in vectors {
             expectEqual(signer.publicKey(of: bytes(secret)), bytes(key))
             expectEqual(signer.sign(bytes(message), with: bytes(secret)), bytes(signature))
-            #expect(signer.isSigned(bytes(message), bytes(signature), by: bytes(key)))
-            #expect(!signer.isSigned(bytes(message) + [0], bytes(signature), by: bytes(key)))
-            #expect(!signer.isSigned(bytes(message), Array(bytes(signature).dropLast()), by: bytes(key)))
+            expect(signer.isSigned(bytes(message), bytes(signature), by: bytes(key)))
+            expect(!signer.isSigned(bytes(message) + [0], bytes(signature), by: bytes(key)))
+            expect(!signer.isSigned(bytes(message), Array(bytes(signature).dropLast()), by: bytes(key)))
         }
     }
 }

@@ -40,7 +40,7 @@ private struct Client {
             default:
                 let (token, epoch) = (grant.refreshToken, grant.epoch)
                 grant = try await again { try await accounts.refresh(token) }
-                #expect(grant.refreshToken != token)
+                expectComparison(grant.refreshToken, !=, token)
                 expectComparison(grant.epoch, >=, epoch)
                 prolonged += 1
             }

@@ -14,7 +14,7 @@ import Testing
             expect(try await allowance.take(7, at: start, txn))
             expect(try await !allowance.take(4, at: start, txn))
             let remaining = try await allowance.remaining(at: start, txn)
-            #expect(remaining == (3, end))
+            expectComparison(remaining, ==, (3, end))
             expect(try await allowance.take(3, at: Instant(milliseconds: 86_400_004), txn))
             try await expectEqual(txn.bytes(key.bytes), [1, 2, 5, 4, 10])
             expect(try await Allowance(key: key, limit: 5).isUsedUp(at: start, txn))

@@ -130,7 +130,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         expectEqual(fixture.backend.contents, before)
         var local = RevocationView()
         local.note(revocation, at: fixture.backend.estimatedNow.instant)
-        #expect(!local.isRevoked(user: grant.user, session: grant.session, epoch: grant.epoch))
+        expect(!local.isRevoked(user: grant.user, session: grant.session, epoch: grant.epoch))
     }
 
     @Test func aPasswordChangeEndsTheOtherSessions() async throws {
@@ -259,10 +259,10 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             let early = try await log.entries(since: view.nextRead)
             view.take(early.revocations, upTo: early.upTo)
         }
-        #expect(holds(grant, view))
+        expect(holds(grant, view))
         let read = try await log.entries(since: view.nextRead)
         view.take(read.revocations, upTo: read.upTo)
-        #expect(!holds(grant, view))
+        expect(!holds(grant, view))
     }
 
     @Test func incrementalReadsMissNoRevocation() async throws {
@@ -278,11 +278,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             let read = try await log.entries(since: view.nextRead)
             view.take(read.revocations, upTo: read.upTo)
         }
-        for grant in ended { #expect(!holds(grant, view)) }
+        for grant in ended { expect(!holds(grant, view)) }
         while try await log.sweep(before: try require(view.readUpTo)) {}
         expect(try await log.entries(since: nil).revocations.isEmpty)
         view.forget(before: try require(view.readUpTo).advanced(by: .seconds(1)))
-        for grant in ended { #expect(holds(grant, view)) }
+        for grant in ended { expect(holds(grant, view)) }
     }
 
     /// Ended sessions leave tombstones, and one scan skips only a limited number of them.

@@ -42,7 +42,8 @@ import Testing
                 counts[$0.group] ?? 0
             }
             let hidden = counts.values.reduce(0, +) - shown.reduce(0, +)
-            #expect(shown.allSatisfy { $0 >= 10 } && (shown.isEmpty || hidden == 0 || hidden >= 10), "\(counts)")
+            expectAll(shown, "\(counts)") { $0 >= 10 }
+            expect(shown.isEmpty || hidden == 0 || hidden >= 10, "\(counts)")
         }
     }
 }

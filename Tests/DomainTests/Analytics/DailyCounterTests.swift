@@ -153,7 +153,7 @@ import Testing
         let backfills = Backfills(services.database, capabilities: [EventsCapability.self, AnalyticsCapability.self])
         try await backfills.complete()
         try await check([[0, 0, 3, 400], [0, 0, 0, -100]], sold: 3, used: 1)
-        #expect(!model.contents.contains { (0xC8...0xCF).contains((try? KeyReader($0.key))?.table.rawValue ?? 0) })
+        expect(!model.contents.contains { (0xC8...0xCF).contains((try? KeyReader($0.key))?.table.rawValue ?? 0) })
 
         model.level = .newest
         let new = try await platform.buy([(type, 2)], at: event, key: "new")

@@ -65,8 +65,11 @@ import Testing
         expectEqual("ΟΔΟΣ".searchable, "οδός".searchable)
         expectEqual("İSTANBUL".searchable, "ıstanbul".searchable)
         expectEqual("Children’s well, 2027 🎉!".searchWords, ["childrens", "well", "2027", "🎉"])
-        #expect(TextSearch("o’neil ADA@").matches("Ada O'Neil", nil, "x") && !TextSearch("ada x").matches("Ada"))
-        #expect(TextSearch(" ").isEmpty && TextSearch("").matches("Ada") && !TextSearch("?!").matches("Ada?!"))
+        expect(TextSearch("o’neil ADA@").matches("Ada O'Neil", nil, "x"))
+        expect(!TextSearch("ada x").matches("Ada"))
+        expect(TextSearch(" ").isEmpty)
+        expect(TextSearch("").matches("Ada"))
+        expect(!TextSearch("?!").matches("Ada?!"))
     }
 
     @Test func foldingAnyTextIsStableAndFindsIt() {
@@ -81,8 +84,8 @@ import Testing
             }
             let text = String(String.UnicodeScalarView(scalars))
             let search = TextSearch(text)
-            #expect(text.searchWords.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { $0 >= 0x30 } }, "\(scalars)")
-            #expect(search.words.isEmpty || EventDetails(name: text).searchTerms.matches(search), "\(scalars)")
+            expectAll(text.searchWords, "\(scalars)") { !$0.isEmpty && $0.utf8.allSatisfy { $0 >= 0x30 } }
+            expect(search.words.isEmpty || EventDetails(name: text).searchTerms.matches(search), "\(scalars)")
         }
     }
 

@@ -81,7 +81,7 @@ import Testing
                 #"ORGANIZER;CN="E':mailto:eve@a.orgX:":mailto:g@a.org"#, "END:VEVENT",
             ]
         )
-        #expect(text.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 75 })
+        expectAll(text.split(separator: "\r\n")) { $0.utf8.count <= 75 }
     }
 
     private static let reply = """
@@ -124,7 +124,7 @@ import Testing
             .replacing("END:VTIMEZONE", with: offset + "END:VTIMEZONE")
         let series = MeetingTimetable(try Self.meeting("2027-03-02T02:30", rule)).series
         let found = CalendarReply.parse(text).first?.occurrence?.local(in: series)
-        #expect((found?.description ?? "ambiguous") == expected)
+        expectEqual(found?.description ?? "ambiguous", expected)
     }
 
     @Test(arguments: [

@@ -33,8 +33,8 @@ import Testing
             expectEqual(series.first(after: earlier.instant), later, "\(line)")
             expectEqual(series.last(before: later.instant), earlier, "\(line)")
             let nextDay = earlier.local.adding(days: 1)
-            #expect(series.contains(later.local), "\(line)")
-            #expect(series.contains(nextDay) == (nextDay == later.local), "\(line)")
+            expect(series.contains(later.local), "\(line)")
+            expectEqual(series.contains(nextDay), nextDay == later.local, "\(line)")
         }
     }
 }

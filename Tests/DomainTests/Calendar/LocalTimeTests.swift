@@ -47,7 +47,7 @@ import Testing
                 "2027-01-31", "2027-01-25", "2027-01-01", "2027-01-01",
             ]
         )
-        #expect(date.start(of: .year).isoWeek == (2026, 53))
+        expectComparison(date.start(of: .year).isoWeek, ==, (2026, 53))
         expectEqual(date.adding(-3_000, .year).year, 1)
     }
 }

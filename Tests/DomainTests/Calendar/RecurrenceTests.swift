@@ -112,7 +112,8 @@ import Testing
             let probe = zone.instant(of: expected[below(expected.count)]).advanced(by: .seconds(below(3) - 1))
             expectEqual(series.first(after: probe)?.local, expected.first { zone.instant(of: $0) > probe })
             expectEqual(series.last(before: probe)?.local, expected.last { zone.instant(of: $0) < probe })
-            #expect(expected.allSatisfy(series.contains) && !series.contains(start.adding(minutes: 1)))
+            expect(expected.allSatisfy(series.contains))
+            expect(!series.contains(start.adding(minutes: 1)), "\(series)")
         }
     }
 

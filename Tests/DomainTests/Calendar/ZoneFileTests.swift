@@ -58,7 +58,7 @@ import Testing
 
     @Test func aTruncatedFileIsReported() throws {
         let file = try require(Self.read("Europe/Berlin"))
-        #expect(file.indices.allSatisfy { ZoneFile(Array(file[..<$0])) == nil })
+        expectAll(file.indices) { ZoneFile(Array(file[..<$0])) == nil }
         expectEqual(
             ZoneDatabase { $0 == "Europe/Berlin" ? file.dropLast() : Self.read($0) }?.malformed,
             ["Europe/Berlin"]
@@ -76,6 +76,6 @@ import Testing
         expectEqual(POSIXZoneRule(ArraySlice("AAA0BBB,J60,J300".utf8))?.offsetSeconds(at: leapDayNoon), 0)
         expectEqual(POSIXZoneRule(ArraySlice("AAA0BBB,59,300".utf8))?.offsetSeconds(at: leapDayNoon), 3_600)
         let permanent = try require(POSIXZoneRule(ArraySlice("EST5EDT,0/0,J365/25".utf8)))
-        #expect((0..<9_000).allSatisfy { permanent.offsetSeconds(at: leapDayNoon + $0 * 3_600) == -14_400 })
+        expectAll(0..<9_000) { permanent.offsetSeconds(at: leapDayNoon + $0 * 3_600) == -14_400 }
     }
 }

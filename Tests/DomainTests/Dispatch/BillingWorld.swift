@@ -114,7 +114,7 @@ struct BillingWorld: Sendable {
         ) { _ in
             RecordedResponse(status: 201, content: [])
         }
-        try #require(result.status == 201)
+        try requireComparison(result.status, ==, 201)
     }
 
     @discardableResult

@@ -280,7 +280,7 @@ import Testing
             }
             try await expectEqual(world.refusal { try await world.accept(alan, offer) }, "illegal-transition")
             let repeated = try await world.refusal { try await world.decline(alan, offer) }
-            #expect(repeated == (end == "offline" || end == "decline" ? nil : "illegal-transition"))
+            expectEqual(repeated, end == "offline" || end == "decline" ? nil : "illegal-transition")
             try await expectNil(world.read(request).order)
         }
     }

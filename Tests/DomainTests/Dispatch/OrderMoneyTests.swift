@@ -154,7 +154,7 @@ import Testing
             async let cash = world.refusal { try await maker.confirmCash(order.id) }
             let refusals = try await [card, wallet, cash].compactMap(\.self)
             expectEqual(refusals.count, 2)
-            #expect(Set(refusals).isSubset(of: ["already-paid", "payment-in-progress"]))
+            expect(Set(refusals).isSubset(of: ["already-paid", "payment-in-progress"]))
             try await expectEqual(world.invoices().count, 1)
         }
     }
@@ -177,7 +177,7 @@ import Testing
                     group.addTask {
                         // The wallets are empty, so these commits are refused after they have drawn a number.
                         let refusal = try? await world.refusal { try await maker.pay(order, .wallet) }
-                        #expect(refusal == nil || refusal == "insufficient-funds")
+                        expect(refusal == nil || refusal == "insufficient-funds")
                         while try await maker.read(order.id).status == .unpaid {
                             _ = try? await maker.confirmCash(order.id)
                         }

@@ -84,7 +84,7 @@ private struct OrderScene {
                         let own = legal.filter { $0 == .stop || ofManagers.contains($0) == (user == mia) }.map(
                             \.rawValue
                         )
-                        #expect(step != last)
+                        expectComparison(step, !=, last)
                         expectEqual(error.code, "illegal-transition")
                         expectEqual(error.possible, own)
                     }
@@ -130,7 +130,7 @@ private struct OrderScene {
             try await scene.world.pass(seconds: seconds)
             try await scene.world.cancel(scene.accepted.request)
             let order = try await scene.read()
-            #expect(order.status == (fee == 0 ? .cancelled : .unpaid))
+            expectEqual(order.status, fee == 0 ? .cancelled : .unpaid)
             expectEqual(order.bill.total, fee)
             expectEqual(order.outcome, .cancelled)
             expectEqual(order.releasedAt, order.endedAt)

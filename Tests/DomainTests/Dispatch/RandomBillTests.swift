@@ -122,7 +122,7 @@ import Testing
                 for _ in 0..<5 { try await Self.order(service, prices, code: "c\(number)", &dice, &expected, world) }
             }
             expectEqual(expected.accounts.count, 100)
-            #expect(expected.seen.isSuperset(of: ["wallets", "gateway-clearing", "cash", "refund", "chargeback"]))
+            expect(expected.seen.isSuperset(of: ["wallets", "gateway-clearing", "cash", "refund", "chargeback"]))
             let booked = try await Self.transfers(by: expected, world)
             for (order, accounts) in expected.accounts { expectEqual(booked[order] ?? [:], accounts, "order \(order)") }
         }

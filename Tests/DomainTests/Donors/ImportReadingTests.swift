@@ -158,7 +158,7 @@ import Testing
             if !reader.isComplete { reader = CSVRows(delimiter: 44, at: reader.position) }
         }
         expectEqual(rows.map(\.line), Array(stride(from: 1, to: 200, by: 2)))
-        #expect(rows.allSatisfy { $0.cells?.prefix(2) == ["a", "b \"c"] })
+        expectAll(rows) { $0.cells?.prefix(2) == ["a", "b \"c"] }
     }
 
     @Test func damagedFilesAreReadOrRefused() async {
@@ -172,7 +172,7 @@ import Testing
             }
             let result = try? await Self.read(bytes)
             expectEqual(result, (try? await Self.read(bytes, size: 1_000)))
-            #expect(result?.contains("undecided without a question") != true)
+            expect(result?.contains("undecided without a question") != true)
         }
     }
 }

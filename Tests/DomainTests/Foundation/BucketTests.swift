@@ -17,5 +17,5 @@ func bucketsOfTextsNeverChange(_ text: String, _ bucket: UInt16) {
     // 64 slices of the space, 64,000 ids of one worker in one burst: each slice gets its share, give or take a tenth.
     var counts = [Int](repeating: 0, count: 64)
     for sequence in 0..<64_000 { counts[Int(Bucket(of: UInt64(7) << 40 + UInt64(sequence)).rawValue) / 1_024] += 1 }
-    #expect(counts.allSatisfy { (850...1_150).contains($0) })
+    expectAll(counts) { (850...1_150).contains($0) }
 }

@@ -17,8 +17,8 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     let key = DomainKey(table, in: bucket)
     let numbers: [UInt64] = [0, 1, 255, 256, 65_535, 1 << 40, .max - 1, .max]
     for (a, b) in zip(numbers, numbers.dropFirst()) {
-        #expect(precedes(key.appending(a), key.appending(b)))
-        #expect(precedes(key.appendingNewestFirst(b), key.appendingNewestFirst(a)))
+        expect(precedes(key.appending(a), key.appending(b)))
+        expect(precedes(key.appendingNewestFirst(b), key.appendingNewestFirst(a)))
     }
 }
 
@@ -26,8 +26,8 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     let key = DomainKey(table, in: bucket)
     let texts = ["", "\0", "\0\0", "\0a", "a", "a\0", "a\0\u{1}", "a\0b", "a\u{1}", "aa", "b", "é", "\u{10FFFF}"]
     for (a, b) in zip(texts, texts.dropFirst()) {
-        #expect(precedes(key.appending(a).appending(UInt64.max), key.appending(b).appending(UInt64(0))))
-        #expect(!key.appending(b).bytes.starts(with: key.appending(a).bytes))
+        expect(precedes(key.appending(a).appending(UInt64.max), key.appending(b).appending(UInt64(0))))
+        expect(!key.appending(b).bytes.starts(with: key.appending(a).bytes))
     }
 }
 
@@ -64,9 +64,9 @@ private func precedes(_ a: DomainKey, _ b: DomainKey) -> Bool { a.bytes.lexicogr
     for _ in 0..<1_000 {
         let place = (0..<generator.next() % 20).map { _ in UInt8(truncatingIfNeeded: generator.next()) }
         let range = key.range(after: place)
-        #expect(range.lower.starts(with: key.bytes))
+        expect(range.lower.starts(with: key.bytes))
         expectEqual(range.upper, key.range.upper)
     }
-    #expect(key.range.contains(key.appending(UInt64.max).bytes))
-    #expect(!key.range.contains(DomainKey(table, in: Bucket(0x1235)).bytes))
+    expect(key.range.contains(key.appending(UInt64.max).bytes))
+    expect(!key.range.contains(DomainKey(table, in: Bucket(0x1235)).bytes))
 }

@@ -33,7 +33,7 @@ import Testing
         let (a, b) = (PersonName(one), PersonName(other))
         expectEqual(a.mayBe(b), isMatch)
         expectEqual(b.mayBe(a), isMatch)
-        if isMatch { #expect(!Set(PersonName.Comparison(a).keys).isDisjoint(with: PersonName.Comparison(b).keys)) }
+        if isMatch { expect(!Set(PersonName.Comparison(a).keys).isDisjoint(with: PersonName.Comparison(b).keys)) }
     }
 
     @Test(

@@ -59,8 +59,8 @@ func pagingReturnsEveryVisibleRow(limit: Int) async throws {
 @Test func aCursorBeforeAKeyResumesAtThatKey() throws {
     for number: UInt64 in [0, 1, 255, 256, 1 << 40, .max] {
         let key = prefix.appending(number)
-        #expect(prefix.range(after: prefix.place(before: key.bytes)).contains(key.bytes))
+        expect(prefix.range(after: prefix.place(before: key.bytes)).contains(key.bytes))
         guard number > 0 else { continue }
-        #expect(!prefix.range(after: prefix.place(before: key.bytes)).contains(prefix.appending(number - 1).bytes))
+        expect(!prefix.range(after: prefix.place(before: key.bytes)).contains(prefix.appending(number - 1).bytes))
     }
 }

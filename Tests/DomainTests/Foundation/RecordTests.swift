@@ -128,7 +128,7 @@ func nestedRecordsAreLengthPrefixed(letters: Int) throws {
     }
     length.append(UInt8(rest))
     let before: [UInt8] = [1, 2, 0xAC, 0x02, 4, 13, 8, 2, 13]
-    #expect(sample.encoded.starts(with: before + length + fields + [13, 3, 3, 1, 0x62]))
+    expect(sample.encoded.starts(with: before + length + fields + [13, 3, 3, 1, 0x62]))
     try expectEqual(Sample(encoded: sample.encoded), sample)
 }
 

@@ -20,8 +20,8 @@ import Testing
         var order = CardOrder(payer: gift.donor, money: gift.total, source: "tok_ok", for: .init(.donation, id: large))
         order.details = Donation(Array(repeating: large, count: parts.count + 1), gift).encoded
         let memo = ChargeMemo(order, begun: .latest)
-        #expect((2...48).contains(memo.metadata.count))
-        #expect(memo.metadata.allSatisfy { $0.name.count <= 40 && $0.value.count <= 500 })
+        expect((2...48).contains(memo.metadata.count), "\(memo.metadata.count)")
+        expectAll(memo.metadata) { $0.name.count <= 40 && $0.value.count <= 500 }
         expectEqual(
             ChargeMemo(metadata: Dictionary(uniqueKeysWithValues: memo.metadata.map { ($0.name, $0.value) })),
             memo

@@ -225,7 +225,7 @@ final class RestorablePlatform: BooksPlatform {
         let report = try await reconciliation.run()
         let breaches = try await Verification(services.database).run().breaches.map(\.detail)
         expectEqual(breaches, [], sourceLocation: sourceLocation)
-        #expect(report.balances.allSatisfy { $0.difference == 0 }, sourceLocation: sourceLocation)
+        expectAll(report.balances, sourceLocation: sourceLocation) { $0.difference == 0 }
         return report.differences
     }
 }

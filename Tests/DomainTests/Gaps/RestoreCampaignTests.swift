@@ -39,7 +39,7 @@ import Testing
         }
 
         let cases = try await new.reconcile()
-        #expect(cases.allSatisfy { $0.kind == .unmatched }, "\(cases)")
+        expectAll(cases, "\(cases)") { $0.kind == .unmatched }
         try await audit(new, listed: Set(cases.map(\.id)))
         for id in cases.map(\.id) {
             do {
@@ -72,7 +72,7 @@ import Testing
                 expectEqual(payment.refunded, charge.refunded)
                 expectNotContains(listed, charge.id)
             } else {
-                #expect(listed.contains(charge.id) || charge.refunded == charge.amount || charge.isDisputed)
+                expect(listed.contains(charge.id) || charge.refunded == charge.amount || charge.isDisputed)
             }
         }
     }

@@ -48,13 +48,13 @@ import Testing
         let counts = [0.0..<1, 5..<15, 25..<26].map { period in ends.count { period.contains($0) } }
         expectComparison(counts[0], >, 350)
         expectComparison(counts[2], >, 350)
-        #expect((35...45).contains(counts[1]))
+        expect((35...45).contains(counts[1]), "\(counts[1])")
     }
 
     @Test func noWorkerStarvesUnderLastingLoad() throws {
         for ends in try steps(workers: 50, slow: 1..<40) {
             let longest = zip(ends, ends.dropFirst()).map { $1 - $0 }.max()
-            #expect((1.9...2.2).contains(try require(longest)))
+            expect((1.9...2.2).contains(try require(longest)))
         }
     }
 
@@ -120,6 +120,6 @@ import Testing
                 return time.elapsed
             }
         }
-        #expect((elapsed > .seconds(18)) == yields)
+        expectEqual(elapsed > .seconds(18), yields)
     }
 }

@@ -25,7 +25,7 @@ import Testing
     @Test(arguments: [80, 200, 900])
     func batchesReachTheTargetSizeAtHighRates(jobsPerSecond: Int) {
         let counts = gather(jobsPerSecond: jobsPerSecond).counts
-        #expect(counts.dropFirst(2).allSatisfy { abs($0 - BatchDelay.targetBatchSize) <= 2 })
+        expectAll(counts.dropFirst(2)) { abs($0 - BatchDelay.targetBatchSize) <= 2 }
     }
 
     @Test func fewJobsWaitAboutASecond() {
@@ -45,6 +45,7 @@ import Testing
         batchDelay.committed(1, at: start)
         batchDelay.rest(ifIdleAt: start.advanced(by: .seconds(4)))
         let afterRest = batchDelay.beginWait(for: 1)
-        #expect(!atFirst && !afterRest)
+        expect(!atFirst)
+        expect(!afterRest)
     }
 }

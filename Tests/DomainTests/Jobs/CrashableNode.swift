@@ -3,8 +3,8 @@ import ModelStore
 import NIOConcurrencyHelpers
 
 /// One process's view of the store. After the crash, its calls have no effect.
-final class CrashableNode: TransactionBackend {
-    private let model: ModelBackend
+final class CrashableNode: ForwardingBackend {
+    let model: ModelBackend
     private let state = NIOLockedValueBox(false)
     private let ledKeys: Set<[UInt8]>?
 
@@ -25,10 +25,6 @@ final class CrashableNode: TransactionBackend {
     private func live() throws(TransactionError) {
         if isDead { throw .stopping }
     }
-
-    var now: MonotonicTime { model.now }
-    var level: FeatureLevel { model.level }
-    var estimatedNow: Timestamp { model.estimatedNow }
 
     func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
         try live()
@@ -83,7 +79,4 @@ final class CrashableNode: TransactionBackend {
     }
 
     func leads(_ key: [UInt8]) -> Bool { !isDead && ledKeys?.contains(key) != false }
-    func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
-    func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
-    func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
 }

@@ -61,9 +61,10 @@ import Testing
         dueQueue.add(first)
         dueQueue.add(second)
         dueQueue.remove(first.position)
-        #expect(!dueQueue.has(first) && dueQueue.has(second))
+        expect(!dueQueue.has(first))
+        expect(dueQueue.has(second))
         dueQueue.add(try Self.job(2, due: 10, version: 2))
-        #expect(!dueQueue.has(second))
+        expect(!dueQueue.has(second))
     }
 
     @Test func onlyTheEarliestJobsAreKeptInMemory() throws {

@@ -83,7 +83,7 @@ import Testing
         try await leaders.go(for: .seconds(600), handler)
         expectEqual(leaders.crashes.count, 3)
         // A supervisor has time to restart the node before the next one crashes.
-        #expect(leaders.pauses.allSatisfy { $0 >= Takeover.pause })
+        expectAll(leaders.pauses) { $0 >= Takeover.pause }
         let snapshot = try await TestJobs(leaders.model).services.database.snapshot()
         for subject in others {
             let found = try await snapshot.get(DomainKey(Table(0xF0), in: Bucket(1)).appending(subject).bytes)
@@ -118,7 +118,7 @@ import Testing
         }
         try await leaders.go(for: .seconds(900), handler)
         expectEqual(leaders.crashes.count, 3)
-        #expect(leaders.pauses.allSatisfy { $0 >= .seconds(55) })
+        expectAll(leaders.pauses) { $0 >= .seconds(55) }
         expectEqual(Set(completions.all), [1, 2, 3, 700, 701])
         let nobody = CrashableNode(leaders.model)
         try await expectEqual(leaders.dead(handler(nobody)).map(\.subject), [Self.poison])

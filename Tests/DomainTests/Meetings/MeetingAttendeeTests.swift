@@ -165,7 +165,7 @@ import Testing
             filter.isOwn = true
             let hosted = try await world.meetings.list(filter, for: world.berta, PageRequest()).items.map(\.meeting)
             expectEqual(hosted.count, 4)
-            #expect(hosted.allSatisfy { $0.hosts == [world.ada, world.berta] })
+            expectAll(hosted) { $0.hosts == [world.ada, world.berta] }
         }
     }
 

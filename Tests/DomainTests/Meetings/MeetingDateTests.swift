@@ -153,7 +153,7 @@ import Testing
                         try await expectEqual(world.starts(of: id), expected, "\(move)")
                     } catch let error as DomainError {
                         expectNil(expected, "\(move)")
-                        expect(error.detail.hasPrefix(World.local(date).date.inWords), "\(error)")
+                        expectPrefix(error.detail, World.local(date).date.inWords, "\(error)")
                     }
                 }
             }

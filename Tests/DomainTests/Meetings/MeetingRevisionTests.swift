@@ -73,8 +73,8 @@ import Testing
             try await expectEqual(world.starts(of: later.id), ["03-09T17:30", "03-16T17:30x", "03-23T17:30"])
             try await expectEqual(Self.agenda(on: "2027-03-23T18:30", of: later.id, world), "Budget")
             let attendees = try await world.attendees(of: later.id)
-            try #require(attendees.map(\.answer) == [.accepted, .invited])
-            #expect(attendees[0].isOutdated(in: later))
+            try requireComparison(attendees.map(\.answer), ==, [.accepted, .invited])
+            expect(attendees[0].isOutdated(in: later))
             let shortened = MeetingFact.Change.shortened(from: World.local("2027-03-09T18:00"), isContinued: true)
             try await expectEqual(world.facts(), [.invited([ids[0], ids[1]]), shortened])
             try await expectEqual(world.view(id).meeting.next, later.id)
@@ -97,7 +97,7 @@ import Testing
             _ = try await world.facts()
             let attendees = try await world.attendees(of: later.id)
             expectEqual(attendees.map(\.id), ids)
-            #expect(!attendees.contains { $0.isOutdated(in: later) })
+            expect(!attendees.contains { $0.isOutdated(in: later) }, "\(attendees)")
             try await expectNil(splitAgain())
         }
     }
@@ -133,7 +133,7 @@ import Testing
             let held = try await world.refusal {
                 try await world.change(id) { $0.start = World.local("2028-03-12T10:00") }
             }
-            #expect(held == (rule == nil ? "illegal-transition" : "already-begun"))
+            expectEqual(held, rule == nil ? "illegal-transition" : "already-begun")
         }
     }
 
@@ -195,7 +195,7 @@ import Testing
                     }
                 },
             ]
-            #expect(refusals.allSatisfy { $0 == "upgrade-not-finished" })
+            expectAll(refusals) { $0 == "upgrade-not-finished" }
             try await world.change(id) { $0.agenda = "Budget" }
             try await world.advance(to: "2027-03-03T00:00")
             try await expectEqual(world.facts(), [.changed(occurrence: nil)])

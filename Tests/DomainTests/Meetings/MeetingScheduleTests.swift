@@ -16,7 +16,7 @@ import Testing
             try await expectEqual(world.starts(of: id), ["03-16T09:00", "03-23T09:00", "03-30T08:00", "04-06T08:00"])
             try await world.change("2027-03-16T10:00", of: id) { $0.start = World.local("2027-03-30T10:00") }
             let meeting = try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = true }
-            #expect((meeting.sequence, meeting.timeSequence) == (2, 0))
+            expectComparison((meeting.sequence, meeting.timeSequence), ==, (2, 0))
             let expected = ["03-23T09:00x", "03-30T08:00", "03-30T08:00", "04-06T08:00"]
             try await expectEqual(world.starts(of: id), expected)
             try await expectEqual(world.starts(of: id, pageSize: 1), expected)
@@ -58,14 +58,14 @@ import Testing
             let quiet = try await world.change(id) {
                 ($0.agenda, $0.reminderMinutes, $0.recurrence) = ("Budget", 5, sameRule)
             }
-            #expect((quiet.sequence, quiet.changes.count) == (0, 1))
+            expectComparison((quiet.sequence, quiet.changes.count), ==, (0, 1))
             let minutes = MeetingFact.Change.revised(.minutes, occurrence: World.local("2027-03-16T10:00"))
             try await expectEqual(world.facts(), [minutes, minutes, .revised(.agenda, occurrence: nil)])
 
             let renamed = try await world.change(id) { ($0.name, $0.location) = ("Council", "Hall") }
-            #expect((renamed.sequence, renamed.timeSequence) == (1, 0))
+            expectComparison((renamed.sequence, renamed.timeSequence), ==, (1, 0))
             let moved = try await world.change(id) { $0.start = World.local("2027-03-09T11:00") }
-            #expect((moved.sequence, moved.timeSequence, moved.changes.count) == (2, 2, 1))
+            expectComparison((moved.sequence, moved.timeSequence, moved.changes.count), ==, (2, 2, 1))
             try await expectEqual(world.facts(), [.changed(occurrence: nil), .changed(occurrence: nil)])
         }
     }
@@ -84,7 +84,7 @@ import Testing
                 try await expectEqual(world.refusal { try await world.change(id, edit) }, "already-begun")
             }
             let shorter = try await world.change(id) { $0.recurrence?.end = .count(3) }
-            #expect((shorter.sequence, shorter.timeSequence) == (1, 0))
+            expectComparison((shorter.sequence, shorter.timeSequence), ==, (1, 0))
             try await expectEqual(world.starts(of: id), ["03-02T09:00", "03-03T09:00", "03-04T09:00", "03-09T09:00x"])
             try await world.advance(to: "2027-03-04T10:00")
             try await expectEqual(world.view(id).meeting.status, .ended)

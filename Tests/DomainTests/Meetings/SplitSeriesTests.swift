@@ -61,7 +61,7 @@ import Testing
             try await world.meetings.answer(MeetingReply(answer: .maybe), as: caller, scope: .series)
             let seen = try await world.meetings.series(as: caller).parts
             expectEqual(seen.map(\.meeting.id), [ids[1], ids[2]])
-            #expect(seen.allSatisfy { $0.attendee?.answer == .maybe })
+            expectAll(seen) { $0.attendee?.answer == .maybe }
             try await world.invite(["carl"], to: ids[0])
             try await expectEqual(world.meetings.series(as: .user(world.carl, of: ids[0])).parts.count, 1)
 
@@ -86,7 +86,7 @@ import Testing
             let dates = series.parts.flatMap { MeetingTimetable($0.meeting).occurrences(limit: 10) }
             expectEqual(dates.map(\.start), (0..<6).map { start.adding(days: 7 * $0) })
             expectEqual(dates.map(\.location), [nil, nil, "Hall", "Hall", "Annex", "Annex"])
-            #expect(series.parts.allSatisfy { $0.meeting.name == "Council" })
+            expectAll(series.parts) { $0.meeting.name == "Council" }
             try await expectEqual(world.dates(of: ids[2]).map(\.agenda), ["Budget", nil])
             let overlap = try await world.refusal {
                 try await world.meetings.change(ids[0], seen: nil, by: world.ada, scope: .series) {

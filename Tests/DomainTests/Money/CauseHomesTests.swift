@@ -61,7 +61,7 @@ import Testing
             let own = try require(database.partitionRange(of: DomainKey.beginning(of: Bucket(of: user))))
             let written = platform.model.contents.filter { $0.entry.version == given.at }
             expectComparison(written.count, >=, 5 + 5 * causes.count)
-            #expect(written.allSatisfy { own.contains($0.key) })
+            expectAll(written) { own.contains($0.key) }
         }
         try await expectEqual(platform.breaches(), [])
     }
@@ -147,7 +147,7 @@ import Testing
         var after: [UInt8]?
         repeat {
             let page = try await platform.causes.history(of: cause, PageRequest(limit: 7, after: after), at: then).page
-            #expect(page.items.count == 7 || page.next == nil)
+            expect(page.items.count == 7 || page.next == nil)
             seen += page.items.map(\.entry.money.amount)
             after = page.next
         } while after != nil
@@ -385,7 +385,7 @@ import Testing
         let cause = try await platform.cause()
         try await fill(donors)
         try await giveAll(cause)
-        #expect(!platform.model.contents.contains { $0.key[3] == Table.causeHomes.rawValue })
+        expect(!platform.model.contents.contains { $0.key[3] == Table.causeHomes.rawValue })
         let entries = LedgerKeys.entries(of: .cause(cause)).range
         expectEqual(platform.model.contents.count { entries.contains($0.key) }, 50)
         for item in platform.model.contents where item.key[3] == Table.transfers.rawValue {

@@ -190,7 +190,7 @@ import Testing
             expectEqual(page.items.map { $0.message(for: viewer) }, ["Good luck"])
             try await expectEqual(causes.history(of: cause, for: stranger, PageRequest()).viewer, .anybody)
             let id = TransferID(given.ids[1])
-            #expect(!(try await causes.transaction(id, for: organizer, isPrivileged: false).isGiver))
+            expect(!(try await causes.transaction(id, for: organizer, isPrivileged: false).isGiver))
             await expectThrows(DomainError.notFound) {
                 try await causes.transaction(id, for: stranger, isPrivileged: false)
             }
@@ -222,9 +222,9 @@ import Testing
         let given = try await platform.give([(cause, 1)], key: "g", isAnonymous: true)
         let id = TransferID(given.ids[1])
         expect(try await platform.causes.transaction(id, for: TestPlatform.donor, isPrivileged: false).isGiver)
-        #expect(!(try await platform.causes.transaction(id, for: TestPlatform.organizer, isPrivileged: false).isGiver))
+        expect(!(try await platform.causes.transaction(id, for: TestPlatform.organizer, isPrivileged: false).isGiver))
         // An administrator sees the donation, but not the donor.
-        #expect(!(try await platform.causes.transaction(id, for: UserID(1), isPrivileged: true).isGiver))
+        expect(!(try await platform.causes.transaction(id, for: UserID(1), isPrivileged: true).isGiver))
         await expectThrows(DomainError.notFound) {
             try await platform.causes.transaction(id, for: UserID(8), isPrivileged: false)
         }

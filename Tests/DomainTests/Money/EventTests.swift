@@ -102,10 +102,10 @@ import Testing
     }
 
     @Test(arguments: ["Europe/Berlin", "America/Argentina/Buenos_Aires", "UTC", "Asia/Kolkata", "US/Pacific"])
-    func timeZonesOfTheDatabaseAreAccepted(name: String) { #expect(TimeZoneNames.contains(name)) }
+    func timeZonesOfTheDatabaseAreAccepted(name: String) { expect(TimeZoneNames.contains(name)) }
 
     @Test(arguments: ["Asia/\u{212A}olkata", "asia/kolkata", "Asia/Kolkata ", ""])
-    func timeZoneNamesMustMatchExactly(name: String) { #expect(!TimeZoneNames.contains(name)) }
+    func timeZoneNamesMustMatchExactly(name: String) { expect(!TimeZoneNames.contains(name)) }
 
     @Test func theListIsNewestFirstAndItsCursorStable() async throws {
         var made: [EventID] = []

@@ -57,8 +57,8 @@ import Testing
             let settled = try await topUps.transactWithRetries { txn, entry in
                 try await topUps.settle(known, word, as: entry, in: txn)
             }.value
-            #expect(settled.status == (words[0] == .succeeded ? .succeeded : .declined))
-            #expect(settled.reason == (words[0] == .succeeded ? nil : "No."))
+            expectEqual(settled.status, words[0] == .succeeded ? .succeeded : .declined)
+            expectEqual(settled.reason, words[0] == .succeeded ? nil : "No.")
         }
         try await expectEqual(platform.available(), words[0] == .succeeded ? 500 : 0)
         try await expectEqual(platform.breaches(), [])

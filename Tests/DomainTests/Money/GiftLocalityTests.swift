@@ -47,7 +47,7 @@ import Testing
 
     private func cause(parts: Int) async throws -> EventID {
         let cause = try await platform.money.cause()
-        try #require(Home(of: cause) != Home(of: donor))
+        try requireComparison(Home(of: cause), !=, Home(of: donor))
         try await platform.money.take(50_000, key: "opening")
         model.splitHomes(into: parts)
         return cause
@@ -130,9 +130,9 @@ import Testing
         expectEqual(spans, Array(repeating: 1, count: 20))
         let ids = try await platform.money.causes.history(of: cause, PageRequest()).page.items.map(\.transfer)
         expectEqual(ids.count, 20)
-        #expect(ids.allSatisfy { Home(namedBy: $0) == Home(of: cause) })
+        expectAll(ids) { Home(namedBy: $0) == Home(of: cause) }
         // They are consecutive in the event's home, so none was chosen or skipped for its bucket.
-        #expect(zip(ids, ids.dropFirst()).allSatisfy { $0.rawValue - $1.rawValue == 64 })
+        expectAll(zip(ids, ids.dropFirst())) { $0.rawValue - $1.rawValue == 64 }
     }
 
     @Test func aGuestsIdDoesNotDependOnTheirAddress() async throws {
@@ -157,7 +157,7 @@ import Testing
         model.divide(into: 1)
         model.advance(by: .seconds(120))
         try await platform.pass(2)
-        #expect(!model.contents.contains { $0.key[3] == Table.holds.rawValue })
+        expect(!model.contents.contains { $0.key[3] == Table.holds.rawValue })
         try await expectEqual(platform.raised(by: cause), card == "tok_ok" ? 700 : 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -245,7 +245,7 @@ import Testing
         let ids = try await waiting()
         expectEqual(ids.count, 10)
         expectEqual(ids.count { $0.home.slice != nil }, 3)
-        #expect(ids.allSatisfy { JobID($0.description) == $0 })
+        expectAll(ids) { JobID($0.description) == $0 }
         try await JobWorkers(platform.services, handlers, .init(sleep: { _ in })).drain()
         try await expectEqual(waiting(), [])
     }
@@ -280,9 +280,9 @@ import Testing
     @Test func anEntityHasItsOwnBucketInEachHomeAndSlice() {
         let homes = (0..<3_000).compactMap { Home(code: $0) }
         expectEqual(homes.count, 64 * 17)
-        #expect(homes.allSatisfy { Home(code: $0.code) == $0 })
+        expectAll(homes) { Home(code: $0.code) == $0 }
         for origin in [Bucket(0), Bucket(0x1234), Bucket(0xFFFF)] {
-            #expect(homes.allSatisfy { Home(moving: origin, to: origin.moved(to: $0)) == $0 })
+            expectAll(homes) { Home(moving: origin, to: origin.moved(to: $0)) == $0 }
         }
     }
 }

@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func partitionsThatAreSmallerThanAHomeHaveNone() {
-        #expect(homes(partitions: 256).allSatisfy { $0.isEmpty })
+        expectAll(homes(partitions: 256)) { $0.isEmpty }
     }
 
     @Test func aSplitHomeBelongsToNoPartition() {
@@ -51,7 +51,7 @@ import Testing
         let whole = PartitionHomes(of: KeyRange([0x10, 8], [0x10, 88]))
         let halves = [KeyRange([0x10, 8], [0x10, 36]), KeyRange([0x10, 36], [0x10, 88])].map { PartitionHomes(of: $0) }
         for bucket in (0xFC00...0xFCFF).map({ Bucket(UInt16($0)) }) {
-            #expect(halves.contains { $0.home(for: bucket) == whole.home(for: bucket) })
+            expect(halves.contains { $0.home(for: bucket) == whole.home(for: bucket) }, "\(halves)")
         }
     }
 

@@ -178,7 +178,7 @@ import Testing
         let closed = try await platform.events.event(cause).version
         let history = try await platform.causes.history(of: cause, PageRequest()).page.items
         expectEqual(history.count, given)
-        #expect(history.allSatisfy { $0.at < closed })
+        expectAll(history) { $0.at < closed }
         try await expectEqual(platform.give([(cause, 7)], key: "late").refusal, "event-closed")
         try await expectEqual(platform.available(), Int64(100 - given))
     }

@@ -144,7 +144,7 @@ import Testing
             expectEqual(looked.oldest, old)
             expectNil(looked.next)
             since.looked(oldest: looked.oldest, id: TransferID(ended.rawValue + number))
-            #expect(since.since == (number > UInt64(ReconciledSince.looks) ? old : nil))
+            expectEqual(since.since, number > UInt64(ReconciledSince.looks) ? old : nil)
         }
         platform.model.advance(by: .seconds(3))
         let looked = try await platform.topUps.reconcile(since: since.since)

@@ -25,7 +25,7 @@ import Testing
             let report = try await Verification(Database(model)).run(at: nil, laneCount: lanes, firstPass: pass) {
                 passes = $0.pass
             }
-            #expect(passes == pass.rawValue || !report.holds, "a sound store needs one pass")
+            expect(passes == pass.rawValue || !report.holds, "a sound store needs one pass")
             counts = report.counts
             sums = report.sums
             breaches = report.breaches.map { "\($0.rule): \($0.detail)" }.sorted()
@@ -171,8 +171,8 @@ import Testing
 }
 
 /// A store in which each read and each scan fails a number of times before it succeeds.
-private struct LeaderlessBackend: TransactionBackend {
-    private let model: ModelBackend
+private struct LeaderlessBackend: ForwardingBackend {
+    let model: ModelBackend
     private let failures: Int
     private let attempts = NIOLockedValueBox<[[[UInt8]]: Int]>([:])
 
@@ -207,14 +207,6 @@ private struct LeaderlessBackend: TransactionBackend {
         return try await model.scan(range, at: timestamp, limit: limit, patience: patience)
     }
 
-    var now: MonotonicTime { model.now }
-    var level: FeatureLevel { model.level }
-    var estimatedNow: Timestamp { model.estimatedNow }
-
-    func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try await model.timestamp(patience: patience)
-    }
-
     func commit(
         _ draft: TransactionDraft,
         _ attempt: TransactionAttempt,
@@ -235,7 +227,5 @@ private struct LeaderlessBackend: TransactionBackend {
     ) async throws(TransactionError) -> Changes { throw .noLeader }
 
     func abandon(_ attempt: TransactionAttempt) {}
-    func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
     func leads(_ key: [UInt8]) -> Bool { false }
-    func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
 }

@@ -128,7 +128,7 @@ import Testing
         let tokens = MailTokens(welcomed.jobs.settings, secrets: SeededSecrets())
         let mailbox = tokens.fingerprint(of: welcomed.user.record.address.mailbox)
         let status = try await welcomed.jobs.services.database.snapshot().get(MailboxStatus.key(mailbox).bytes)
-        #expect((status != nil) == (level == 3))
+        expectEqual(status != nil, level == 3)
     }
 
     @Test func aComplaintStopsOptionalMailToAGuest() throws {

@@ -85,6 +85,6 @@ import Testing
         try await expectNil(world.send(1, to: to))
         await expectEqual(world.mails().count, 1)
         let deliveries = try await world.notifications.deliveries.list(.init(), PageRequest()).items
-        #expect(deliveries.allSatisfy { $0.tracking == nil && $0.sender == nil })
+        expectAll(deliveries) { $0.tracking == nil && $0.sender == nil }
     }
 }

@@ -77,7 +77,7 @@ import Testing
         }
         content.omitLargeFiles(in: .english)
         expectEqual(content.attachments.map(\.name), ["note.txt"])
-        try #require(content.paragraphs.count == 1)
+        try requireComparison(content.paragraphs.count, ==, 1)
         expectContains(content.paragraphs[0], "film.mp4")
     }
 }

@@ -27,7 +27,7 @@ import Testing
         expectContains(lines, "From: =?utf-8?B?R2FsYSBmw7xyIGFsbGU=?= <gala@example.org>")
         expectContains(lines, "Subject: Receipt")
         expectContains(lines, "Auto-Submitted: auto-generated")
-        #expect(lines.allSatisfy { !$0.contains("\n") && $0.utf8.count <= 998 })
+        expectAll(lines) { !$0.contains("\n") && $0.utf8.count <= 998 }
     }
 
     @Test func userTextIsEscaped() {
@@ -46,10 +46,10 @@ import Testing
     @Test func longTextsAreFoldedAndRoundTrip() {
         let text = String(repeating: "Müller = Söhne \u{1F469}\u{200D}\u{1F467} ", count: 20) + " \nend "
         let folded = Mail.quotedPrintable(text)
-        #expect(folded.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 76 })
+        expectAll(folded.split(separator: "\r\n")) { $0.utf8.count <= 76 }
         expectEqual(Self.decode(folded), text)
         let words = Mail.encoded(text.replacing("\n", with: ""))
-        #expect(words.split(separator: "\r\n ").allSatisfy { $0.utf8.count <= 75 && $0.hasPrefix("=?utf-8?B?") })
+        expectAll(words.split(separator: "\r\n ")) { $0.utf8.count <= 75 && $0.hasPrefix("=?utf-8?B?") }
     }
 
     private static func decode(_ text: String) -> String? {

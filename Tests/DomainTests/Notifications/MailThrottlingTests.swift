@@ -24,7 +24,7 @@ import Testing
             try await world.waitUntilAccepted(1_010)
             return await (delays, world.server.accepted, world.server.attempts)
         }
-        #expect(delays.allSatisfy { $0 < .seconds(5) }, "\(delays)")
+        expectAll(delays, "\(delays)") { $0 < .seconds(5) }
         expectEqual(accepted.count, 1_010)
         expectEqual(Set(accepted.map(\.mail.recipient)).count, 1_010)
         let rate = 1_010 / (try require(accepted.last).at / .seconds(1))
@@ -51,7 +51,7 @@ import Testing
             try await world.waitUntilAccepted(5)
             try await expectComparison(world.sendReceipt(0), <, .milliseconds(500))
             try await world.waitUntilAccepted(31)
-            #expect((Duration.seconds(59)...Duration.seconds(62)).contains(world.time.elapsed))
+            expect((Duration.seconds(59)...Duration.seconds(62)).contains(world.time.elapsed), "\(world.time.elapsed)")
             await expectEqual(world.server.attempts, 31)
         }
     }

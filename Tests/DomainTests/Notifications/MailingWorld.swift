@@ -1,6 +1,7 @@
 import DomainHarness
 import KVStore
 import ModelStore
+import TestAssertions
 import Testing
 
 @testable import Domain
@@ -128,7 +129,7 @@ struct MailingWorld: Sendable {
     }
 
     private func pause(since start: Duration) async throws {
-        try #require(time.elapsed - start < .seconds(86_400), "the mail was not sent within a day")
+        try requireComparison(time.elapsed - start, <, .seconds(86_400), "the mail was not sent within a day")
         try await time.sleep(.milliseconds(100))
     }
 }

@@ -35,9 +35,9 @@ import Testing
 
     @Test(arguments: Language.allCases) func noTemplateShowsAnIDOrUTC(language: Language) {
         let texts = Self.texts(in: language)
-        #expect(texts.contains { $0.text.contains("2026, 21:00 (America/New_York)") })
+        expect(texts.contains { $0.text.contains("2026, 21:00 (America/New_York)") }, "\(texts)")
         for (name, text) in texts {
-            #expect(![Self.id, "UTC", "02:00"].contains { text.contains($0) }, "\(name): \(text)")
+            expect(![Self.id, "UTC", "02:00"].contains { text.contains($0) }, "\(name): \(text)")
         }
     }
 
@@ -45,7 +45,7 @@ import Testing
         let avoided: Set = ["donation", "donations", "reservation", "places", "sale", "mail", "mails"]
         for (name, text) in Self.texts(in: .english) {
             let words = text.lowercased().split { !$0.isLetter }.map(String.init)
-            #expect(avoided.isDisjoint(with: words), "\(name): \(text)")
+            expect(avoided.isDisjoint(with: words), "\(name): \(text)")
         }
     }
 

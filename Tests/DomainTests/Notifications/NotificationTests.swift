@@ -103,7 +103,7 @@ import Testing
         let receipts = inbox.filter { $0.kind == "donation-receipt" }
         expectEqual(receipts.count, 5)
         expectEqual(receipts.map(\.subject.id), receipts.map(\.subject.id).sorted(by: >))
-        #expect(receipts.allSatisfy { $0.text.contains("12.50 USD: A well for the village") })
+        expectAll(receipts) { $0.text.contains("12.50 USD: A well for the village") }
         let notices = await given.jobs.outside.messages.map { Self.field("Gala-Notice", $0) }
         expectEqual(notices.count { $0 == "donation-receipt" }, 5)
         await expectEqual(given.jobs.outside.posts.count, 5)
@@ -257,7 +257,7 @@ import Testing
             _ = try await jobs.accounts.completeReset(new, passwordHash: "x")
         }
         try await jobs.drain()
-        #expect(await jobs.outside.messages.contains { Self.field("Gala-Notice", $0) == "password-changed" })
+        expect(await jobs.outside.messages.contains { Self.field("Gala-Notice", $0) == "password-changed" })
         let stored = jobs.model.contents.contains { entry in
             if case .bytes(let bytes) = entry.entry.content {
                 String(decoding: bytes, as: UTF8.self).contains(new)
@@ -317,7 +317,7 @@ import Testing
         let digest = SeededSecrets().digest(Array("\(id).\(time).".utf8) + post.body, key: secret)
         expectEqual(signatures.last, "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
         expectEqual(post.author, .user)
-        #expect(String(decoding: post.body, as: UTF8.self).hasPrefix("donation.received"))
+        expectPrefix(String(decoding: post.body, as: UTF8.self), "donation.received")
         try await given.jobs.drain(for: .seconds(86_401))
         _ = try await webhooks.test(webhook.id, by: given.organizer)
         try await given.jobs.drain()

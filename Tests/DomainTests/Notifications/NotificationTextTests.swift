@@ -51,7 +51,7 @@ import Testing
                 )
             }
             expectEqual(Set(names).count, 1, "\(notice.name)")
-            #expect(Language.allCases.allSatisfy { notice.words[$0] != nil }, "\(notice.name)")
+            expectAll(Language.allCases, "\(notice.name)") { notice.words[$0] != nil }
         }
         expectEqual(
             Set(TemplateCatalog(Capabilities.all).all.map(\.name)).count,
@@ -86,11 +86,11 @@ import Testing
         let token = old.unsubscribe(UserID(7), .events)
         let new = LinkTokens([[2], [1]], secrets)
         let found = try require(new.subscription(token))
-        #expect(found == (UserID(7), .events))
+        expectComparison(found, ==, (UserID(7), .events))
         expectNil(LinkTokens([[2]], secrets).subscription(token))
         expectNil(new.subscription(String(token.dropLast())))
         expectEqual(old.reset(5), old.reset(5))
-        #expect(old.reset(5) != old.reset(6))
+        expectComparison(old.reset(5), !=, old.reset(6))
         expectEqual(old.reset(5).utf8.count, 43)
     }
 

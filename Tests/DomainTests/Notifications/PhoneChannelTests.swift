@@ -200,7 +200,7 @@ import Testing
         expectEqual(sent.count { $0.headers.contains(.init("Urgent", "true")) }, 2)
         let deliveries = try await world.jobs.notifications.deliveries.list(.init(), PageRequest(limit: 2)).items
         expectEqual(deliveries.map(\.status), [.failed, .failed])
-        #expect(deliveries.allSatisfy { $0.isRepeat })
+        expectAll(deliveries) { $0.isRepeat }
         try await world.verify()
     }
 

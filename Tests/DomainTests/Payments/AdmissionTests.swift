@@ -115,7 +115,7 @@ struct AdmissionNode {
             money.model.advance(by: .seconds(10))
         }
         let refusal = await expectThrows(TooManyDeclines.self) { try await nodes[0].topUp(key: "good") }
-        #expect((499...501).contains(refusal?.retryAfterSeconds ?? 0))
+        expect((499...501).contains(refusal?.retryAfterSeconds ?? 0), "\(refusal?.retryAfterSeconds ?? 0)")
         try await expectEqual(nodes[0].payments.history(of: TestPlatform.donor, PageRequest()).items.count, 10)
         expect(try await nodes[1].topUp("tok_declined", key: "9").isReplay)
         try await expectEqual(nodes[1].topUp(by: UserID(8), key: "good").status, 201)

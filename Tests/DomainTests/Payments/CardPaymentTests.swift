@@ -124,7 +124,7 @@ import Testing
         let healthy = Array(repeating: SandboxClient.Behavior.healthy, count: step)
         platform.behaviors.set(healthy + [behavior, behavior])
         let given = try await platform.give([(cause, 1_000)], key: "g")
-        #expect(given.status == (step < 2 ? 202 : 201))
+        expectEqual(given.status, step < 2 ? 202 : 201)
         try await platform.pass(20)
         try await expectEqual(platform.raised(by: cause), 1_000)
         let now = Int64(platform.model.estimatedNow.milliseconds)
@@ -141,7 +141,7 @@ import Testing
         _ = try? await doomed.give([(cause, 1_000)], key: "g")
         try await platform.pass(40)
         let begun = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items
-        #expect(begun.allSatisfy { $0.record.status == .succeeded })
+        expectAll(begun) { $0.record.status == .succeeded }
         try await expectEqual(platform.raised(by: cause), Int64(begun.count) * 1_000)
         try await expectEqual(platform.breaches(), [])
         // A retry returns the same donation.

@@ -142,7 +142,7 @@ import Testing
         try await expectEqual(platform.money.available(), source == "tok_late" ? 0 : 500)
         // The made-up purpose has no order, which verification must notice.
         let breaches = try await platform.breaches().map { "\($0)" }
-        try #require(breaches.count == 1, "\(breaches)")
+        try requireComparison(breaches.count, ==, 1, "\(breaches)")
         expectContains(breaches[0], "the order of payment \(payment)", "\(breaches)")
     }
 

@@ -106,7 +106,7 @@ import Testing
         )
         let shown = try await platform.payments.settle(stale, late) { payment, _ in payment }.value
         let sessions = platform.world.sessions().map(\.id)
-        try #require(sessions.count == 3)
+        try requireComparison(sessions.count, ==, 3)
         expectEqual(shown.checkout?.session, sessions[1])
         expectEqual(shown.nextAction?.hasSuffix(sessions[1]), true)
     }

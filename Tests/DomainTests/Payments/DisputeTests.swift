@@ -90,7 +90,7 @@ import Testing
             for weights in [[3, 5, 7], [1, 1], [9, 0, 2, 2]] as [[Int64]] {
                 let parts = LargestRemainder.divide(amount, by: weights)
                 expectEqual(parts.reduce(0, +), amount)
-                #expect(parts.allSatisfy { $0 >= 0 })
+                expectAll(parts) { $0 >= 0 }
             }
         }
     }

@@ -54,7 +54,7 @@ import Testing
         }
         platform.behaviors.set(Array(repeating: .healthy, count: 5))
         try await platform.pass(45)
-        #expect(platform.behaviors.remaining == (arrive ? 5 : 0))
+        expectEqual(platform.behaviors.remaining, arrive ? 5 : 0)
         // Its own callback is lost.
         platform.world.pay(session: try require(platform.world.sessions().first).id)
         try await platform.pass(25)

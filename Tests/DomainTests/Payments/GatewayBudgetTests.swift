@@ -43,7 +43,7 @@ import Testing
     @discardableResult
     private func pay(_ payment: Payment) throws -> String {
         let session = try require(payment.checkout?.session)
-        #expect(world.pay(session: session))
+        expect(world.pay(session: session))
         return session
     }
 
@@ -105,7 +105,7 @@ import Testing
         try await ModelBackend.$beforeTimestamp.withValue(stallAfterTheClaim) {
             _ = try await read(payment, as: .forwardingPage)
         }
-        #expect(hasStalled.withLockedValue { $0 })
+        expect(hasStalled.withLockedValue { $0 })
         expect(try await stored(payment).nextAction != nil)
         expectEqual(world.sessions().count, 1)
     }
@@ -203,14 +203,14 @@ import Testing
             try await reads.ending(payment.id) {}
         }
         expect(try await seen)
-        #expect(world.calls.count == (joins ? 1 : 2))
+        expectEqual(world.calls.count, joins ? 1 : 2)
     }
 
     @Test(arguments: [0, 1]) func aCrowdIsHardlyPolledBeforeItsFirstCallback(callMilliseconds: Int) async throws {
         world.callInterval = .milliseconds(callMilliseconds)
         for user: UInt64 in 100..<130 { _ = try await checkout(user) }
         try await node.pass(6)
-        #expect((5...6).contains(world.calls.count { $0 == .poll }))
+        expect((5...6).contains(world.calls.count { $0 == .poll }), "\(world.calls.count { $0 == .poll })")
     }
 
     @Test func beyondTheRatePayersWaitInOrderAndCallsDoNotRise() async throws {

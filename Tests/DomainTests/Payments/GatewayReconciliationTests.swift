@@ -340,7 +340,7 @@ extension CardPlatform {
         try await platform.reconcile()
         let incidents = await platform.payments.incidents.open()
         expectEqual(incidents.map(\.subject), [payout])
-        #expect(incidents.allSatisfy { $0.name == "payout-failed" && $0.detail.contains("has been closed") })
+        expectAll(incidents) { $0.name == "payout-failed" && $0.detail.contains("has been closed") }
     }
 
     @Test func aSecondLiveSiteOnTheAccountIsAnIncident() async throws {

@@ -63,6 +63,6 @@ import Testing
             disputes: platform.disputes
         ).report()
         expectEqual(report.differences.map(\.id), (500..<500 + min(count, 500)).map { "txn_\($0)" })
-        #expect(report.hasMoreDifferences == (count > 500))
+        expectEqual(report.hasMoreDifferences, count > 500)
     }
 }

@@ -52,7 +52,7 @@ import Testing
         ) {
             _ in RecordedResponse(status: 201, content: [])
         }
-        try #require(result.status == 201)
+        try requireComparison(result.status, ==, 201)
     }
 
     /// Sells the buyer a ticket for 1,000, and closes the event.
@@ -63,7 +63,7 @@ import Testing
             if let card { try await platform.pay(held, from: card, key: key) } else {
                 try await platform.pay(held, key: key)
             }
-        try #require(paid.status == 200)
+        try requireComparison(paid.status, ==, 200)
         try await platform.bring(event, to: .closed)
     }
 

@@ -68,7 +68,7 @@ import Testing
         expectEqual(refunded.status, 201)
         for (cause, _) in parts { try await expectEqual(platform.raised(by: cause), 0) }
         let available = try await platform.money.available()
-        #expect(available == (isByCard ? 0 : 1_000))
+        expectEqual(available, isByCard ? 0 : 1_000)
         try await expectEqual(platform.breaches(), [])
     }
 

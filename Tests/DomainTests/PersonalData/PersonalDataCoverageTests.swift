@@ -10,7 +10,7 @@ import Testing
         // Queries store nothing.
         for capability in Capabilities.complete where capability != QueriesCapability.self {
             let parts = capability.personalData
-            #expect(parts.contains { if case .section = $0 { true } else { false } }, "\(capability) exports nothing")
+            expect(parts.contains { if case .section = $0 { true } else { false } }, "\(capability) exports nothing")
         }
     }
 

@@ -36,7 +36,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         expectNil(GeoPoint(latitude: 0, longitude: .nan))
         try expectEqual(point(-0.0000014, 8.54169951).description, "-0.000001, 8.5417")
         for corner in try [point(-90, -180), point(90, 180), point(0, 0)] {
-            #expect(corner.packed != 0)
+            expectComparison(corner.packed, !=, 0)
             expectEqual(GeoPoint(packed: corner.packed), corner)
         }
         expectNil(GeoPoint(packed: 0))
@@ -73,7 +73,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         expectNil(first.position(of: ada))
         expect(try Array(first.nearest(to: point(3, 8), withinMeters: 9)).isEmpty)
         first.removeExpired()
-        #expect(first.counts == (0, 0))
+        expectComparison(first.counts, ==, (0, 0))
         expectEmpty(backend.contents)
     }
 
@@ -107,10 +107,11 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         try report(2, of: 2)
         expect(await changes.next() != nil)
         let message = try require(first.takeMessage(for: 2))
-        #expect(second.merge(message) && second.merge(message))
+        expect(second.merge(message))
+        expect(second.merge(message))
         observation.cancel()
         try report(3)
-        #expect(second.merge(try require(first.takeMessage(for: 2))))
+        expect(second.merge(try require(first.takeMessage(for: 2))))
         expectEqual(heard.withLockedValue { $0 }, [1])
     }
 
@@ -119,22 +120,22 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
         let delayed = try require(first.takeMessage(for: 2))
         try report(2)
         first.sendAgain(try require(first.takeMessage(for: 2)), to: 2)
-        #expect(second.merge(try require(first.takeMessage(for: 2))) && second.merge(delayed))
+        expect(second.merge(try require(first.takeMessage(for: 2))) && second.merge(delayed))
         expectEqual(second.position(of: ada)?.point.latitude, 2)
         expectNil(first.takeMessage(for: 2))
 
         let restarted = Positions(Database(backend))
         second.sendAll(to: 1)
-        #expect(restarted.merge(try require(second.takeMessage(for: 1))))
+        expect(restarted.merge(try require(second.takeMessage(for: 1))))
         expectEqual(restarted.position(of: ada), first.position(of: ada))
     }
 
     @Test func anErasedPositionDoesNotComeBack() throws {
         try report(1)
         let delayed = try require(first.takeMessage(for: 2))
-        #expect(second.merge(delayed))
+        expect(second.merge(delayed))
         first.erase(ada)
-        #expect(second.merge(try require(first.takeMessage(for: 2))) && second.merge(delayed))
+        expect(second.merge(try require(first.takeMessage(for: 2))) && second.merge(delayed))
         expectNil(second.position(of: ada))
         expect(try Array(second.nearest(to: point(1, 8), withinMeters: 9)).isEmpty)
         try expectEqual(report(1), .ignored)
@@ -152,7 +153,7 @@ private func point(_ latitude: Double, _ longitude: Double) throws -> GeoPoint {
             if let updates = PositionUpdate.decode(bytes) { expectEqual(PositionUpdate.encode(updates), bytes) }
             if !second.merge(bytes) { refused += 1 }
         }
-        #expect((100..<500).contains(refused))
+        expect((100..<500).contains(refused), "\(refused)")
     }
 
     /// Users arrive, move and expire in clusters of all sizes, down to many on one point.

@@ -178,8 +178,9 @@ import Testing
                 continue
             }
             let lines = scalars.split(separator: "\n", omittingEmptySubsequences: false)
-            #expect(lines.indices.contains(found.line - 1) && !found.detail.isEmpty, "\(text): \(found)")
-            #expect((0...lines[min(found.line, lines.count) - 1].count).contains(found.column - 1), "\(text): \(found)")
+            expect(lines.indices.contains(found.line - 1), "\(text): \(found)")
+            expect(!found.detail.isEmpty, "\(text): \(found)")
+            expect((0...lines[min(found.line, lines.count) - 1].count).contains(found.column - 1), "\(text): \(found)")
         }
         expectComparison(accepted, >, 30)
     }

@@ -67,7 +67,7 @@ import Testing
         for text in QueryTable.allCases.map(\.selectAll) + random {
             let rows = try await world.batches(text, in: after).flatMap(\.rows)
             expectEqual(rows, (try await world.batches(text, in: before).flatMap(\.rows)), "\(text)")
-            #expect(!rows.joined().contains { $0 == .text("Secret") || $0 == .text(other.description) }, "\(text)")
+            expect(!rows.joined().contains { $0 == .text("Secret") || $0 == .text(other.description) }, "\(text)")
         }
         try await expectEqual(world.lines("select amount, returned from gifts where amount = 40"), ["0.40|0.05"])
         try await expectEqual(world.lines("select amount from refunds where amount != 33 and event = 'Well'"), ["0.05"])
@@ -125,7 +125,7 @@ import Testing
                     rows += batch.rows
                 } catch TransactionError.noLeader {
                     failures += 1
-                    try #require(failures < 100_000, "\(text) makes no progress")
+                    try requireComparison(failures, <, 100_000, "\(text) makes no progress")
                 }
             }
             expectEqual(rows, expected, "\(text)")
@@ -223,7 +223,7 @@ import Testing
 }
 
 /// A store in which each scan takes a second, and which counts the scanned entries.
-private struct SlowScans: TransactionBackend {
+private struct SlowScans: ForwardingBackend {
     let model: ModelBackend
     let entries = NIOLockedValueBox(0)
 
@@ -237,51 +237,5 @@ private struct SlowScans: TransactionBackend {
         let page = try await model.scan(range, at: timestamp, limit: limit, patience: patience)
         entries.withLockedValue { $0 += page.entries.count }
         return page
-    }
-
-    var now: MonotonicTime { model.now }
-    var level: FeatureLevel { model.level }
-    var estimatedNow: Timestamp { model.estimatedNow }
-
-    func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try await model.timestamp(patience: patience)
-    }
-
-    func read(
-        _ keys: [[UInt8]],
-        at timestamp: Timestamp,
-        patience: Duration
-    ) async throws(TransactionError) -> [StoredEntry?] {
-        try await model.read(keys, at: timestamp, patience: patience)
-    }
-
-    func readLocking(
-        _ key: [UInt8],
-        _ attempt: inout TransactionAttempt,
-        patience: Duration
-    ) async throws(TransactionError) -> StoredEntry? {
-        try await model.readLocking(key, &attempt, patience: patience)
-    }
-
-    func changes(
-        in ranges: [KeyRange],
-        after cursor: Timestamp,
-        limit: Int,
-        wait: Duration
-    ) async throws(TransactionError) -> Changes {
-        try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
-    }
-
-    func leads(_ key: [UInt8]) -> Bool { model.leads(key) }
-    func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
-    func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
-    func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
-
-    func commit(
-        _ draft: TransactionDraft,
-        _ attempt: TransactionAttempt,
-        patience: Duration
-    ) async throws(TransactionError) -> Timestamp {
-        try await model.commit(draft, attempt, patience: patience)
     }
 }

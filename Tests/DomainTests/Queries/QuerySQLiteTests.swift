@@ -33,10 +33,10 @@ import Testing
             let cases = try Self.askOracle("{\(tables.joined(separator: ","))}", zone: zone)
             expectEqual(cases.count, Self.seeds)
             for (query, rows) in cases {
-                await #expect(throws: Never.self, "\(query)") {
+                await expectNoThrow("\(query)") {
                     let result = try await world.queries.run(query, scope, by: world.owner)
                     let json = String(decoding: result.encoded(as: .json), as: UTF8.self)
-                    #expect(json.hasSuffix("\"rows\":\(rows)}"), "\(zone): \(query)")
+                    expectSuffix(json, "\"rows\":\(rows)}", "\(zone): \(query)")
                     if !result.rows.isEmpty { withRows.append(query) }
                 }
             }

@@ -31,7 +31,7 @@ import Testing
             "\(balances.first { $0.account == account }?.money.amount ?? 0)"
         }
         let sums = try await world.lines("select sum(netTax), sum(netCommission) from orders where currency = 'USD'")
-        #expect(sums.map { $0.replacing(".", with: "") } == [booked.joined(separator: "|")])
+        expectEqual(sums.map { $0.replacing(".", with: "") }, [booked.joined(separator: "|")])
     }
 
     /// Compares the default reports with each event's balances and totals.
@@ -53,20 +53,20 @@ import Testing
             }
             let totals = try await world.node.registry[Causes.self].totals(of: event)
             let balance = try await world.node.refunds.balance(of: event, for: world.owner, isPrivileged: false)
-            #expect(sum("amount", rows(.donations)) - sum("returned", rows(.donations)) == totals.combined.amount)
-            #expect(rows(.donations).count == totals.count + totals.offlineCount)
+            expectEqual(sum("amount", rows(.donations)) - sum("returned", rows(.donations)), totals.combined.amount)
+            expectEqual(rows(.donations).count, Int(totals.count + totals.offlineCount))
             let days = try await world.node.registry[Analytics.self].activity(of: event, for: world.owner).days
-            #expect(days.reduce(0) { $0 + $1.combined.amount } == totals.combined.amount)
+            expectEqual(days.reduce(0) { $0 + $1.combined.amount }, totals.combined.amount)
             let paidByStaff = sum("returned", rows(.donations).filter { $0["source"] == .text("cheque") })
-            #expect(sum("amount", rows(.refunds)) == balance.gifts.refunded + balance.sales.refunded + paidByStaff)
+            expectEqual(sum("amount", rows(.refunds)), balance.gifts.refunded + balance.sales.refunded + paidByStaff)
             let accounts: [(String, DefaultReport, Refunds.Funds, LedgerAccount)] = [
                 ("gifts", .donations, balance.gifts, .cause(event)),
                 ("sales", .sales, balance.sales, .eventSales(event)),
             ]
             for (name, report, funds, account) in accounts {
                 let online = rows(report).filter { $0["source"] != .text("cheque") }
-                #expect(sum("amount", online) == funds.received)
-                #expect(sum("returned", online) == funds.refunded + funds.disputed)
+                expectEqual(sum("amount", online), funds.received)
+                expectEqual(sum("returned", online), funds.refunded + funds.disputed)
                 var held: Int64 = 0
                 for home in try await snapshot.homes(of: event).all where name == "gifts" || home == Home(of: event) {
                     let holds = try await snapshot.allRecords(
@@ -76,7 +76,7 @@ import Testing
                     held -= holds.reduce(0) { $0 + min(0, $1.record.money.amount) }
                 }
                 let posted = sum("amount", rows(.statement).filter { $0["account"] == .text(name) })
-                #expect(posted == funds.available - funds.overdrawn + held)
+                expectEqual(posted, funds.available - funds.overdrawn + held)
             }
         }
     }
@@ -104,9 +104,9 @@ import Testing
             try await world.callBack()
         }
         let kinds = try await world.lines("select kind from movements group by kind order by kind")
-        #expect(kinds == ["dispute", "dispute-won", "donation", "payout", "refund", "ticket-sale"])
+        expectEqual(kinds, ["dispute", "dispute-won", "donation", "payout", "refund", "ticket-sale"])
         let disputed = try await world.lines("select amount, returned from gifts where amount in (67, 33, 90)")
-        #expect(disputed == ["0.67|0.67", "0.90|0.00", "0.33|0.33"])
+        expectEqual(disputed, ["0.67|0.67", "0.90|0.00", "0.33|0.33"])
     }
 
     @Test func giftsComeEventByEventAndOldestFirst() async throws {
@@ -160,7 +160,7 @@ import Testing
         // The id of a donation or a payment would reveal the donor's home.
         for table in ["gifts", "refunds", "movements"] {
             for id in try await world.lines("select id from \(table)") {
-                #expect(TransferID(id).map { Home(namedBy: $0) } == Home(of: event))
+                expectEqual(TransferID(id).map { Home(namedBy: $0) }, Home(of: event))
             }
         }
     }

@@ -27,7 +27,7 @@ import Testing
         expect(try await platform.make([(a, 60), (b, 40)]).isReplay)
         try await expectEqual(platform.cards.raised(by: a), 60)
         let next = try require(try await platform.gift(made).next)
-        #expect(next.description.hasPrefix("2025-07-15T15:06:4"))
+        expectPrefix(next.description, "2025-07-15T15:06:4")
         // Nothing is charged before the date, and everything within seconds after it.
         model.advance(by: next.duration(since: platform.now()) - .seconds(5))
         try await platform.workers.drain()
@@ -142,7 +142,7 @@ import Testing
         }
         // The clock advances slightly with each call, which moves each retry into the next hour.
         expectEqual(tries.count, 4, "\(tries)")
-        #expect(zip(tries, [0, 24, 72, 168]).allSatisfy { (0...3).contains($0 - $1) }, "\(tries)")
+        expectAll(zip(tries, [0, 24, 72, 168]), "\(tries)") { (0...3).contains($0 - $1) }
         let gift = try await platform.gift(made)
         expectEqual(gift.status, .paused)
         expectEqual(gift.pauseReason, .notPaid)
@@ -266,7 +266,7 @@ import Testing
         try await expectEqual(platform.outcomes().count, 1)
         let now = Int64(model.estimatedNow.milliseconds)
         let charge = SandboxCharge(card)
-        #expect(platform.cards.world.with { charge.isRefused(by: &$0, at: now) })
+        expect(platform.cards.world.with { charge.isRefused(by: &$0, at: now) })
         try await expectEqual(platform.cards.breaches(), [])
     }
 
@@ -284,7 +284,7 @@ import Testing
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         let charge = SandboxCharge(card)
         let now = Int64(model.estimatedNow.milliseconds)
-        #expect(platform.cards.world.with { charge.isRefused(by: &$0, at: now) })
+        expect(platform.cards.world.with { charge.isRefused(by: &$0, at: now) })
         try await expectEqual(platform.cards.breaches(), [])
     }
 

@@ -194,7 +194,7 @@ import Testing
         let made = try await platform.make([(event, 10)], .weekly, from: card)
         let next = try require(try await platform.gift(made).next)
         money.model.advance(by: next.duration(since: money.model.estimatedNow.instant) - .seconds(2))
-        try #require(platform.cards.services.now > next)
+        try requireComparison(platform.cards.services.now, >, next)
         try await platform.workers.drain()
         try await expectEqual(platform.outcomes().count, 1)
         money.model.advance(by: .seconds(3))

@@ -19,8 +19,9 @@ import Testing
         try await world.pass()
         let running = try await world.report(id)
         expectEqual(running.status, .running)
-        #expect((1..<11).contains(running.progress.rows))
-        await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "not-ready" }
+        expect((1..<11).contains(running.progress.rows), "\(running.progress.rows)")
+        let error = await expectThrows(DomainError.self) { try await world.file(id) }
+        expectEqual(error?.code, "not-ready")
 
         try await world.give([(events[2], 999)])
         try await world.pass(steps: 15)
@@ -148,7 +149,8 @@ import Testing
         try await world.pass(.seconds(120))
         try await expectEqual(world.report(id).status, .expired)
         expectEqual(world.count(.reportParts), 0)
-        await #expect { try await world.file(id) } throws: { ($0 as? DomainError)?.code == "expired" }
+        let error = await expectThrows(DomainError.self) { try await world.file(id) }
+        expectEqual(error?.code, "expired")
         try await world.pass(.seconds(366 * 86_400))
         expectEqual(world.count(.reports), 0)
         expectEqual(world.count(.reportsOfOrganizations), 0)

@@ -97,7 +97,7 @@ import Testing
 
         let reports = try await scene.reports(id)
         expectEqual(reports.map { $0.slot?.description }, ["2027-03-28T02:30", "2027-03-29T02:30", "2027-03-30T02:30"])
-        #expect(reports.allSatisfy { $0.status == .ready })
+        expectAll(reports) { $0.status == .ready }
         // The day of the change has 23 hours.
         let midnights = ["26T23", "27T23", "28T22", "29T22"].map { Instant(rfc3339: "2027-03-\($0):00:00Z") }
         expectEqual(reports.map(\.from), Array(midnights.dropLast()))
@@ -178,7 +178,7 @@ import Testing
         try await scene.world.pass(.seconds(40 * 86_400))
         let reports = try await scene.reports(id)
         expectEqual(reports.count, 31)
-        #expect(reports.allSatisfy { $0.status == .ready })
+        expectAll(reports) { $0.status == .ready }
         expectEqual(reports.first?.slot?.description, "2027-04-06T02:30")
         expectEqual(reports.last?.slot?.description, "2027-05-06T02:30")
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-05-07T00:30:00Z"))

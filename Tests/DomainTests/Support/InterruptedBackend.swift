@@ -4,7 +4,7 @@ import NIOConcurrencyHelpers
 @testable import KVStore
 
 /// Runs `interruption` just before the first matching transaction commits.
-struct InterruptedBackend: TransactionBackend {
+struct InterruptedBackend: ForwardingBackend {
     let model: ModelBackend
     /// Selects the transaction by the keys that it writes.
     let isAwaited: @Sendable ([[UInt8]]) -> Bool
@@ -38,53 +38,4 @@ struct InterruptedBackend: TransactionBackend {
         if isFirst { await interruption() }
         return try await model.commit(draft, attempt, patience: patience)
     }
-
-    // MARK: Forwarded to the model
-
-    var now: MonotonicTime { model.now }
-    var level: FeatureLevel { model.level }
-    var estimatedNow: Timestamp { model.estimatedNow }
-
-    func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try await model.timestamp(patience: patience)
-    }
-
-    func read(
-        _ keys: [[UInt8]],
-        at timestamp: Timestamp,
-        patience: Duration
-    ) async throws(TransactionError) -> [StoredEntry?] {
-        try await model.read(keys, at: timestamp, patience: patience)
-    }
-
-    func scan(
-        _ range: KeyRange,
-        at timestamp: Timestamp,
-        limit: ScanLimit,
-        patience: Duration
-    ) async throws(TransactionError) -> EntryPage {
-        try await model.scan(range, at: timestamp, limit: limit, patience: patience)
-    }
-
-    func readLocking(
-        _ key: [UInt8],
-        _ attempt: inout TransactionAttempt,
-        patience: Duration
-    ) async throws(TransactionError) -> StoredEntry? {
-        try await model.readLocking(key, &attempt, patience: patience)
-    }
-
-    func changes(
-        in ranges: [KeyRange],
-        after cursor: Timestamp,
-        limit: Int,
-        wait: Duration
-    ) async throws(TransactionError) -> Changes {
-        try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
-    }
-
-    func leads(_ key: [UInt8]) -> Bool { model.leads(key) }
-    func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
-    func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
-    func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
 }

@@ -114,18 +114,14 @@ struct SupportWorld: Sendable {
         backend.rows.withLockedValue { $0 = 0 }
         let page = try await cases.list(filter, for: gil, PageRequest(limit: 20))
         expectEqual(page.items.count, results)
-        #expect((page.next != nil) == (results == 20))
+        expectEqual(page.next != nil, results == 20)
         return backend.rows.withLockedValue { $0 }
     }
 }
 
-private struct CountingBackend: TransactionBackend {
+private struct CountingBackend: ForwardingBackend {
     let model: ModelBackend
     let rows = NIOLockedValueBox(0)
-
-    var now: MonotonicTime { model.now }
-    var level: FeatureLevel { model.level }
-    var estimatedNow: Timestamp { model.estimatedNow }
 
     func read(
         _ keys: [[UInt8]],
@@ -146,41 +142,4 @@ private struct CountingBackend: TransactionBackend {
         rows.withLockedValue { $0 += max(1, page.entries.count) }
         return page
     }
-
-    func timestamp(patience: Duration) async throws(TransactionError) -> Timestamp {
-        try await model.timestamp(patience: patience)
-    }
-
-    func commit(
-        _ draft: TransactionDraft,
-        _ attempt: TransactionAttempt,
-        patience: Duration
-    ) async throws(TransactionError) -> Timestamp {
-        try await model.commit(draft, attempt, patience: patience)
-    }
-
-    func readLocking(
-        _ key: [UInt8],
-        _ attempt: inout TransactionAttempt,
-        patience: Duration
-    ) async throws(TransactionError) -> StoredEntry? {
-        try await model.readLocking(key, &attempt, patience: patience)
-    }
-
-    func changes(
-        in ranges: [KeyRange],
-        after cursor: Timestamp,
-        limit: Int,
-        wait: Duration
-    ) async throws(TransactionError) -> Changes {
-        try await model.changes(in: ranges, after: cursor, limit: limit, wait: wait)
-    }
-
-    func leads(_ key: [UInt8]) -> Bool { model.leads(key) }
-
-    func partitionRange(of key: [UInt8]) -> KeyRange? { model.partitionRange(of: key) }
-
-    func abandon(_ attempt: TransactionAttempt) { model.abandon(attempt) }
-
-    func attempt(age: TransactionAge?) -> TransactionAttempt { model.attempt(age: age) }
 }

@@ -15,7 +15,7 @@ import Testing
         expectEqual(key.bytes, [0x10, 0, 7, 0xFF, 1, 2, 9])
         var reader = try KeyReader(key.bytes)
         expectEqual(reader.table, .extended(0x0102))
-        #expect(reader.table != .extended(0x0103))
+        expectComparison(reader.table, !=, .extended(0x0103))
         try expectEqual(reader.byte(), 9)
     }
 
@@ -57,7 +57,7 @@ import Testing
         let now = store.model.estimatedNow.instant
         for seconds in [10, nil, 20, 30] {
             try await store.change(1) { $0?.expiresAt = seconds.map { now.advanced(by: .seconds($0)) } }
-            #expect(store.rows(in: .jobs).count == (seconds == nil ? 0 : 1))
+            expectEqual(store.rows(in: .jobs).count, seconds == nil ? 0 : 1)
             try await expectEqual(store.breaches(), [])
         }
         store.model.damage(store.rows(in: .jobs)[0].key, nil)

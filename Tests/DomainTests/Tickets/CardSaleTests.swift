@@ -37,17 +37,17 @@ import Testing
         let (event, _, held) = try await sale()
         let paid = try await platform.pay(held, from: card, key: "p")
         expectEqual(paid.status, first)
-        #expect(paid.codes.count == (first == 200 ? 1 : 0))
+        expectEqual(paid.codes.count, first == 200 ? 1 : 0)
         try await expectEqual(platform.breaches().filter { !$0.hasPrefix("the gateway") }, [])
         try await platform.pass(seconds: 6)
         let seen = try await shown(held)
         expectEqual(seen.status, end)
-        #expect(seen.tickets?.count == (end == .paid ? 1 : 0))
-        #expect(seen.payment?.status == (end == .paid ? .succeeded : .declined))
+        expectEqual(seen.tickets?.count, end == .paid ? 1 : 0)
+        expectEqual(seen.payment?.status, end == .paid ? .succeeded : .declined)
         let again = try await platform.pay(held, from: card, key: "p")
         expect(again.isReplay)
         expectEqual(again.conclusion, paid.conclusion)
-        #expect(platform.charged() == (end == .paid ? 99 : 0))
+        expectEqual(platform.charged(), end == .paid ? 99 : 0)
         // Only an unpaid hold expires.
         try await platform.pass(seconds: 8)
         try await expectEqual(platform.status(of: held), end == .paid ? .paid : .expired)
@@ -121,9 +121,9 @@ import Testing
         platform.behaviors.set([])
         try await platform.pass(seconds: 8)
         let seen = try await shown(held)
-        #expect(seen.status == (isSoldToOthers ? .expired : .paid))
+        expectEqual(seen.status, isSoldToOthers ? .expired : .paid)
         expectEqual(seen.payment?.status, .succeeded)
-        #expect(seen.payment?.refunded == (isSoldToOthers ? 100 : 0))
+        expectEqual(seen.payment?.refunded, isSoldToOthers ? 100 : 0)
         try await expectEqual(platform.available(), isSoldToOthers && card == "tok_refund_fails" ? 100 : 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -145,8 +145,8 @@ import Testing
         try await platform.pass(seconds: 20)
         for (user, reserved) in held {
             let seen = try await shown(reserved, to: user)
-            #expect(seen.status == .refunded || seen.status == .cancelled)
-            #expect(seen.payment?.status == .declined || seen.payment?.refunded == 100)
+            expect(seen.status == .refunded || seen.status == .cancelled)
+            expect(seen.payment?.status == .declined || seen.payment?.refunded == 100)
         }
         let report = try await Verification(platform.services.database).run()
         expect(report.holds)
@@ -288,8 +288,8 @@ import Testing
         try await expectEqual(platform.scan(paid.codes[1], nonce: "c").brief, isWon ? "valid" : "cancelled: disputed")
         // The place of a guest who has checked in is not released.
         let places = try await platform.tickets.types.availability(of: event).capacity
-        #expect(places.sold == (isWon ? 2 : 1))
-        #expect(places.available == (isWon ? 0 : 1))
+        expectEqual(places.sold, isWon ? 2 : 1)
+        expectEqual(places.available, isWon ? 0 : 1)
         try await expectEqual(platform.status(of: bought), isWon ? .paid : .refunded)
         try await expectEqual(platform.breaches(), [])
     }
@@ -304,7 +304,7 @@ import Testing
         let seen = try await shown(bought)
         expectEqual(seen.status, .refunded)
         // The money of a won dispute belongs to the payer, and is refunded to their card.
-        #expect(seen.payment?.refunded == (card == "tok_dispute_won" ? 100 : 0))
+        expectEqual(seen.payment?.refunded, card == "tok_dispute_won" ? 100 : 0)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.sold, 0)
         try await expectEqual(platform.breaches(), [])
     }

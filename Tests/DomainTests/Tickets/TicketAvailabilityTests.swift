@@ -66,7 +66,7 @@ import Testing
         }
         let snapshot = try await platform.services.database.snapshot()
         let first = try await snapshot.ticketHolders(of: event, after: nil)
-        try #require(first.next != nil)
+        try require(first.next != nil)
         let second = try await snapshot.ticketHolders(of: event, after: first.next)
         expectEqual(first.holders + second.holders, [UserID(7), UserID(8), UserID(9)])
         expectNil(second.next)

@@ -80,7 +80,7 @@ import Testing
             async let refunded = refund(bought, draft, by: buyer, key: "\(number)").refusal == nil
             async let scanned = platform.scan(code, nonce: "a").brief == "valid"
             let (isRefunded, isIn) = try await (refunded, scanned)
-            #expect(isRefunded != isIn)
+            expectComparison(isRefunded, !=, isIn)
         }
         try await expectEqual(platform.breaches(), [])
     }

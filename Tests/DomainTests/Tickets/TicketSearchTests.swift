@@ -68,7 +68,7 @@ import Testing
         }
         platform.model.level = .realMoney
         try await sell(1)
-        #expect(!platform.model.contents.contains { $0.key[3] == Table.escape })
+        expect(!platform.model.contents.contains { $0.key[3] == Table.escape })
         try await compare()
         platform.model.level = .newest
         try await platform.completeListings()
@@ -97,7 +97,7 @@ import Testing
         try await platform.change(lawn, of: event) { $0.name = "Meadow" }
         try await platform.workers.drain()
         try await expectEqual(search("lovelace meadow"), sold)
-        #expect(!platform.model.contents.contains { $0.key.contains(Array("byron".utf8)) })
+        expect(!platform.model.contents.contains { $0.key.contains(Array("byron".utf8)) })
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -44,7 +44,7 @@ import Testing
         }
         expectEqual(Set(concluded.map(\.conclusion)).count, 1)
         // A copy that finds another's confirmation in flight records 202 as the response of all.
-        #expect(concluded[0].status == 202 || concluded[0].codes.count == 2)
+        expect(concluded[0].status == 202 || concluded[0].codes.count == 2)
         try await platform.pass(seconds: 4)
         try await expectEqual(platform.status(of: held), .paid)
         try await expectEqual(platform.tickets.holders.list(of: buyer, PageRequest()).items.count, 2)

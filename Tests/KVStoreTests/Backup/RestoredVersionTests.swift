@@ -65,7 +65,7 @@ import Testing
                 bytes[index] ^= 1 << bit
                 var reader = FieldReader(bytes)
                 guard let draft = try? TransactionDraft(from: &reader) else { continue }
-                #expect(draft != Self.draft())
+                expectComparison(draft, !=, Self.draft())
                 try draft.validate()
             }
         }

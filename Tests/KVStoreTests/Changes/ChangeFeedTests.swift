@@ -6,10 +6,9 @@ import Testing
 @testable import KVStoreHarness
 
 /// Responses must match the writes despite commits applied out of order, slow scans and memory pressure.
-@Suite("Changes: the leader's in-memory feed")
-struct ChangeFeedTests {
-    @Test("Every response has exactly the writes up to its end", arguments: 0..<TestTier.choose(short: 50, long: 200))
-    func responses(seed: UInt64) throws {
+@Suite struct ChangeFeedTests {
+    @Test(arguments: 0..<TestTier.choose(short: 50, long: 200))
+    func everyResponseHasExactlyTheWritesUpToItsEnd(seed: UInt64) throws {
         var world = FeedWorld(seed: seed)
         for _ in 0..<400 { try world.act() }
         try world.finish()
@@ -18,8 +17,7 @@ struct ChangeFeedTests {
 
     private let range = KeyRange(bytes("a"), bytes("c"))
 
-    @Test("A watcher is woken only by the next write in its range")
-    func watching() {
+    @Test func aWatcherIsWokenOnlyByTheNextWriteInItsRange() {
         var feed = ChangeFeed()
         expectEqual(feed.watch(1, range, after: 10, until: 100).wakes, [1])
         _ = feed.handleRequest(2, in: range, after: 10, through: 20, safePoint: .zero, at: 0)
@@ -64,8 +62,7 @@ struct ChangeFeedTests {
         }
     }
 
-    @Test("Expired cursors are rejected, and a range without consumers is dropped")
-    func garbageCollection() {
+    @Test func expiredCursorsAreRejectedAndARangeWithoutConsumersIsDropped() {
         var feed = ChangeFeed()
         guard case .refuse(1)? = feed.handleRequest(1, in: range, after: 9, through: 20, safePoint: 10, at: 0).only
         else {
@@ -82,10 +79,10 @@ struct ChangeFeedTests {
     }
 }
 
-@Suite("Changes: recording writes")
-struct ChangeRecorderTests {
-    @Test("Only writes in followed ranges are recorded", arguments: 0..<50)
-    func ranges(seed: UInt64) {
+/// Changes: recording writes.
+@Suite struct ChangeRecorderTests {
+    @Test(arguments: 0..<50)
+    func onlyWritesInFollowedRangesAreRecorded(seed: UInt64) {
         var random = SplitMix(seed: seed)
         func key() -> [UInt8] {
             (0..<Int.random(in: 0...2, using: &random)).map { _ in .random(in: 0...3, using: &random) }

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Changes: response contents")
-struct ChangeListTests {
+/// Changes: response contents.
+@Suite struct ChangeListTests {
     /// As `b21 a30`; up to 50.
     private func page(_ writes: String, limit: Int) -> String {
         let writes = writes.split(separator: " ").map { word in
@@ -20,26 +20,22 @@ struct ChangeListTests {
         return (reported + ["up to \(page.through)"]).joined(separator: " ")
     }
 
-    @Test(
-        "A page has at least one whole commit, and the last write of each key",
-        arguments: [
-            (1, "a21 b21 up to 21"), (2, "b21 a30 up to 30"), (4, "b21 a30 up to 30"),
-            (5, "b21 a30 c41 d41 e41 up to 50"),
-        ]
-    )
-    func commits(limit: Int, expected: String) {
+    @Test(arguments: [
+        (1, "a21 b21 up to 21"), (2, "b21 a30 up to 30"), (4, "b21 a30 up to 30"),
+        (5, "b21 a30 c41 d41 e41 up to 50"),
+    ])
+    func aPageHasAtLeastOneWholeCommitAndTheLastWriteOfEachKey(limit: Int, expected: String) {
         expectEqual(page("a21 b21 a30 c41 d41 e41", limit: limit), expected)
     }
 
-    @Test("Writes to one key count once against the limit")
-    func oneKey() {
+    @Test func writesToOneKeyCountOnceAgainstTheLimit() {
         expectEqual(page("a1 a2 a3 a4", limit: 1), "a4 up to 50")
         expectEqual(page("", limit: 1), "up to 50")
     }
 }
 
-@Suite("Changes: scanning a partition")
-struct ChangeScanTests {
+/// Changes: scanning a partition.
+@Suite struct ChangeScanTests {
     let machine: StateMachine
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
@@ -54,8 +50,7 @@ struct ChangeScanTests {
         }
     }
 
-    @Test("Deletions are reported, and later writes are not")
-    func deletions() throws {
+    @Test func deletionsAreReportedAndLaterWritesAreNot() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("b", "1"), .add("n", 1))))
         try machine.step(once(at: 20, draft(.delete("b"), .delete("never"), .add("n", 1))))
         try machine.step(once(at: 30, draft(.put("c", "1"))))
@@ -65,8 +60,7 @@ struct ChangeScanTests {
         expectEqual(reported(try machine.changes(request(after: 30))), [])
     }
 
-    @Test("A commit too large for one response is continued before later commits")
-    func large() throws {
+    @Test func aCommitTooLargeForOneResponseIsContinuedBeforeLaterCommits() throws {
         let value = String(repeating: "x", count: 100)
         try machine.step(once(at: 10, draft(.put("a", value), .put("b", value), .put("c", value))))
         try machine.step(once(at: 20, draft(.put("b", "later"))))
@@ -84,11 +78,8 @@ struct ChangeScanTests {
         expectEqual(reported(try machine.changes(self.request(after: 10))), ["b=later@20"])
     }
 
-    @Test(
-        "Above the limit the earliest writes are kept, up to a commit boundary",
-        arguments: [1, 4, 7]
-    )
-    func writeLimit(most: Int) throws {
+    @Test(arguments: [1, 4, 7])
+    func aboveTheLimitTheEarliestWritesAreKeptUpToACommitBoundary(most: Int) throws {
         for timestamp in 1...40 as ClosedRange<UInt64> {
             try machine.step(once(at: timestamp, draft(.put("k\(timestamp % 7)", "x"), .add("n", 1))))
         }
@@ -99,13 +90,12 @@ struct ChangeScanTests {
         expectEqual(list.writes.map(\.timestamp.rawValue), (11...10 + commits).flatMap { [$0, $0] })
     }
 
-    @Test("The range's keys, possibly a million timers, bypass the cache")
-    func caching() throws {
+    @Test func theRangesKeysPossiblyAMillionTimersBypassTheCache() throws {
         let snapshot = WatchedSnapshot(try EngineFixture(.memory).engine.snapshot())
         let keys = PartitionKeys(PartitionID(1))
         var scan = try ChangeScan(keys, snapshot, in: KeyRange(bytes("a"), bytes("z")), after: 10, maxWrites: 100)
         _ = try scan.run()
-        #expect(snapshot.cached.allSatisfy { $0 == keys.all(PartitionKeys.Space.history) })
+        expectAll(snapshot.cached) { $0 == keys.all(PartitionKeys.Space.history) }
     }
 }
 

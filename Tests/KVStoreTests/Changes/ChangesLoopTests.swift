@@ -84,7 +84,10 @@ import Testing
         let nothing = try changes(started, after: start, wait: .seconds(3)).get()
         expectEqual(nothing.entries, [])
         expectComparison(nothing.next, >, start)
-        #expect((2_900...3_500).contains((started.cluster.nanoseconds - before) / 1_000_000))
+        expect(
+            (2_900...3_500).contains((started.cluster.nanoseconds - before) / 1_000_000),
+            "\((started.cluster.nanoseconds - before) / 1_000_000)"
+        )
         var version: Timestamp?
         let something = try changes(started, after: nothing.next, wait: .seconds(30)) {
             started.cluster.run(milliseconds: 2_000)
@@ -192,7 +195,7 @@ import Testing
         }
         cluster.run(milliseconds: 300)
         expectEqual(entries, commits)
-        #expect((20...34).contains(responses))
+        expect((20...34).contains(responses), "\(responses)")
         cluster.end()
     }
 
@@ -211,7 +214,7 @@ import Testing
                 ticket: ticket
             ) { response = $0 }
             started.cluster.run(milliseconds: delay)
-            #expect((response == nil) == (delay > 0))
+            expectEqual(response == nil, delay > 0)
             started.cluster.loop(1).stopWaiting(ticket)
             try expectEqual(response?.get().entries, [])
         }
@@ -240,7 +243,10 @@ import Testing
             let reported = cluster.loop(id.rawValue).view.clusterTime(
                 at: MonotonicTime(nanoseconds: cluster.nanoseconds)
             )
-            #expect((4_000...6_000).contains(reported.milliseconds - before.milliseconds))
+            expect(
+                (4_000...6_000).contains(reported.milliseconds - before.milliseconds),
+                "\(reported.milliseconds - before.milliseconds)"
+            )
         }
         cluster.end()
     }

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Changes: every write")
-struct HistoryTests {
+/// Changes: every write.
+@Suite struct HistoryTests {
     private static let a = [KeySpace.namespaces, 1]
     private static let b = [KeySpace.domain, 0x80, 0x00, 1]
 
@@ -135,7 +135,7 @@ struct HistoryTests {
         for (old, new) in zip(plain, [PartitionRequest.changes(changes), .scan(range, at: 8, limit: limit)]) {
             try expectEqual(PartitionRequest(encoded: new.encoded()), new)
             let differences = try zip(old.encoded(), new.encoded()).filter { $0 != $1 }
-            try #require(differences.count == 1)
+            try requireComparison(differences.count, ==, 1)
             expectComparison(differences[0].1, >, 12)
         }
     }

@@ -57,7 +57,7 @@ import Testing
                 var hasRow = try isReversed ? iterator.seekToLast() : iterator.seekToFirst()
                 for value in isReversed ? values.reversed() : values {
                     try require(hasRow)
-                    try #require(iterator.value == value)
+                    try requireComparison(iterator.value, ==, value)
                     hasRow = try isReversed ? iterator.previous() : iterator.next()
                 }
                 expect(!hasRow)

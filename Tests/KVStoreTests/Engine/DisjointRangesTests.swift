@@ -4,10 +4,10 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Ranges without overlaps")
-struct DisjointRangesTests {
-    @Test("A key is found in its range, however long the common prefix", arguments: 0...10)
-    func model(commonBytes: Int) {
+/// Ranges without overlaps.
+@Suite struct DisjointRangesTests {
+    @Test(arguments: 0...10)
+    func aKeyIsFoundInItsRangeHoweverLongTheCommonPrefix(commonBytes: Int) {
         var random = SplitMix(seed: UInt64(commonBytes))
         func key() -> [UInt8] {
             let ending = (0..<Int.random(in: 0...3, using: &random)).map { _ in UInt8.random(in: 0...3, using: &random)

@@ -4,10 +4,9 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: checkpoints")
-struct EngineCheckpointTests {
-    @Test("A checkpoint holds earlier writes and is independent afterwards", arguments: EngineKind.allCases)
-    func content(kind: EngineKind) throws {
+@Suite struct EngineCheckpointTests {
+    @Test(arguments: EngineKind.allCases)
+    func aCheckpointHoldsEarlierWritesAndIsIndependentAfterwards(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("ab"))
         try fixture.engine.flush()
@@ -25,8 +24,8 @@ struct EngineCheckpointTests {
         try expectEqual(fixture.open(beside: "copy").contents(), letters("abcz"))
     }
 
-    @Test("A checkpoint's contents are also durable in the engine", arguments: EngineKind.allCases)
-    func durability(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aCheckpointsContentsAreAlsoDurableInTheEngine(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("a"))
         try fixture.engine.checkpoint(into: fixture.path("copy"))
@@ -36,8 +35,8 @@ struct EngineCheckpointTests {
         try expectEqual(fixture.engine.contents(), letters("a"))
     }
 
-    @Test("A directory that exists is left alone", arguments: EngineKind.allCases)
-    func exists(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aDirectoryThatExistsIsLeftAlone(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("a"))
         try fixture.engine.checkpoint(into: fixture.path("copy"))

@@ -11,15 +11,14 @@ private let trap = SIGTRAP
 private let trap = SIGILL
 #endif
 
-@Suite("Engines: callers that break the contract are stopped")
-struct EngineContractTests {
-    @Test("A range that ends before it begins")
-    func backwardRange() async {
+/// Engines: callers that break the contract are stopped.
+@Suite struct EngineContractTests {
+    @Test func aRangeThatEndsBeforeItBegins() async {
         await #expect(processExitsWith: .signal(trap)) { _ = KeyRange([2], [1]) }
     }
 
-    @Test("Reading an entry from an invalid iterator", arguments: EngineKind.allCases)
-    func invalidIterator(kind: EngineKind) async throws {
+    @Test(arguments: EngineKind.allCases)
+    func readingAnEntryFromAnInvalidIterator(kind: EngineKind) async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .signal(trap)) { [kind = kind as EngineKind, root = root as String] in
             let engine = try EngineFixture(kind, root: root).engine
@@ -27,8 +26,8 @@ struct EngineContractTests {
         }
     }
 
-    @Test("A sorted file that is ingested twice", arguments: EngineKind.allCases)
-    func twice(kind: EngineKind) async throws {
+    @Test(arguments: EngineKind.allCases)
+    func aSortedFileThatIsIngestedTwice(kind: EngineKind) async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .signal(trap)) { [kind = kind as EngineKind, root = root as String] in
             let engine = try EngineFixture(kind, root: root).engine
@@ -40,8 +39,8 @@ struct EngineContractTests {
         }
     }
 
-    @Test("A sorted file of another engine", arguments: EngineKind.allCases)
-    func foreign(kind: EngineKind) async throws {
+    @Test(arguments: EngineKind.allCases)
+    func aSortedFileOfAnotherEngine(kind: EngineKind) async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .signal(trap)) { [kind = kind as EngineKind, root = root as String] in
             let fixture = try EngineFixture(kind, root: root)

@@ -4,10 +4,9 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: durability")
-struct EngineDurabilityTests {
-    @Test("A crash loses only unflushed writes", arguments: EngineKind.allCases)
-    func crash(kind: EngineKind) throws {
+@Suite struct EngineDurabilityTests {
+    @Test(arguments: EngineKind.allCases)
+    func aCrashLosesOnlyUnflushedWrites(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put("kept", "1")
         try fixture.engine.put("changed", "old")
@@ -23,16 +22,16 @@ struct EngineDurabilityTests {
         try expectEqual(fixture.engine.contents(), [Pair("after", "1"), Pair("changed", "old"), Pair("kept", "1")])
     }
 
-    @Test("A crash of an engine that was never flushed leaves an empty one", arguments: EngineKind.allCases)
-    func crashOfNew(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aCrashOfAnEngineThatWasNeverFlushedLeavesAnEmptyOne(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put("a", "1")
         try fixture.crash()
         try expectEqual(fixture.engine.contents(), [])
     }
 
-    @Test("Closing flushes nothing", arguments: EngineKind.allCases)
-    func close(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func closingFlushesNothing(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put("a", "1")
         try fixture.engine.flush()
@@ -41,8 +40,8 @@ struct EngineDurabilityTests {
         try expectEqual(fixture.engine.contents(), [Pair("a", "1")])
     }
 
-    @Test("The persisted value follows the flushes, not the writes", arguments: EngineKind.allCases)
-    func persistedValue(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func thePersistedValueFollowsTheFlushesNotTheWrites(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try expectNil(fixture.engine.persistedText("applied"))
         try fixture.engine.put("applied", "1")
@@ -60,8 +59,8 @@ struct EngineDurabilityTests {
         try expectEqual(fixture.engine.persistedText("applied"), "3")
     }
 
-    @Test("Deletions too reach the persisted value only when flushed", arguments: EngineKind.allCases)
-    func persistedDeletion(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func deletionsTooReachThePersistedValueOnlyWhenFlushed(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("ab"))
         try engine.flush()
@@ -75,10 +74,10 @@ struct EngineDurabilityTests {
         try expectNil(engine.persistedText("b"))
     }
 
-    @Test("An open engine locks its directory; a closed engine rejects all calls", arguments: EngineKind.allCases)
-    func directories(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anOpenEngineLocksItsDirectoryAndAClosedOneRejectsAllCalls(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
-        let error = try #require(throws: EngineError.self) { try fixture.openAgain() }
+        let error = try require(expectThrows(EngineError.self) { try fixture.openAgain() })
         guard case .locked = error else {
             Issue.record("opening twice was refused with \(error)")
             return
@@ -97,8 +96,8 @@ struct EngineDurabilityTests {
         try fixture.openAgain().close()
     }
 
-    @Test("An engine in use cannot be closed", arguments: EngineKind.allCases)
-    func inUse(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anEngineInUseCannotBeClosed(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put("a", "1")
         expectInUse(engine, by: try engine.snapshot())

@@ -4,10 +4,9 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: ingestion")
-struct EngineIngestTests {
-    @Test("A range is replaced, with the applied index outside of it", arguments: EngineKind.allCases, [false, true])
-    func replacing(kind: EngineKind, flushed: Bool) throws {
+@Suite struct EngineIngestTests {
+    @Test(arguments: EngineKind.allCases, [false, true])
+    func aRangeIsReplacedWithTheAppliedIndexOutsideOfIt(kind: EngineKind, flushed: Bool) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put([Pair("!applied", "7")] + letters("abcdef"))
         if flushed { try fixture.engine.flush() }
@@ -24,8 +23,8 @@ struct EngineIngestTests {
         try expectEqual(fixture.engine.contents(), expected)
     }
 
-    @Test("It makes earlier writes durable, also those to other keys", arguments: EngineKind.allCases)
-    func earlierWrites(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func itMakesEarlierWritesDurableAlsoThoseToOtherKeys(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("az"))
         try fixture.engine.replace(range("m", "n"), by: letters("m"))
@@ -34,8 +33,8 @@ struct EngineIngestTests {
         try expectEqual(fixture.engine.contents(), letters("amz"))
     }
 
-    @Test("Deletions go before entries, whichever was called first", arguments: EngineKind.allCases)
-    func order(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func deletionsGoBeforeEntriesWhicheverWasCalledFirst(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abc"))
         let file = try engine.makeSortedFile()
@@ -48,8 +47,8 @@ struct EngineIngestTests {
         try expectEqual(engine.contents(), [Pair("b", "new")])
     }
 
-    @Test("Later writes override it, and it overrides earlier ones", arguments: EngineKind.allCases)
-    func history(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func laterWritesOverrideItAndItOverridesEarlierOnes(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         for round in 0..<5 {
             try fixture.engine.put(letters("abc"))
@@ -63,8 +62,8 @@ struct EngineIngestTests {
         }
     }
 
-    @Test("A file may only delete, or only add", arguments: EngineKind.allCases)
-    func halves(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aFileMayOnlyDeleteOrOnlyAdd(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("abc"))
         let deletion = try fixture.engine.makeSortedFile()
@@ -81,8 +80,8 @@ struct EngineIngestTests {
         try expectEqual(fixture.engine.contents(), [Pair("", "")] + letters("bc"))
     }
 
-    @Test("Keys must ascend, and a file must hold something", arguments: EngineKind.allCases)
-    func refusals(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func keysMustAscendAndAFileMustHoldSomething(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         let file = try engine.makeSortedFile()
         try file.put(bytes("b"), [])
@@ -94,8 +93,8 @@ struct EngineIngestTests {
         try expectEqual(engine.contents(), [])
     }
 
-    @Test("A file that was not ingested is invisible, before and after a crash", arguments: EngineKind.allCases)
-    func abandoned(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aFileThatWasNotIngestedIsInvisibleBeforeAndAfterACrash(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try fixture.engine.put(letters("a"))
         try fixture.engine.flush()
@@ -111,8 +110,8 @@ struct EngineIngestTests {
         try expectEqual(fixture.engine.contents(), letters("d"))
     }
 
-    @Test("Ten thousand entries replace ten thousand", arguments: EngineKind.allCases)
-    func many(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func tenThousandEntriesReplaceTenThousand(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind, writeBufferBytes: 64 << 10)
         func pairs(_ value: String, by step: Int) -> [Pair] {
             stride(from: 0, to: 20_000, by: step).map { Pair("k\(100_000 + $0)", value) }

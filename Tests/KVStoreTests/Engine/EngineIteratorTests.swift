@@ -4,8 +4,7 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: iterators")
-struct EngineIteratorTests {
+@Suite struct EngineIteratorTests {
     /// Entries b, d, f, h: half of them flushed, half of them not.
     private func makeEngine(_ kind: EngineKind) throws -> any Engine {
         let engine = try EngineFixture(kind).engine
@@ -15,8 +14,8 @@ struct EngineIteratorTests {
         return engine
     }
 
-    @Test("Forwards and backwards, over all keys and over a range", arguments: EngineKind.allCases)
-    func directions(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func forwardsAndBackwardsOverAllKeysAndOverARange(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
         try expectEqual(engine.contents(), letters("bdfh"))
         try expectEqual(engine.reversedContents(), letters("hfdb"))
@@ -30,8 +29,8 @@ struct EngineIteratorTests {
         try expectEqual(engine.contents(range("", "c")), letters("b"))
     }
 
-    @Test("Writes stay visible however often the engine is read", arguments: EngineKind.allCases)
-    func manyIterators(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func writesStayVisibleHoweverOftenTheEngineIsRead(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
         for _ in 0..<20 { expectEqual(try engine.contents(), letters("bdfh")) }
         try engine.put(letters("c"))
@@ -39,14 +38,16 @@ struct EngineIteratorTests {
     }
 
     @Test(
-        "A seek finds the range's nearest key in the requested direction",
         arguments: EngineKind.allCases,
         [
             ("a", "d", nil), ("c", "d", nil), ("d", "d", "d"), ("e", "f", "d"), ("f", "f", "f"),
             ("g", nil, "f"), ("h", nil, "f"), ("z", nil, "f"), ("", "d", nil),
         ] as [(String, String?, String?)]
     )
-    func seeks(kind: EngineKind, seek: (key: String, after: String?, before: String?)) throws {
+    func aSeekFindsTheRangesNearestKeyInTheRequestedDirection(
+        kind: EngineKind,
+        seek: (key: String, after: String?, before: String?)
+    ) throws {
         let iterator = try makeEngine(kind).iterator(over: range("c", "h"))
         try requireComparison(iterator.seek(atOrAfter: bytes(seek.key)), ==, (seek.after != nil))
         if let after = seek.after { expectEqual(iterator.key, bytes(after)) }
@@ -54,25 +55,25 @@ struct EngineIteratorTests {
         if let before = seek.before { expectEqual(iterator.value, bytes(before)) }
     }
 
-    @Test("An iterator can reverse at every entry", arguments: EngineKind.allCases)
-    func turning(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anIteratorCanReverseAtEveryEntry(kind: EngineKind) throws {
         let iterator = try makeEngine(kind).iterator()
         try require(try iterator.seekToFirst())
         try require(try iterator.next())
         expectEqual(iterator.key, bytes("d"))
         try require(try iterator.previous())
         expectEqual(iterator.key, bytes("b"))
-        #expect(try !iterator.previous())
+        expect(try !iterator.previous())
         try require(try iterator.seekToLast())
         expectEqual(iterator.key, bytes("h"))
-        #expect(try !iterator.next())
+        expect(try !iterator.next())
         try require(try iterator.seek(atOrBefore: bytes("e")))
         try require(try iterator.next())
         expectEqual(iterator.key, bytes("f"))
     }
 
-    @Test("An iterator does not see later writes", arguments: EngineKind.allCases)
-    func writesMeanwhile(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anIteratorDoesNotSeeLaterWrites(kind: EngineKind) throws {
         let engine = try makeEngine(kind)
         let iterator = try engine.iterator()
         try require(try iterator.seekToFirst())
@@ -90,12 +91,12 @@ struct EngineIteratorTests {
         )
     }
 
-    @Test("An iterator over an empty engine is invalid", arguments: EngineKind.allCases)
-    func emptyEngine(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anIteratorOverAnEmptyEngineIsInvalid(kind: EngineKind) throws {
         let iterator = try EngineFixture(kind).engine.iterator()
-        #expect(try !iterator.seekToFirst())
-        #expect(try !iterator.seekToLast())
-        #expect(try !iterator.seek(atOrAfter: []))
-        #expect(try !iterator.seek(atOrBefore: [255]))
+        expect(try !iterator.seekToFirst())
+        expect(try !iterator.seekToLast())
+        expect(try !iterator.seek(atOrAfter: []))
+        expect(try !iterator.seek(atOrBefore: [255]))
     }
 }

@@ -5,15 +5,14 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines against a model, in random histories")
-struct EngineModelTests {
+/// Engines against a model, in random histories.
+@Suite struct EngineModelTests {
     /// Odd seeds give the real engine buffers so small that it flushes hundreds of times by itself, and compacts.
     @Test(
-        "An engine matches the model under random operations",
         arguments: EngineKind.allCases,
         1...TestTier.choose(short: 4, long: 8)
     )
-    func randomHistory(kind: EngineKind, seed: Int) throws {
+    func anEngineMatchesTheModelUnderRandomOperations(kind: EngineKind, seed: Int) throws {
         var run = try ModelRun(kind, seed: UInt64(seed), flushesByItself: seed % 2 == 1)
         for _ in 0..<1200 { try run.advance() }
         try run.crash()

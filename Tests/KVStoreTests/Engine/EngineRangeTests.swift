@@ -4,10 +4,10 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: range deletion")
-struct EngineRangeTests {
-    @Test("The lower bound is inclusive, the upper bound exclusive", arguments: EngineKind.allCases, [false, true])
-    func bounds(kind: EngineKind, flushed: Bool) throws {
+/// Engines: range deletion.
+@Suite struct EngineRangeTests {
+    @Test(arguments: EngineKind.allCases, [false, true])
+    func theLowerBoundIsInclusiveTheUpperBoundExclusive(kind: EngineKind, flushed: Bool) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abcde"))
         if flushed { try engine.flush() }
@@ -18,32 +18,32 @@ struct EngineRangeTests {
         try expectEqual(engine.text("d"), "d")
     }
 
-    @Test("Bounds need not be existing keys", arguments: EngineKind.allCases)
-    func gaps(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func boundsNeedNotBeExistingKeys(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put([Pair("a", "1"), Pair("ab", "2"), Pair("b", "3"), Pair("ba", "4")])
         try engine.delete(KeyRange(bytes("a") + [0], bytes("b") + [0]))
         try expectEqual(engine.contents(), [Pair("a", "1"), Pair("ba", "4")])
     }
 
-    @Test("An empty range deletes nothing", arguments: EngineKind.allCases)
-    func empty(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anEmptyRangeDeletesNothing(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abc"))
         try engine.delete(range("b", "b"))
         try expectEqual(engine.contents(), letters("abc"))
     }
 
-    @Test("A range may begin with the empty key", arguments: EngineKind.allCases)
-    func fromTheBeginning(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aRangeMayBeginWithTheEmptyKey(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put([Pair("", "empty")] + letters("ab"))
         try engine.delete(range("", "b"))
         try expectEqual(engine.contents(), letters("b"))
     }
 
-    @Test("Keys come back when they are put again, over crash and compaction", arguments: EngineKind.allCases)
-    func putAgain(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func keysComeBackWhenTheyArePutAgainOverCrashAndCompaction(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         for round in 0..<6 {
             try fixture.engine.put(letters("abcdef"))

@@ -4,10 +4,9 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: snapshots")
-struct EngineSnapshotTests {
-    @Test("A snapshot stays as it was", arguments: EngineKind.allCases)
-    func isolation(kind: EngineKind) throws {
+@Suite struct EngineSnapshotTests {
+    @Test(arguments: EngineKind.allCases)
+    func aSnapshotStaysAsItWas(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abc"))
         let snapshot = try engine.snapshot()
@@ -28,8 +27,8 @@ struct EngineSnapshotTests {
         try expectEqual(engine.contents(), letters("x"))
     }
 
-    @Test("An iterator keeps its snapshot's state when the snapshot is released", arguments: EngineKind.allCases)
-    func iteratorOutlivesSnapshot(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anIteratorKeepsItsSnapshotsStateWhenTheSnapshotIsReleased(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("ab"))
         let iterator = try engine.snapshot().iterator()
@@ -41,8 +40,8 @@ struct EngineSnapshotTests {
         expectEqual(iterator.value, bytes("a"))
     }
 
-    @Test("Readers on many threads never see half a batch", arguments: EngineKind.allCases)
-    func threads(kind: EngineKind) async throws {
+    @Test(arguments: EngineKind.allCases)
+    func readersOnManyThreadsNeverSeeHalfABatch(kind: EngineKind) async throws {
         let engine = try EngineFixture(kind).engine
         try engine.put([Pair("left", "0"), Pair("right", "0")])
         try await withThrowingTaskGroup(of: Void.self) { group in

@@ -4,10 +4,10 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Engines: writes and point reads")
-struct EngineWriteTests {
-    @Test("A key has the value it was given last", arguments: EngineKind.allCases)
-    func overwriting(kind: EngineKind) throws {
+/// Engines: writes and point reads.
+@Suite struct EngineWriteTests {
+    @Test(arguments: EngineKind.allCases)
+    func aKeyHasTheValueItWasGivenLast(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try expectNil(engine.text("a"))
         try engine.put("a", "1")
@@ -20,8 +20,8 @@ struct EngineWriteTests {
         try expectEqual(engine.contents(), [])
     }
 
-    @Test("In a batch the later operation wins", arguments: EngineKind.allCases)
-    func batchOrder(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func inABatchTheLaterOperationWins(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put(letters("abcd"))
         var batch = WriteBatch()
@@ -36,16 +36,16 @@ struct EngineWriteTests {
         try expectEqual(engine.contents(), [Pair("b", "new"), Pair("d", "d"), Pair("e", "e")])
     }
 
-    @Test("An empty batch changes nothing", arguments: EngineKind.allCases)
-    func emptyBatch(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anEmptyBatchChangesNothing(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put("a", "1")
         try engine.write(WriteBatch())
         try expectEqual(engine.contents(), [Pair("a", "1")])
     }
 
-    @Test("Every byte string is a key and a value, and survives a crash once flushed", arguments: EngineKind.allCases)
-    func oddStrings(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func everyByteStringIsAKeyAndAValueAndSurvivesACrashOnceFlushed(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         let ascending: [[UInt8]] = [
             [], [0], [0, 0], [0, 255], [1], [127], [128], [255], [255, 0], [255, 255],
@@ -62,8 +62,8 @@ struct EngineWriteTests {
         }
     }
 
-    @Test("An empty value is not a missing one", arguments: EngineKind.allCases)
-    func emptyValue(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anEmptyValueIsNotAMissingOne(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         try engine.put("a", "")
         try expectEqual(engine.value(of: bytes("a")), [])
@@ -71,8 +71,8 @@ struct EngineWriteTests {
         try expectNil(engine.withValue(of: bytes("b")) { $0.count })
     }
 
-    @Test("Values of megabytes come back whole", arguments: EngineKind.allCases)
-    func largeValues(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func valuesOfMegabytesComeBackWhole(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         var random = SplitMix(seed: 1)
         let value = random.bytes(8 << 20)
@@ -84,8 +84,8 @@ struct EngineWriteTests {
         try expectEqual(fixture.engine.text("small"), "s")
     }
 
-    @Test("Sizes beyond the limits are refused, and nothing is written", arguments: EngineKind.allCases)
-    func limits(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func sizesBeyondTheLimitsAreRefusedAndNothingIsWritten(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         let longestKey = [UInt8](repeating: 7, count: EngineLimits.keyBytes)
         try engine.put([Pair(longestKey, [1])])

@@ -4,10 +4,9 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Keys and their order")
-struct KeyRangeTests {
-    @Test("Keys are ordered byte by byte, unsigned, a prefix first")
-    func order() {
+/// Keys and their order.
+@Suite struct KeyRangeTests {
+    @Test func keysAreOrderedByteByByteUnsignedAPrefixFirst() {
         let ascending: [[UInt8]] = [
             [], [0], [0, 0], [0, 255], [1], [127, 255], [128], [255], [255, 0], [255, 255],
         ]
@@ -18,15 +17,14 @@ struct KeyRangeTests {
         }
     }
 
-    @Test("A range includes its lower bound and excludes its upper bound")
-    func bounds() {
+    @Test func aRangeIncludesItsLowerBoundAndExcludesItsUpperBound() {
         let range = KeyRange([1], [2])
-        #expect(range.contains([1]))
-        #expect(range.contains([1, 255, 255]))
-        #expect(!range.contains([2]))
-        #expect(!range.contains([0, 255]))
+        expect(range.contains([1]), "\(range)")
+        expect(range.contains([1, 255, 255]), "\(range)")
+        expect(!range.contains([2]), "\(range)")
+        expect(!range.contains([0, 255]), "\(range)")
         expect(!range.isEmpty)
-        #expect(KeyRange([1], [1]).isEmpty)
-        #expect(!KeyRange([1], [1]).contains([1]))
+        expect(KeyRange([1], [1]).isEmpty)
+        expect(!KeyRange([1], [1]).contains([1]))
     }
 }

@@ -4,10 +4,10 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("The engine of the simulation")
-struct MemoryEngineTests {
-    @Test("A flush through a write number keeps that write and those before it", arguments: 0...4)
-    func flushThrough(number: UInt64) throws {
+/// The engine of the simulation.
+@Suite struct MemoryEngineTests {
+    @Test(arguments: 0...4)
+    func aFlushThroughAWriteNumberKeepsThatWriteAndThoseBeforeIt(number: UInt64) throws {
         let disk = MemoryDisk()
         let engine = try MemoryEngine(disk, directory: "data")
         for letter in letters("abcd") { try engine.put([letter]) }
@@ -25,8 +25,7 @@ struct MemoryEngineTests {
         expectEqual(next.writeNumber, 0)
     }
 
-    @Test("A crashed engine does nothing any more, and does not disturb its successor")
-    func crashed() throws {
+    @Test func aCrashedEngineDoesNothingAnyMoreAndDoesNotDisturbItsSuccessor() throws {
         let disk = MemoryDisk()
         let engine = try MemoryEngine(disk, directory: "data")
         try engine.put(letters("a"))
@@ -42,8 +41,7 @@ struct MemoryEngineTests {
         try expectEqual(next.contents(), [])
     }
 
-    @Test("An engine that is released without being closed unlocks its directory")
-    func released() throws {
+    @Test func anEngineThatIsReleasedWithoutBeingClosedUnlocksItsDirectory() throws {
         let disk = MemoryDisk()
         var engine: MemoryEngine? = try MemoryEngine(disk, directory: "data")
         try engine?.put(letters("a"))
@@ -54,8 +52,7 @@ struct MemoryEngineTests {
         try expectEqual(MemoryEngine(disk, directory: "data").contents(), [])
     }
 
-    @Test("Empty batches are no step of the history; ingestions are")
-    func numbering() throws {
+    @Test func ingestionsAreStepsOfTheHistoryButEmptyBatchesAreNot() throws {
         let engine = try MemoryEngine(MemoryDisk(), directory: "data")
         try engine.write(WriteBatch())
         expectEqual(engine.writeNumber, 0)

@@ -4,8 +4,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Memtables")
-struct MemtableTests {
+@Suite struct MemtableTests {
     /// A key's state in a memtable.
     private enum Known: Equatable {
         case nothing
@@ -32,8 +31,8 @@ struct MemtableTests {
         return Set(all).sorted { KeyOrder.compare($0, $1) < 0 }
     }
 
-    @Test("The latest operation on a key wins, in hash look-ups and in ordered reads", arguments: 1...12)
-    func latestCounts(seed: Int) {
+    @Test(arguments: 1...12)
+    func theLatestOperationOnAKeyWinsInHashLookUpsAndInOrderedReads(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
         let keys = Self.keys(&random)
         var model = [Known](repeating: .nothing, count: keys.count)
@@ -76,7 +75,7 @@ struct MemtableTests {
     /// Flushed rows contain each key once, in order, with its latest operation.
     private func checkMerged(_ rows: MemtableSnapshot, _ keys: [[UInt8]], _ model: [Known]) {
         let pieces = Array(MergedRuns(rows))
-        #expect(pieces.allSatisfy { $0.count <= rows.runs.count * MergedRuns.rowsOfRun })
+        expectAll(pieces) { $0.count <= rows.runs.count * MergedRuns.rowsOfRun }
         let run = Array(pieces.joined())
         check(
             MemtableSnapshot(memory: rows.memory, runs: [run], deletions: rows.deletions, prefix: rows.prefix),
@@ -84,7 +83,7 @@ struct MemtableTests {
             model
         )
         let inOrder = run.map { Array(MemtableRow.key(at: $0.begin, in: rows.memory.all)) }
-        #expect(zip(inOrder, inOrder.dropFirst()).allSatisfy { KeyOrder.compare($0, $1) < 0 })
+        expectAll(zip(inOrder, inOrder.dropFirst())) { KeyOrder.compare($0, $1) < 0 }
     }
 
     private func check(_ table: Memtable, _ keys: [[UInt8]], _ model: [Known]) {
@@ -97,8 +96,8 @@ struct MemtableTests {
         expectEqual(keys.map { key in key.withUnsafeBytes { Known(rows.find($0)) } }, model)
     }
 
-    @Test("The number of runs stays small under frequent reads", arguments: [20, 500, 10_000])
-    func fewRuns(writesPerReader: Int) {
+    @Test(arguments: [20, 500, 10_000])
+    func theNumberOfRunsStaysSmallUnderFrequentReads(writesPerReader: Int) {
         let table = Memtable(bytes: 4 << 20)
         var random = SplitMix(seed: 1)
         for _ in 0..<100_000 {
@@ -109,11 +108,11 @@ struct MemtableTests {
             if table.rows.runs.count > 12 { Issue.record("\(table.rows.runs.map(\.count))") }
         }
         expectEqual(table.rows.runs.reduce(0) { $0 + $1.count }, 100_000)
-        #expect(table.rows.runs.allSatisfy { $0.count <= RowOrder.longestRun })
+        expectAll(table.rows.runs) { $0.count <= RowOrder.longestRun }
     }
 
-    @Test("Keys that differ only in zeros at their end, or just past their marks, stay apart", arguments: 0...40)
-    func similarKeys(length: Int) {
+    @Test(arguments: 0...40)
+    func keysThatDifferOnlyInZerosAtTheirEndOrJustPastTheirMarksStayApart(length: Int) {
         let start = [UInt8](repeating: 7, count: length)
         let keys = [[], [0], [0, 0], [0, 0, 1], [0, 1], [1], [1, 0], [1, 1], [1, 2], [2]].map { start + $0 }
         let table = Memtable(bytes: 64 << 10)
@@ -131,8 +130,7 @@ struct MemtableTests {
         checkMerged(table.rows, keys, model)
     }
 
-    @Test("Rows of one key are in many runs, and the latest is found")
-    func longRuns() {
+    @Test func rowsOfOneKeyAreInManyRunsAndTheLatestIsFound() {
         let table = Memtable(bytes: 4 << 20)
         var random = SplitMix(seed: 2)
         // The first bytes alone do not distinguish these keys.
@@ -153,8 +151,7 @@ struct MemtableTests {
         checkMerged(table.rows, keys, model)
     }
 
-    @Test("A memtable reuses the memory of an unreferenced one, unless it was returned to the system")
-    func memory() throws {
+    @Test func aMemtableReusesTheMemoryOfAnUnreferencedOneUnlessItWasReturnedToTheSystem() throws {
         let pages = ArenaPool(tableBytes: 64 << 10)
         func table(_ value: UInt8) -> Memtable {
             let table = Memtable(bytes: 64 << 10, from: pages)
@@ -168,14 +165,14 @@ struct MemtableTests {
             return withExtendedLifetime(memory) { memory.all[0] == 0 }
         }
         var read: MemtableSnapshot? = table(7).rows
-        #expect(isFresh())
+        expect(isFresh())
         let next = table(8)
         let key: [UInt8] = [1]
         expectEqual(key.withUnsafeBytes { key in read.map { Known($0.find(key)) } }, .value([7]))
         read = nil
-        #expect(!isFresh())
+        expect(!isFresh())
         pages.trim()
-        #expect(isFresh())
+        expect(isFresh())
         withExtendedLifetime(next) {}
     }
 }

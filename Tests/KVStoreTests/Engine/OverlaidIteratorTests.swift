@@ -4,8 +4,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Iterators over a memtable and an engine")
-struct OverlaidIteratorTests {
+/// Iterators over a memtable and an engine.
+@Suite struct OverlaidIteratorTests {
     private static func key(_ random: inout SplitMix) -> [UInt8] {
         (0..<Int.random(in: 0...2, using: &random)).map { _ in UInt8.random(in: 0...7, using: &random) }
     }
@@ -37,8 +37,8 @@ struct OverlaidIteratorTests {
         return table.rows
     }
 
-    @Test("An iterator merges both sources under any sequence of moves", arguments: 1...100)
-    func moves(seed: Int) throws {
+    @Test(arguments: 1...100)
+    func anIteratorMergesBothSourcesUnderAnySequenceOfMoves(seed: Int) throws {
         var random = SplitMix(seed: UInt64(seed))
         let fixture = try EngineFixture(.memory)
         var model: [[UInt8]: [UInt8]] = [:]
@@ -73,7 +73,7 @@ struct OverlaidIteratorTests {
                 place = expected.lastIndex { !Self.isOrdered(key, $0.key) }
             }
             place = place.flatMap { expected.indices.contains($0) ? $0 : nil }
-            try #require(isFound == (place != nil))
+            try requireComparison(isFound, ==, place != nil)
             if let place { expectEqual(Pair(iterator.key, iterator.value), expected[place]) }
         }
     }

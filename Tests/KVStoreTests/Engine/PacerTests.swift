@@ -5,7 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Pauses in the engine's background work", .timeLimit(.minutes(5)))
+/// Pauses in the engine's background work.
+@Suite(.timeLimit(.minutes(5)))
 struct PacerTests {
     /// One such value fills a table, and is more than a step.
     private let value = String(repeating: "v", count: Pacer.stepBytes)
@@ -17,8 +18,7 @@ struct PacerTests {
         return options
     }
 
-    @Test("There is one pause after each step, and none in urgent work")
-    func steps() {
+    @Test func thereIsOnePauseAfterEachStepAndNoneInUrgentWork() {
         let pauses = Atomic(0)
         let pacer = Pacer { pauses.add(1, ordering: .relaxed) }
         for _ in 0..<3 * Pacer.stepBytes / Pacer.rowBytes { pacer.count(rows: 1, bytes: 0) }
@@ -29,8 +29,7 @@ struct PacerTests {
         expectEqual(count, 4)
     }
 
-    @Test("A flush is paced only if no caller waits for it and no other memtable is full")
-    func flushes() throws {
+    @Test func aFlushIsPacedOnlyIfNoCallerWaitsForItAndNoOtherMemtableIsFull() throws {
         let pauses = Atomic(0)
         let pacer = Pacer { pauses.add(1, ordering: .relaxed) }
         let gate = FlushGate(.begun)
@@ -57,8 +56,7 @@ struct PacerTests {
         expect(!pacer.isUrgent)
     }
 
-    @Test("An ingestion does not wait for compactions, even behind a flush that does")
-    func ingestionDuringStall() throws {
+    @Test func anIngestionDoesNotWaitForCompactionsEvenBehindAFlushThatDoes() throws {
         let gate = FlushGate(.begun)
         let engine = try RocksEngine(options(), compactions: Pacer { gate.pass(.begun) }) { _ in }
         defer {
@@ -85,8 +83,7 @@ struct PacerTests {
         try expectEqual(engine.text("latest"), "20")
     }
 
-    @Test("Compactions that fall behind stop pausing before writers wait, and keep every row")
-    func compactions() throws {
+    @Test func compactionsThatFallBehindStopPausingBeforeWritersWaitAndKeepEveryRow() throws {
         let gate = FlushGate(.begun)
         let pacer = Pacer { gate.pass(.begun) }
         let engine = try RocksEngine(options(), compactions: pacer) { _ in }
@@ -110,6 +107,6 @@ struct PacerTests {
         gate.open()
         while pacer.isUrgent { try addFile() }
         try expectEqual(engine.text("latest"), "\(files)")
-        #expect(try (1...files).allSatisfy { try engine.text("row \($0)") == value })
+        expect(try (1...files).allSatisfy { try engine.text("row \($0)") == value })
     }
 }

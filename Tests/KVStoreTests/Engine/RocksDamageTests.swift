@@ -6,8 +6,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Each kind of block of each RocksDB table is damaged in turn")
-struct RocksDamageTests {
+/// Each kind of block of each RocksDB table is damaged in turn.
+@Suite struct RocksDamageTests {
     private let directory: String
     private var options: RocksOptions { LayeredTables.options(directory) }
     private let rows = LayeredTables.keys.all(PartitionKeys.Space.current)
@@ -20,11 +20,10 @@ struct RocksDamageTests {
     }
 
     @Test(
-        "Every reader gives the whole answer or an error",
         arguments: TestTier.choose(short: [.rangeTombstones], long: LayeredTables.Deletions.allCases),
         Moment.allCases
     )
-    func readers(deletions: LayeredTables.Deletions, moment: Moment) throws {
+    func everyReaderGivesTheWholeAnswerOrAnError(deletions: LayeredTables.Deletions, moment: Moment) throws {
         let layout = try LayeredTables(deletions)
         let expected = try intactResults(of: layout)
         try forEachDamage(of: layout) { damage, table, comment in
@@ -45,11 +44,8 @@ struct RocksDamageTests {
         }
     }
 
-    @Test(
-        "A compaction keeps all rows, or fails and keeps its input",
-        arguments: TestTier.choose(short: [.whileOpen], long: Moment.allCases)
-    )
-    func compactions(moment: Moment) throws {
+    @Test(arguments: TestTier.choose(short: [.whileOpen], long: Moment.allCases))
+    func aCompactionKeepsAllRowsOrFailsAndKeepsItsInput(moment: Moment) throws {
         let layout = try LayeredTables(.rangeTombstones)
         try forEachDamage(of: layout) { damage, table, comment in
             let intact = try Data(contentsOf: URL(filePath: table.path))
@@ -69,8 +65,7 @@ struct RocksDamageTests {
         }
     }
 
-    @Test("Verification finds every damage, and none in intact tables")
-    func verification() throws {
+    @Test func verificationFindsEveryDamageAndNoneInIntactTables() throws {
         var names: Set<String> = []
         try forEachDamage(of: LayeredTables(.rangeTombstones)) { damage, table, comment in
             names.insert(damage.name)
@@ -79,16 +74,15 @@ struct RocksDamageTests {
             let isAccepted = try unlessCorrupt { try table.verify { _ in true } } != nil
             expect(!isAccepted, "\(comment)")
         }
-        #expect(names.isSuperset(of: ["rocksdb.range_del", "filter partition", "index partition"]))
+        expect(names.isSuperset(of: ["rocksdb.range_del", "filter partition", "index partition"]), "\(names)")
     }
 
-    @Test("An iterator that meets a missing table fails for good")
-    func missingTable() throws {
+    @Test func anIteratorThatMeetsAMissingTableFailsForGood() throws {
         let layout = try LayeredTables(.rangeTombstones)
         let engine = try RocksEngine(LayeredTables.options(layout.directory))
         try FileManager.default.removeItem(atPath: try require(layout.tables.last).path)
         let iterator = try engine.iterator(over: rows)
-        #expect(try iterator.seekToFirst())
+        expect(try iterator.seekToFirst())
         expectThrows(EngineError.self) { while try iterator.next() {} }
         expectThrows(EngineError.self) { try iterator.seekToFirst() }
     }
@@ -116,7 +110,7 @@ struct RocksDamageTests {
         of layout: LayeredTables,
         _ body: (TableDamage, RocksTable, _ comment: String) throws -> Void
     ) throws {
-        try #require(layout.tables.map(\.level) == [0, 5, 5, 6, 6, 6])
+        try requireComparison(layout.tables.map(\.level), ==, [0, 5, 5, 6, 6, 6])
         for table in layout.tables {
             let name = URL(filePath: table.path).lastPathComponent
             for damage in try TableDamage.all(of: Array(Data(contentsOf: URL(filePath: table.path)))) {

@@ -5,10 +5,9 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("The RocksDB engine and a disk that fails")
-struct RocksFaultTests {
-    @Test("Damage in a table file is reported, not returned")
-    func corruption() throws {
+/// The RocksDB engine and a disk that fails.
+@Suite struct RocksFaultTests {
+    @Test func damageInATableFileIsReportedNotReturned() throws {
         let fixture = try EngineFixture(.rocks)
         try fixture.engine.put(letters("abc"))
         try fixture.engine.flush()
@@ -28,8 +27,7 @@ struct RocksFaultTests {
         expectCorruption { _ = try engine.reversedContents() }
     }
 
-    @Test("After a failed flush the engine rejects writes with the reason")
-    func failedFlush() throws {
+    @Test func afterAFailedFlushTheEngineRejectsWritesWithTheReason() throws {
         let fixture = try EngineFixture(.rocks)
         try fixture.engine.put(letters("a"))
         try FileManager.default.removeItem(atPath: fixture.path("data"))
@@ -40,8 +38,7 @@ struct RocksFaultTests {
         try expectNil(fixture.engine.persistedText("a"))
     }
 
-    @Test("While writes are rejected, readers see all accepted writes")
-    func refusedWrites() throws {
+    @Test func whileWritesAreRejectedReadersSeeAllAcceptedWrites() throws {
         let fixture = try EngineFixture(.rocks, writeBufferBytes: 64 << 10)
         try FileManager.default.removeItem(atPath: fixture.path("data"))
         var taken: [Pair] = []
@@ -65,8 +62,7 @@ struct RocksFaultTests {
         }
     }
 
-    @Test("Sorted files that a dead process has left are removed")
-    func leftovers() throws {
+    @Test func sortedFilesThatADeadProcessHasLeftAreRemoved() throws {
         let fixture = try EngineFixture(.rocks)
         let file = try fixture.engine.makeSortedFile()
         try file.put([1], [2])
@@ -79,16 +75,13 @@ struct RocksFaultTests {
         withExtendedLifetime(file) {}
     }
 
-    @Test(
-        "Every RocksDB out-of-space message is recognized",
-        arguments: [
-            "IO error: No space left on device: While appending to file: data/000012.sst: No space left on device",
-            // From writes stalled on a compaction that runs out of space.
-            "Result incomplete: IO error: No space left on device: While appending to file: data/000012.sst",
-            "IO error: Max allowed space was reached",
-        ]
-    )
-    func outOfSpace(text: String) {
+    @Test(arguments: [
+        "IO error: No space left on device: While appending to file: data/000012.sst: No space left on device",
+        // From writes stalled on a compaction that runs out of space.
+        "Result incomplete: IO error: No space left on device: While appending to file: data/000012.sst",
+        "IO error: Max allowed space was reached",
+    ])
+    func everyRocksDBOutOfSpaceMessageIsRecognized(text: String) {
         expectEqual(EngineError(rocksDB: text), .noSpace(text))
     }
 

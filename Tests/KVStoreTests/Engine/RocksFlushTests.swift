@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("The RocksDB engine during flushes")
-struct RocksFlushTests {
+/// The RocksDB engine during flushes.
+@Suite struct RocksFlushTests {
     /// An engine with buffers so small that it is always flushing.
     private static func engine(
         in root: String? = nil,
@@ -19,8 +19,8 @@ struct RocksFlushTests {
         return try RocksEngine(options, watcher: watcher)
     }
 
-    @Test("Readers see all writes at every stage of a flush", arguments: FlushThread.Step.allCases, 1...2)
-    func heldAt(step: FlushThread.Step, seed: Int) throws {
+    @Test(arguments: FlushThread.Step.allCases, 1...2)
+    func readersSeeAllWritesAtEveryStageOfAFlush(step: FlushThread.Step, seed: Int) throws {
         let gate = FlushGate(step)
         let engine = try Self.engine { gate.pass($0) }
         defer {
@@ -63,8 +63,8 @@ struct RocksFlushTests {
         for pair in contents { expectEqual(try reader.value(of: pair.key), pair.value) }
     }
 
-    @Test("An intermittently full disk neither loses nor duplicates writes", arguments: 1...6)
-    func failures(seed: Int) throws {
+    @Test(arguments: 1...6)
+    func anIntermittentlyFullDiskNeitherLosesNorDuplicatesWrites(seed: Int) throws {
         let random = Mutex(SplitMix(seed: ~UInt64(seed)))
         let isFull = Atomic(true)
         let root = try TemporaryDirectory.make()
@@ -99,8 +99,7 @@ struct RocksFlushTests {
         try expectEqual(opened.contents(), model.contents())
     }
 
-    @Test("A failed flush is retried automatically")
-    func recovery() throws {
+    @Test func aFailedFlushIsRetriedAutomatically() throws {
         let isFull = Atomic(true)
         let engine = try Self.engine { _ throws(EngineError) in
             if isFull.load(ordering: .relaxed) { throw .noSpace("full") }
@@ -114,8 +113,7 @@ struct RocksFlushTests {
         try expectEqual(engine.text("a"), "3")
     }
 
-    @Test("Closing does not wait for a disk that stays full, and an engine in use goes on")
-    func closing() throws {
+    @Test func closingDoesNotWaitForADiskThatStaysFullAndAnEngineInUseGoesOn() throws {
         let isFull = Atomic(true)
         let engine = try Self.engine { _ throws(EngineError) in
             if isFull.load(ordering: .relaxed) { throw .noSpace("full") }

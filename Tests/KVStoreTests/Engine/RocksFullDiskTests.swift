@@ -6,11 +6,11 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("The RocksDB engine on a disk that is really full")
-struct RocksFullDiskTests {
+/// The RocksDB engine on a disk that is really full.
+@Suite struct RocksFullDiskTests {
     /// In a process of its own, because the disk is mounted for that one only.
-    @Test("Writes are rejected, reads succeed, and writes resume once space is free", .enabled(if: SmallDisk.canBeMade))
-    func full() async throws {
+    @Test(.enabled(if: SmallDisk.canBeMade))
+    func writesAreRejectedReadsSucceedAndWritesResumeOnceSpaceIsFree() async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .success) { [root = root as String] in
             try SmallDisk.mount(at: root, megabytes: 32)
@@ -28,7 +28,7 @@ struct RocksFullDiskTests {
                 try engine.put([pair])
                 taken.append(pair)
             }
-            func expectAll(of engine: RocksEngine) throws {
+            func expectAllRows(of engine: RocksEngine) throws {
                 guard try engine.contents() == taken, try engine.snapshot().contents() == taken else {
                     fatalError("not everything is there that was taken")
                 }
@@ -42,7 +42,7 @@ struct RocksFullDiskTests {
                 }
             }
             while try !isRefused() { guard taken.count < 100_000 else { fatalError("the disk does not fill up") } }
-            try expectAll(of: engine)
+            try expectAllRows(of: engine)
             unlink(filler)
             let start = ContinuousClock.now
             while try isRefused() {
@@ -53,14 +53,14 @@ struct RocksFullDiskTests {
             }
             for _ in 0..<2_000 { try put() }
             try engine.flush()
-            try expectAll(of: engine)
+            try expectAllRows(of: engine)
             try engine.close()
-            try expectAll(of: try RocksEngine(options))
+            try expectAllRows(of: try RocksEngine(options))
         }
     }
 
-    @Test("Compactions wait for the space that is not reserved, and flushes go on", .enabled(if: SmallDisk.canBeMade))
-    func reserved() async throws {
+    @Test(.enabled(if: SmallDisk.canBeMade))
+    func compactionsWaitForTheSpaceThatIsNotReservedAndFlushesGoOn() async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .success) { [root = root as String] in
             try SmallDisk.mount(at: root, megabytes: 48)
@@ -91,8 +91,8 @@ struct RocksFullDiskTests {
         }
     }
 
-    @Test("Opening without any space is an error, although the info log fails first", .enabled(if: SmallDisk.canBeMade))
-    func opening() async throws {
+    @Test(.enabled(if: SmallDisk.canBeMade))
+    func openingWithoutAnySpaceIsAnErrorAlthoughTheInfoLogFailsFirst() async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .success) { [root = root as String] in
             try SmallDisk.mount(at: root, megabytes: 8)
@@ -120,15 +120,15 @@ private enum SmallDisk {
         typealias Unshare = @convention(c) (Int32) -> Int32
         let unshare = unsafeBitCast(try require(dlsym(nil, "unshare")), to: Unshare.self)
         let newMounts: Int32 = 0x20000
-        try #require(unshare(newMounts) == 0)
+        try requireComparison(unshare(newMounts), ==, 0)
         try require(run(["mount", "--make-rprivate", "/"]))
         try require(run(["mount", "-t", "tmpfs", "-o", "size=\(megabytes)m", "none", path]))
     }
 
     static func fill(_ path: String, megabytes: Int) throws {
         let file = open(path, O_CREAT | O_WRONLY, 0o600)
-        try #require(file >= 0)
-        try #require(posix_fallocate(file, 0, off_t(megabytes << 20)) == 0)
+        try requireComparison(file, >=, 0)
+        try requireComparison(posix_fallocate(file, 0, off_t(megabytes << 20)), ==, 0)
         close(file)
     }
 

@@ -7,14 +7,11 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("The RocksDB engine in a process that is killed")
-struct RocksKillTests {
+/// The RocksDB engine in a process that is killed.
+@Suite struct RocksKillTests {
     /// Each seed is killed at a different flush stage, at a different time, or at the end.
-    @Test(
-        "A prefix of the history survives that includes every durable step",
-        arguments: 1...12 as ClosedRange<UInt64>
-    )
-    func kill(seed: UInt64) async throws {
+    @Test(arguments: 1...12 as ClosedRange<UInt64>)
+    func aPrefixOfTheHistorySurvivesThatIncludesEveryDurableStep(seed: UInt64) async throws {
         let directory = try TemporaryDirectory.make()
         await #expect(processExitsWith: .signal(SIGKILL)) { [seed = seed as UInt64, directory = directory as String] in
             try Victim(seed: seed, directory: directory).run()
@@ -22,7 +19,7 @@ struct RocksKillTests {
         let guaranteed = try Data(contentsOf: URL(filePath: "\(directory)/guaranteed")).count
         let engine = try RocksEngine(Victim.options(directory))
         let survived = RandomHistory.number(in: try engine.value(of: RandomHistory.indexKey))
-        #expect((guaranteed...Victim.stepCount).contains(survived))
+        expect((guaranteed...Victim.stepCount).contains(survived), "\(survived)")
 
         var history = Victim.history(seed: seed)
         var model = EngineModel()

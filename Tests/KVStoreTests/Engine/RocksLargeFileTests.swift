@@ -6,8 +6,7 @@ import Testing
 @testable import KVStoreHarness
 
 /// Each donation looks for keys that do not exist. If that reads a large file's filter each time, a node is many times slower.
-@Suite("Look-ups in large files of RocksDB")
-struct RocksLargeFileTests {
+@Suite struct RocksLargeFileTests {
     /// Their filter has 1.2 MB.
     private static let rows = 600_000
     private static let lookUps = 200
@@ -47,8 +46,7 @@ struct RocksLargeFileTests {
         return Int(rocksdb_perfcontext_metric(counts.pointer, Int32(rocksdb_block_read_byte)))
     }
 
-    @Test("A filter that is larger than the cache is read in small parts after a compaction")
-    func partitioned() throws {
+    @Test func aFilterThatIsLargerThanTheCacheIsReadInSmallPartsAfterACompaction() throws {
         let database = try database(cacheBytes: 1 << 20)
         try expectComparison(bytesRead(by: database), >=, Self.lookUps * Self.filterBytes)
         try ingest([2], into: database)
@@ -56,8 +54,7 @@ struct RocksLargeFileTests {
         try expectComparison(bytesRead(by: database), <, 2 * Self.filterBytes)
     }
 
-    @Test("A single-block filter stays in a cache that is large enough")
-    func whole() throws {
+    @Test func aSingleBlockFilterStaysInACacheThatIsLargeEnough() throws {
         try expectComparison(bytesRead(by: database(cacheBytes: 8 << 20)), <, 2 * Self.filterBytes)
     }
 }

@@ -4,10 +4,8 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Options of the RocksDB engine")
-struct RocksOptionsTests {
+@Suite struct RocksOptionsTests {
     @Test(
-        "A bad option is refused by name, with its rule",
         arguments: [
             ("directory", { @Sendable in $0.directory = "" }),
             ("directory", { @Sendable in $0.directory = "a\0b" }),
@@ -21,23 +19,24 @@ struct RocksOptionsTests {
             ("backgroundJobs", { @Sendable in $0.backgroundJobs = 1000 }),
         ] as [(String, @Sendable (inout RocksOptions) -> Void)]
     )
-    func refusals(field: String, spoil: @Sendable (inout RocksOptions) -> Void) throws {
+    func aBadOptionIsRefusedByNameWithItsRule(field: String, spoil: @Sendable (inout RocksOptions) -> Void) throws {
         var options = RocksOptions(directory: "/nowhere/at/all")
         spoil(&options)
-        let error = try #require(throws: EngineError.self) { try RocksEngine(options) }
+        let error = try require(expectThrows(EngineError.self) { try RocksEngine(options) })
         guard case .invalidOption(let named, let rule) = error else {
             Issue.record("refused with \(error)")
             return
         }
         expectEqual(named, field)
-        #expect(rule.hasPrefix("must "))
+        expectPrefix(rule, "must ")
     }
 
-    @Test("A directory whose parent is missing is an error of the disk")
-    func missingParent() throws {
-        let error = try #require(throws: EngineError.self) {
-            try RocksEngine(RocksOptions(directory: "/nowhere/at/all"))
-        }
+    @Test func aDirectoryWhoseParentIsMissingIsAnErrorOfTheDisk() throws {
+        let error = try require(
+            expectThrows(EngineError.self) {
+                try RocksEngine(RocksOptions(directory: "/nowhere/at/all"))
+            }
+        )
         guard case .inputOutput = error else {
             Issue.record("refused with \(error)")
             return

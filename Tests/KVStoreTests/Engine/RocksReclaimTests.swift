@@ -4,7 +4,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Returning disk space in RocksDB", .timeLimit(.minutes(5)))
+/// Returning disk space in RocksDB.
+@Suite(.timeLimit(.minutes(5)))
 struct RocksReclaimTests {
     private let range = KeyRange([1], [2])
 

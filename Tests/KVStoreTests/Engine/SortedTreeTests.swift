@@ -4,13 +4,10 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("The persistent tree below the in-memory engine")
-struct SortedTreeTests {
-    @Test(
-        "It stays ordered, balanced and equal to a dictionary under random operations",
-        arguments: 1...8 as ClosedRange<UInt64>
-    )
-    func model(seed: UInt64) {
+/// The persistent tree below the in-memory engine.
+@Suite struct SortedTreeTests {
+    @Test(arguments: 1...8 as ClosedRange<UInt64>)
+    func itStaysOrderedBalancedAndEqualToADictionaryUnderRandomOperations(seed: UInt64) {
         var random = SplitMix(seed: seed)
         var tree = SortedTree()
         var model: [[UInt8]: [UInt8]] = [:]
@@ -36,8 +33,7 @@ struct SortedTreeTests {
         expectContents(tree, model)
     }
 
-    @Test("Ascending and descending insertion stay balanced")
-    func monotone() {
+    @Test func ascendingAndDescendingInsertionStayBalanced() {
         var ascending = SortedTree()
         var descending = SortedTree()
         for number in 0..<10_000 {
@@ -45,7 +41,8 @@ struct SortedTreeTests {
             let mirrored = 9_999 - number
             descending.put([UInt8(mirrored >> 8), UInt8(mirrored & 255)], [])
         }
-        #expect(ascending.isBalanced && descending.isBalanced)
+        expect(ascending.isBalanced)
+        expect(descending.isBalanced)
         expectEqual(ascending.count, 10_000)
         expectEqual(descending.count, 10_000)
         ascending.delete(KeyRange([0], [38]))
@@ -53,8 +50,7 @@ struct SortedTreeTests {
         expectEqual(ascending.count, 10_000 - 38 * 256)
     }
 
-    @Test("A copy does not see later changes")
-    func copies() {
+    @Test func aCopyDoesNotSeeLaterChanges() {
         var tree = SortedTree()
         for number in 0..<100 { tree.put([UInt8(number)], [0]) }
         let copy = tree
@@ -70,8 +66,8 @@ struct SortedTreeTests {
         expectEqual(tree.count, model.count)
         let keys = model.keys.sorted { $0.lexicographicallyPrecedes($1) }
         expectEqual((0..<tree.count).map { tree[rank: $0].key }, keys)
-        #expect(keys.allSatisfy { tree.value(of: $0) == model[$0] })
-        #expect(keys.enumerated().allSatisfy { tree.rank(of: $1) == $0 })
+        expectAll(keys) { tree.value(of: $0) == model[$0] }
+        expectAll(keys.enumerated()) { tree.rank(of: $1) == $0 }
     }
 }
 

@@ -4,10 +4,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Write batches")
-struct WriteBatchTests {
-    @Test("Operations of any length round-trip")
-    func roundTrip() {
+@Suite struct WriteBatchTests {
+    @Test func operationsOfAnyLengthRoundTrip() {
         var batch = WriteBatch()
         var expected: [WriteBatch.Operation] = []
         for count in [0, 1, 127, 128, 129, 16_383, 16_384, 70_000] {
@@ -22,8 +20,7 @@ struct WriteBatchTests {
         expectEqual(batch.sizeBytes, batch.bytes.count)
     }
 
-    @Test("The encoding matches the type's documentation")
-    func encoding() {
+    @Test func theEncodingMatchesTheTypesDocumentation() {
         var batch = WriteBatch()
         batch.put([7], [8, 9])
         batch.delete([])
@@ -32,14 +29,13 @@ struct WriteBatchTests {
         expectEqual(batch.bytes, [1, 1, 7, 2, 8, 9, 0, 0, 15, 1, 1, 1, 2])
     }
 
-    @Test("An emptied batch is as good as a new one")
-    func removeAll() throws {
+    @Test func anEmptiedBatchIsAsGoodAsANewOne() throws {
         var batch = WriteBatch()
         batch.put([UInt8](repeating: 0, count: EngineLimits.keyBytes + 1), [])
         expectThrows(EngineError.self) { try batch.checkLimits() }
         batch.removeAll()
         try batch.checkLimits()
-        #expect(batch.isEmpty)
+        expect(batch.isEmpty)
         expectEqual(batch.bytes, WriteBatch().bytes)
     }
 }

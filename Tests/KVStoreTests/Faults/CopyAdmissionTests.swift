@@ -51,7 +51,7 @@ import Testing
             }
         }
         nodes.cluster.run(milliseconds: 10_000) { pending == 0 }
-        try #require(pending == 0)
+        try requireComparison(pending, ==, 0)
         return errors
     }
 
@@ -91,7 +91,7 @@ import Testing
         }
         nodes.run(seconds: 1)
         let leaders = try deletes.map { nodes.loops[0].leader(of: try nodes.partition(of: $0.key)) }
-        #expect(Set(leaders).count == (haveOneLeader ? 1 : 2))
+        expectEqual(Set(leaders).count, haveOneLeader ? 1 : 2)
         let errors = try commit([deletes[..<12], deletes[12...]].map { TransactionDraft(changes: Array($0)) })
         expectEqual(Set(errors), [nil, .diskFull])
     }
@@ -228,7 +228,7 @@ import Testing
         expectEqual(nodes.loops[0].store.diskLevel, start.level)
         for _ in 0..<100 where !batches.isEmpty {
             let errors = try commit(batches.map { TransactionDraft(changes: $0) })
-            #expect(Set(errors).isSubset(of: [nil, .diskFull]))
+            expect(Set(errors).isSubset(of: [nil, .diskFull]))
             batches = zip(batches, errors).filter { $1 != nil }.flatMap { batch, _ in
                 let cut = Int.random(in: 1...batch.count, using: &random)
                 return [Array(batch[..<cut]), Array(batch[cut...])].filter { !$0.isEmpty }

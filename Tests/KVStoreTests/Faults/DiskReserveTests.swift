@@ -54,7 +54,7 @@ import Testing
         try expectNil(nodes.commit((0..<4).map { .init(key: large($0), .delete) }))
         try expectEqual(nodes.commit([.init(key: large(4), .delete)]), .diskFull)
         nodes.run(seconds: 1)
-        #expect(nodes.loops.allSatisfy { $0.diskLevel(of: NodeID(1)) == .collecting })
+        expectAll(nodes.loops) { $0.diskLevel(of: NodeID(1)) == .collecting }
         // A lease's renewal does not wait with them.
         try expectNil(nodes.commit(puts, mayUseReserve: true))
         nodes.run(seconds: 9)
@@ -85,7 +85,7 @@ import Testing
         try expectNil(nodes.commit([puts[0]], mayUseReserve: true))
         try expectNil(nodes.commit([deletes[1]], mayUseReserve: true))
 
-        let missingBytes = try #require(nodes.loops[0].missingBytes(of: NodeID(2)))
+        let missingBytes = try require(nodes.loops[0].missingBytes(of: NodeID(2)))
         expectComparison(missingBytes, <, 4_200 << 10)
         nodes.leave(freeBytes + missingBytes)
         nodes.run(seconds: 3)
@@ -149,7 +149,7 @@ import Testing
         for id in nodes.cluster.ids {
             let ranges = try require(nodes.cluster.node(id.rawValue).failing).reclaimed
             expectEqual(ranges.count, compactions)
-            expect(ranges.allSatisfy { history.contains($0.lower) && history.contains($0.upper) })
+            expectAll(ranges) { history.contains($0.lower) && history.contains($0.upper) }
         }
     }
 
@@ -168,7 +168,7 @@ import Testing
                 loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(1)) { _ in }
             }
             nodes.run(seconds: 1)
-            #expect(nodes.loops.contains { $0.store.awaitsSpace })
+            expect(nodes.loops.contains { $0.store.awaitsSpace })
         }
         nodes.run(seconds: 4)
         let start = nodes.cluster.milliseconds

@@ -27,8 +27,9 @@ import Testing
             backlogs.append(nodes.loops.reduce(0) { $0 + $1.collectionBacklog })
             stored.append(try nodes.rows(PartitionKeys.Space.history, near: Self.key))
         }
-        #expect(stored.allSatisfy { $0 < 900 }, "\(stored) of 3,000")
-        #expect(backlogs.allSatisfy { $0 < 900 } && backlogs.contains { $0 > 100 }, "\(backlogs)")
+        expectAll(stored, "\(stored) of 3,000") { $0 < 900 }
+        expectAll(backlogs, "\(backlogs)") { $0 < 900 }
+        expect(backlogs.contains { $0 > 100 }, "\(backlogs)")
         try expectEqual(nodes.rows(PartitionKeys.Space.records, near: Self.key), 300)
         nodes.run(seconds: 20)
         expectEqual(nodes.loops.map(\.collectionBacklog), [0, 0, 0])

@@ -126,7 +126,7 @@ import Testing
             }
         }
         let failure = LogError.disk(.synchronization(code: 5))
-        try #require(stopped == failure)
+        try requireComparison(stopped, ==, failure)
         let record = LogRecord.create(PartitionID(99))
         expectThrows(failure) { try harness.log?.append(record) }
         expectThrows(failure) { try harness.log?.sync() }

@@ -69,7 +69,7 @@ import Testing
                 continue
             }
             var group = try LogModel.Group(found, log)
-            #expect(found.floor == nil || found.hardState.commit <= found.last.index)
+            expect(found.floor == nil || found.hardState.commit <= found.last.index)
             group.hardState.commit = found.writtenCommit
             if found.floor == nil {
                 if group != truly { return .silentLoss("group \(id) differs and has no floor") }
@@ -134,7 +134,7 @@ import Testing
                 let disk = sample.disk.copy(seed: 1)
                 disk.corrupt(LogHarness.path, sample.newest, at: offset, mask: 0x10)
                 let verdict = try examine(disk, sample.truth)
-                #expect(verdict == (wiped ? .reportedUnknown : .reportedExactly))
+                expectEqual(verdict, wiped ? .reportedUnknown : .reportedExactly)
             }
         }
     }
@@ -155,7 +155,7 @@ import Testing
             let disk = sample.disk.copy(seed: 1)
             disk.corrupt(LogHarness.path, sample.newest, at: offset, mask: 0x10)
             let verdict = try examine(disk, sample.truth)
-            #expect(verdict == .reportedExactly || verdict == .reportedHarmless)
+            expect(verdict == .reportedExactly || verdict == .reportedHarmless)
             if verdict == .reportedExactly { exact += 1 }
         }
         expectComparison(exact, >, 10)
@@ -219,12 +219,12 @@ import Testing
                 let disk = sample.disk.copy(seed: 1)
                 disk.delete(LogHarness.path, name)
                 let verdict = try examine(disk, sample.truth)
-                #expect(verdict != .unharmed)
-                #expect(verdict != .refused)
+                expectComparison(verdict, !=, .unharmed)
+                expectComparison(verdict, !=, .refused)
                 if !name.hasSuffix(".segment") { expectEqual(verdict, .reportedHarmless) }
-                if name == sample.newest { #expect(verdict == (closed ? .reportedExactly : .reportedUnknown)) }
+                if name == sample.newest { expectEqual(verdict, closed ? .reportedExactly : .reportedUnknown) }
                 if case .silentLoss(let detail) = verdict { Issue.record("\(name): \(detail)") }
-                if closed { #expect(verdict != .reportedUnknown) }
+                if closed { expectComparison(verdict, !=, .reportedUnknown) }
             }
             for name in sample.names { sample.disk.delete(LogHarness.path, name) }
             expectThrows(LogError.missing) {
@@ -241,7 +241,7 @@ import Testing
                 disk.swap(LogHarness.path, first, second)
                 let verdict = try examine(disk, sample.truth)
                 if case .silentLoss(let detail) = verdict { Issue.record("\(first) and \(second): \(detail)") }
-                #expect(verdict != .unharmed)
+                expectComparison(verdict, !=, .unharmed)
             }
         }
     }
@@ -280,7 +280,7 @@ import Testing
                 disk.makeUnreadable(LogHarness.path, name, at: offset)
                 let verdict = try examine(disk, sample.truth)
                 if case .silentLoss(let detail) = verdict { Issue.record("\(name) at \(offset): \(detail)") }
-                #expect(verdict != .refused)
+                expectComparison(verdict, !=, .refused)
             }
         }
     }
@@ -330,11 +330,11 @@ import Testing
             expectEqual(found.hardState, group.hardState)
             try again.append(.repaired(group.group))
         }
-        #expect(second.groups.contains { $0.group == other && $0.floor == nil })
+        expect(second.groups.contains { $0.group == other && $0.floor == nil })
         try again.sync()
         disk.losePower(.nothing)
         let (_, third) = try WriteAheadLog.open(in: disk.directory(path), options: .tiny)
-        #expect(third.groups.allSatisfy { $0.floor == nil })
+        expectAll(third.groups) { $0.floor == nil }
     }
 
     @Test func recordsAfterALostReplacementAreNotJoinedToTheReplacedEntries() throws {

@@ -112,7 +112,7 @@ struct LogLevelTests {
             if isRaised { expect(!isOpenToOld) }
             try harness.start()
             let level = try require(harness.log?.level)
-            #expect(level == (isOpenToOld ? .first : .newest), "operation \(operation)")
+            expectEqual(level, isOpenToOld ? .first : .newest, "operation \(operation)")
             levels.insert(level)
         }
         expectEqual(levels, [.first, .newest])

@@ -77,7 +77,7 @@ import Testing
             calls += 1
         }
         expectComparison(calls, >=, 5)
-        #expect(harness.log?.segmentCount == 1 || harness.log?.segmentCount == 2)
+        expect(harness.log?.segmentCount == 1 || harness.log?.segmentCount == 2)
         harness.losePower(.nothing)
         try harness.start()
     }

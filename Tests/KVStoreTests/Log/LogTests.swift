@@ -262,7 +262,7 @@ import Testing
         try harness.append(.entries(group, entries + [large, entry(66, 1)]))
         try harness.sync()
         let locators = try require(harness.log?.groups[group]?.state?.locators)
-        #expect(locators.allSatisfy { $0.last.distance(from: $0.first) < 16 })
+        expectAll(locators) { $0.last.distance(from: $0.first) < 16 }
         try expectEqual(harness.log?.read(group, from: LogIndex(1), maxBytes: .max), entries + [large, entry(66, 1)])
     }
 

@@ -5,14 +5,13 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Counters, as they are applied")
-struct CounterTests {
+/// Counters, as they are applied.
+@Suite struct CounterTests {
     let machine: StateMachine
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
 
-    @Test("Additions commute: every version is the sum of the commits at or below it")
-    func outOfOrder() throws {
+    @Test func everyVersionIsTheSumOfTheAdditionsAtOrBelowItInAnyOrder() throws {
         for (timestamp, delta) in [(30, 5), (10, 1), (40, 2), (20, 4)] as [(UInt64, Int64)] {
             try expectEqual(machine.step(once(at: timestamp, draft(.add("n", delta)))), committed(timestamp))
         }
@@ -40,8 +39,7 @@ struct CounterTests {
         }
     }
 
-    @Test("An addition keeps its bound at its own timestamp and in every later version (history 11)")
-    func everyLaterVersion() throws {
+    @Test func anAdditionKeepsItsBoundAtItsOwnTimestampAndInEveryLaterVersion() throws {
         try machine.step(once(at: 8, draft(.add("c", 0))))
         try machine.step(prepare(1, primary: "c", floor: 8, draft(.add("c", 5))))
         try machine.step(commit(1, primary: "c", at: 10))
@@ -56,8 +54,7 @@ struct CounterTests {
         try expectEqual(machine.at(30, "c"), "0@30")
     }
 
-    @Test("An addition does not break the bounds of additions with later timestamps")
-    func othersBounds() throws {
+    @Test func anAdditionDoesNotBreakTheBoundsOfAdditionsWithLaterTimestamps() throws {
         try machine.step(once(at: 10, draft(.add("c", 99))))
         try machine.step(once(at: 30, draft(.add("c", 1, ceiling: 100))))
         try machine.step(once(at: 40, draft(.add("c", -50))))
@@ -65,8 +62,7 @@ struct CounterTests {
         try expectEqual(machine.step(once(at: 50, draft(.add("c", 1)))), committed(50))
     }
 
-    @Test("Only committed changes cause a bound to reject")
-    func refusal() throws {
+    @Test func onlyCommittedChangesCauseABoundToReject() throws {
         try machine.step(once(at: 10, draft(.add("c", 5))))
         try expectEqual(machine.step(once(at: 20, draft(.add("c", -6, floor: 0)))), refused(.boundReached, "c"))
         try expectEqual(machine.step(once(at: 20, draft(.add("c", 6, ceiling: 10)))), refused(.boundReached, "c"))
@@ -77,8 +73,7 @@ struct CounterTests {
         try expectEqual(machine.step(once(at: 40, draft(.add("c", 1)))), refused(.boundReached, "c"))
     }
 
-    @Test("A bound does not reject while a change that may have committed elsewhere would satisfy it")
-    func remedies() throws {
+    @Test func aBoundDoesNotRejectWhileAChangeThatMayHaveCommittedElsewhereWouldSatisfyIt() throws {
         try machine.step(once(at: 5, draft(.add("c", 5))))
         try machine.step(prepare(1, primary: "a", floor: 5, draft(.add("c", 5))))
         try expectEqual(machine.step(once(at: 10, draft(.add("c", -7, floor: 0))))?.blocker, "c by 1")
@@ -91,8 +86,7 @@ struct CounterTests {
         try expectEqual(machine.step(once(at: 11, draft(.add("c", -7, floor: 0)))), committed(11))
     }
 
-    @Test("Additions that are not decided are counted on neither side (history 9)")
-    func escrow() throws {
+    @Test func additionsThatAreNotDecidedAreCountedOnNeitherSide() throws {
         try machine.step(once(at: 5, draft(.add("c", 5))))
         try machine.step(prepare(1, primary: "c", floor: 5, draft(.add("c", -5, floor: 0))))
         // This addition has no bound, but the pending one would reach −1.
@@ -110,8 +104,7 @@ struct CounterTests {
         try expectEqual(machine.last("c"), "13@12")
     }
 
-    @Test("An addition below other versions leaves capacity for pending ones")
-    func escrowInEarlierVersions() throws {
+    @Test func anAdditionBelowOtherVersionsLeavesCapacityForPendingOnes() throws {
         try machine.step(once(at: 5, draft(.add("c", 5))))
         try machine.step(prepare(1, primary: "c", floor: 5, draft(.add("c", -5, floor: 0))))
         try machine.step(once(at: 30, draft(.add("c", 10))))
@@ -122,8 +115,7 @@ struct CounterTests {
         try expectEqual(machine.last("c"), "7@35")
     }
 
-    @Test("The sum of pending additions never overflows 64 bits")
-    func overflow() throws {
+    @Test func theSumOfPendingAdditionsNeverOverflows64Bits() throws {
         try machine.step(prepare(1, primary: "c", draft(.add("c", .max))))
         try expectEqual(machine.step(prepare(2, primary: "c", draft(.add("c", 1))))?.blocker, "c by 1")
         try expectEqual(machine.step(prepare(3, primary: "c", draft(.add("c", .min)))), .prepared)

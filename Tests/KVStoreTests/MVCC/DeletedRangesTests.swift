@@ -239,7 +239,7 @@ import Testing
             let expected = numbers.filter(state.live.contains).map(Queue.key)
             let limit = ScanLimit(entries: 2, valueBytes: 1, isReversed: Bool.random(using: &random))
             let found = try allPages(of: range, at: state.time, limit, queue).entries.map(\.key)
-            #expect(found == (limit.isReversed ? expected.reversed() : expected))
+            expectEqual(found, limit.isReversed ? expected.reversed() : expected)
             try expectEqual(
                 allPages(of: range, at: state.time, .counting, queue).counted.valueBytes,
                 2 * expected.count

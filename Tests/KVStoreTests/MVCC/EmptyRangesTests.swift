@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Ranges that are known to be empty")
-struct EmptyRangesTests {
+/// Ranges that are known to be empty.
+@Suite struct EmptyRangesTests {
     let machine: StateMachine
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
@@ -17,8 +17,7 @@ struct EmptyRangesTests {
         return try machine.entries(in: range, at: Timestamp(timestamp), limit: ScanLimit()).entries.map(\.entry.text)
     }
 
-    @Test("A scan finds keys written after an empty scan, in one round or in two phases")
-    func written() throws {
+    @Test func aScanFindsKeysWrittenAfterAnEmptyScanInOneRoundOrInTwoPhases() throws {
         try expectEqual(scan(at: 5), [])
         try machine.step(once(at: 10, draft(.insert("b", "1"))))
         try expectEqual(scan(at: 15), ["1@10"])
@@ -31,15 +30,13 @@ struct EmptyRangesTests {
         try expectEqual(scan(at: 35), ["2@30"])
     }
 
-    @Test("A range that is empty at one timestamp keeps its keys at others")
-    func otherTimestamps() throws {
+    @Test func aRangeThatIsEmptyAtOneTimestampKeepsItsKeysAtOthers() throws {
         try machine.step(once(at: 10, draft(.put("c", "1"))))
         try machine.step(once(at: 20, draft(.delete("c"))))
         try expectEqual([5, 25, 15].map { try scan(at: $0) }, [[], [], ["1@10"]])
     }
 
-    @Test("A scan finds keys installed by a snapshot")
-    func installed() throws {
+    @Test func aScanFindsKeysInstalledByASnapshot() throws {
         try expectEqual(scan(at: 5), [])
         let other = try open(EngineFixture(.memory).engine)
         try other.step(once(at: 10, draft(.put("c", "1"))))
@@ -49,8 +46,8 @@ struct EmptyRangesTests {
         try expectEqual(scan(at: 15), ["1@10"])
     }
 
-    @Test("A range is covered only if each of its keys was found empty and not written since", arguments: 1...8)
-    func model(seed: Int) {
+    @Test(arguments: 1...8)
+    func aRangeIsCoveredOnlyIfEachOfItsKeysWasFoundEmptyAndNotWrittenSince(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
         var known = EmptyRanges()
         var empty: Set<UInt8> = []
@@ -58,11 +55,11 @@ struct EmptyRangesTests {
             let lower = UInt8.random(in: 0..<40, using: &random)
             let upper = lower + UInt8.random(in: 1...6, using: &random)
             let range = KeyRange([lower], [upper])
-            if known.covers(range) { #expect(empty.isSuperset(of: lower..<upper)) }
+            if known.covers(range) { expect(empty.isSuperset(of: lower..<upper), "\(empty)") }
             if Bool.random(using: &random) {
                 known.insert(range)
                 empty.formUnion(lower..<upper)
-                #expect(known.covers(range))
+                expect(known.covers(range))
             } else {
                 known.noteWrite(of: [lower])
                 empty.remove(lower)
@@ -70,8 +67,7 @@ struct EmptyRangesTests {
         }
     }
 
-    @Test("The number of cached ranges is limited")
-    func limit() {
+    @Test func theNumberOfCachedRangesIsLimited() {
         var known = EmptyRanges()
         let ranges = (0...EmptyRanges.limit).map { KeyRange(bytes("\($0)a"), bytes("\($0)b")) }
         for range in ranges.dropLast() { known.insert(range) }

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Transactions: garbage collection")
-struct GarbageCollectionTests {
+/// Transactions: garbage collection.
+@Suite struct GarbageCollectionTests {
     let fixture: EngineFixture
     let machine: StateMachine
 
@@ -19,8 +19,7 @@ struct GarbageCollectionTests {
         try fixture.engine.contents().filter { $0.key[9] == space }.count
     }
 
-    @Test("The version visible at the safe point is kept, and older ones are removed")
-    func versions() throws {
+    @Test func theVersionVisibleAtTheSafePointIsKeptAndOlderOnesAreRemoved() throws {
         for timestamp in [20, 25, 30, 40] as [UInt64] {
             try machine.step(once(at: timestamp, draft(.put("a", "\(timestamp)"), .add("n", 1))))
         }
@@ -40,8 +39,7 @@ struct GarbageCollectionTests {
         try expectEqual(machine.range("a", "z", at: 60), ["a=40@40", "b=2@60", "n=5@60"])
     }
 
-    @Test("Expired unsettled commits are found, a few records at a time")
-    func unsettled() throws {
+    @Test func expiredUnsettledCommitsAreFoundAFewRecordsAtATime() throws {
         try machine.step(once(at: 5, draft(.put("b", "0"))))
         try machine.step(prepare(70, primary: "a", deadline: 30, draft(.put("a", "1"))))
         try machine.step(commit(70, primary: "a", at: 20, participants: ["x", "y"]))
@@ -75,8 +73,7 @@ struct GarbageCollectionTests {
         try expectEqual(machine.reader.unsettled(from: whole, before: 31, limit: 100).found, [])
     }
 
-    @Test("A tombstone is kept while it hides an older version")
-    func tombstones() throws {
+    @Test func aTombstoneIsKeptWhileItHidesAnOlderVersion() throws {
         try machine.step(once(at: 5, draft(.put("a", "0"))))
         try machine.step(once(at: 10, draft(.put("a", "1"))))
         try machine.step(once(at: 20, draft(.delete("a"))))
@@ -94,8 +91,7 @@ struct GarbageCollectionTests {
         try expectEqual(rows(5), 0)
     }
 
-    @Test("Reads below the safe point fail, and the safe point never decreases")
-    func safePoint() throws {
+    @Test func readsBelowTheSafePointFailAndTheSafePointNeverDecreases() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"))))
         try machine.step(once(at: 20, draft(.put("a", "2"))))
         try machine.step(collect(15))
@@ -117,8 +113,7 @@ struct GarbageCollectionTests {
         try expectEqual(rows(5), 0)
     }
 
-    @Test("Records are removed once all participants are notified and no step can still arrive")
-    func records() throws {
+    @Test func recordsAreRemovedOnceAllParticipantsAreNotifiedAndNoStepCanStillArrive() throws {
         try machine.step(once(at: 10, deadline: 100, draft(.put("a", "1"))), id: 1)
         try machine.step(prepare(2, primary: "b", deadline: 100, draft(.put("b", "1"))))
         try machine.step(commit(2, primary: "b", at: 20, participants: ["z"]))
@@ -143,8 +138,8 @@ struct GarbageCollectionTests {
         try expectEqual(machine.step(commit(3, primary: "c", at: 90)), committed(90))
     }
 
-    @Test("Many small garbage collections equal one large one", arguments: [1, 2, 3, 7])
-    func pieces(limit: Int) throws {
+    @Test(arguments: [1, 2, 3, 7])
+    func manySmallGarbageCollectionsEqualOneLargeOne(limit: Int) throws {
         let otherFixture = try EngineFixture(.memory)
         let other = try open(otherFixture.engine)
         for machine in [machine, other] {
@@ -169,8 +164,8 @@ struct GarbageCollectionTests {
         try expectEqual(rows(6), 1)
     }
 
-    @Test("Garbage collection has the same result in one batch and in several", arguments: [[0, 0], [5, 9, 9, 9, 9]])
-    func batches(safePoints: [UInt64]) throws {
+    @Test(arguments: [[0, 0], [5, 9, 9, 9, 9]])
+    func garbageCollectionHasTheSameResultInOneBatchAndInSeveral(safePoints: [UInt64]) throws {
         let other = try open(EngineFixture(.memory).engine)
         // All but the last cover only part of the data.
         let sweeps = safePoints.enumerated().map { number, safePoint in
@@ -187,8 +182,7 @@ struct GarbageCollectionTests {
         try expectEqual(other.checksum(), machine.checksum())
     }
 
-    @Test("Pages resume at their cursor, even across absent keys")
-    func pages() throws {
+    @Test func pagesResumeAtTheirCursorEvenAcrossAbsentKeys() throws {
         for number in 0..<100 { try machine.step(once(at: 10, draft(.put("k\(100 + number)", "\(number)")))) }
         for number in 0..<98 { try machine.step(once(at: 20, draft(.delete("k\(100 + number)")))) }
         let range = KeyRange(bytes("k"), bytes("l"))

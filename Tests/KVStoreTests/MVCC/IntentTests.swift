@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Intents and two phases, as they are applied")
-struct IntentTests {
+/// Intents and two phases, as they are applied.
+@Suite struct IntentTests {
     let fixture: EngineFixture
     let machine: StateMachine
 
@@ -22,8 +22,8 @@ struct IntentTests {
         ("range", draft(start: 1, ranges: [("a", "b")])), ("add", draft(.add("a", 1))),
     ]
 
-    @Test("Only two shared or two additive intents are compatible", arguments: 0..<7, 0..<7)
-    func compatibility(first: Int, second: Int) throws {
+    @Test(arguments: 0..<7, 0..<7)
+    func onlyTwoSharedOrTwoAdditiveIntentsAreCompatible(first: Int, second: Int) throws {
         // An absent key allows every kind of use.
         let machine = try open(EngineFixture(.memory).engine)
         let (mode, held) = Self.uses[first]
@@ -43,8 +43,7 @@ struct IntentTests {
         }
     }
 
-    @Test("Reading a counter conflicts with adding to it (history 2)")
-    func readersAndAdders() throws {
+    @Test func readingACounterConflictsWithAddingToIt() throws {
         try machine.step(prepare(1, primary: "x", draft(start: 1, reads: ["n"], .put("x", "1"))))
         try expectEqual(
             machine.step(prepare(2, primary: "n", draft(checks: [.isAbsent("y")], .add("n", 1))))?.blocker,
@@ -60,8 +59,7 @@ struct IntentTests {
         try expectEqual(machine.step(once(at: 30, draft(.add("n", 1))))?.blocker, "n by 4")
     }
 
-    @Test("A range that was read is held until the outcome (history 10)")
-    func ranges() throws {
+    @Test func aRangeThatWasReadIsHeldUntilTheOutcome() throws {
         try machine.step(prepare(1, primary: "x", floor: 5, draft(start: 5, ranges: [("b", "d")], .put("x", "1"))))
         try expectEqual(machine.step(once(at: 8, draft(.insert("c", "1"))))?.blocker, "c by 1")
         try expectEqual(machine.step(once(at: 8, draft(.add("b", 1))))?.blocker, "b by 1")
@@ -77,8 +75,7 @@ struct IntentTests {
         try expectEqual(machine.step(once(at: 21, draft(.insert("c", "1")))), committed(21))
     }
 
-    @Test("A resolved transaction blocks no other, and its changes apply at the commit timestamp")
-    func commits() throws {
+    @Test func aResolvedTransactionBlocksNoOtherAndItsChangesApplyAtTheCommitTimestamp() throws {
         try expectEqual(
             machine.step(prepare(1, primary: "a", floor: 5, draft(.put("a", "1"), .add("n", 1)))),
             .prepared
@@ -89,25 +86,23 @@ struct IntentTests {
         try expectEqual(machine.step(commit(1, primary: "a", at: 9)), committed(6))
         try expectEqual(machine.range("a", "z", at: 6), ["a=1@6", "n=11@6"])
         try expectEqual(machine.step(once(at: 8, draft(.delete("a"), .delete("n")))), committed(8))
-        #expect(machine.intents.isEmpty)
+        expect(machine.intents.isEmpty)
         let rows = try fixture.engine.contents().filter { [7, 8].contains($0.key[9]) }
         expectEmpty(rows)
     }
 
-    @Test("A commit needs the record of the primary's prepare, which cannot be created later")
-    func commitNeedsRecord() throws {
+    @Test func aCommitNeedsTheRecordOfThePrimarysPrepareWhichCannotBeCreatedLater() throws {
         try expectEqual(machine.step(commit(1, primary: "a", at: 10)), .rolledBack)
         try expectEqual(machine.step(prepare(1, primary: "a", draft(.put("a", "1")))), .rolledBack)
         try expectEqual(machine.step(commit(1, primary: "a", at: 10)), .rolledBack)
         try expectEqual(machine.last("a"), "0@1")
     }
 
-    @Test("A commit after the deadline is a rollback")
-    func commitTooLate() throws {
+    @Test func aCommitAfterTheDeadlineIsARollback() throws {
         try machine.step(prepare(1, primary: "a", deadline: 20, draft(.put("a", "1"))))
         try expectEqual(machine.step(commit(1, primary: "a", at: 21)), .rolledBack)
         try expectEqual(machine.step(commit(1, primary: "a", at: 20)), .rolledBack)
-        #expect(machine.intents.isEmpty)
+        expect(machine.intents.isEmpty)
         try expectEqual(
             machine.step(prepare(2, primary: "a", floor: 21, deadline: 20, draft(.put("a", "1")))),
             .tooLate
@@ -117,8 +112,7 @@ struct IntentTests {
         try expectEqual(machine.step(prepare(3, primary: "a", deadline: 20, draft(.put("a", "1")))), .tooLate)
     }
 
-    @Test("Rollback and commit exclude each other in the order of the log (history 5)")
-    func decisions() throws {
+    @Test func rollbackAndCommitExcludeEachOtherInTheOrderOfTheLog() throws {
         try machine.step(prepare(1, primary: "a", expires: 100, draft(.put("a", "1"))))
         try expectEqual(machine.step(decide(1, primary: "a", now: 100)), .pending(expires: Timestamp(100)))
         try expectEqual(machine.step(commit(1, primary: "a", at: 50)), committed(50))
@@ -130,11 +124,10 @@ struct IntentTests {
         // An unknown transaction is rolled back and cannot start later.
         try expectEqual(machine.step(decide(3, primary: "a", now: 0)), .rolledBack)
         try expectEqual(machine.step(prepare(3, primary: "a", draft(.put("a", "3")))), .rolledBack)
-        #expect(machine.intents.isEmpty)
+        expect(machine.intents.isEmpty)
     }
 
-    @Test("Querying an in-doubt one-round transaction returns its outcome or bars it")
-    func doubts() throws {
+    @Test func queryingAnInDoubtOneRoundTransactionReturnsItsOutcomeOrBarsIt() throws {
         let wanted = draft(start: 1, reads: ["a"], .put("b", "1"), .put("c", "1"))
         try expectEqual(machine.step(once(at: 10, wanted), id: 5, mintedAt: 0), committed(10))
         try expectEqual(machine.step(decide(5, primary: "b", mustEnd: true)), committed(10))
@@ -143,14 +136,13 @@ struct IntentTests {
         try expectEqual(machine.last("b"), "1@10")
     }
 
-    @Test("A late step finds its transaction finished, at every participant (tombstones)")
-    func lateSteps() throws {
+    @Test func aLateStepFindsItsTransactionFinishedAtEveryParticipant() throws {
         try machine.step(describe("a", "m", epoch: 1))
         let late = prepare(1, primary: "z", epoch: 1, draft(.put("b", "1")))
         // Rolled back before it began.
         try expectEqual(machine.step(resolve(1, anchor: "b", committed: nil)), .done)
         try expectEqual(machine.step(late), .rolledBack)
-        #expect(machine.intents.isEmpty)
+        expect(machine.intents.isEmpty)
         // After a rollback or a commit, repeating the step changes nothing.
         let second = prepare(2, primary: "z", epoch: 1, draft(.put("b", "2")))
         try expectEqual(machine.step(second), .prepared)
@@ -163,11 +155,10 @@ struct IntentTests {
         try expectEqual(machine.step(third), committed(20))
         try expectEqual(machine.step(resolve(3, anchor: "c", committed: 20)), .done)
         try expectEqual(machine.last("c"), "3@20")
-        #expect(machine.intents.isEmpty)
+        expect(machine.intents.isEmpty)
     }
 
-    @Test("Later steps of an attempt add intents, and a failed step keeps the earlier ones")
-    func steps() throws {
+    @Test func laterStepsOfAnAttemptAddIntentsAndAFailedStepKeepsTheEarlierOnes() throws {
         try machine.step(prepare(9, primary: "q", draft(.put("q", "1"))))
         try machine.step(prepare(1, primary: "a", floor: 3, expires: 50, draft(start: .max, reads: ["a"])))
         try expectEqual(machine.step(prepare(1, step: 1, primary: "a", draft(.put("q", "2"))))?.blocker, "q by 9")
@@ -185,8 +176,7 @@ struct IntentTests {
         try expectEqual(machine.step(prepare(2, step: 1, primary: "a", draft(.put("a", "2"))))?.blocker, "a by 3")
     }
 
-    @Test("The leader sees blocking transactions in the same order on every replica")
-    func blockers() throws {
+    @Test func theLeaderSeesBlockingTransactionsInTheSameOrderOnEveryReplica() throws {
         try machine.step(prepare(5, primary: "b", floor: 7, expires: 30, draft(.add("n", 1), .put("b", "1"))))
         try machine.step(prepare(4, primary: "n", floor: 8, expires: 20, draft(.add("n", -1))))
         try machine.step(
@@ -216,8 +206,7 @@ struct IntentTests {
         }
     }
 
-    @Test("Intents survive a restart and a snapshot")
-    func restart() throws {
+    @Test func intentsSurviveARestartAndASnapshot() throws {
         try machine.step(prepare(1, primary: "b", floor: 7, draft(start: 1, ranges: [("d", "f")], .put("b", "1"))))
         let source = machine
         let target = try open(EngineFixture(.memory).engine)

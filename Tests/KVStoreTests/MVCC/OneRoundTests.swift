@@ -5,14 +5,13 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Transactions of one round, as they are applied")
-struct OneRoundTests {
+/// Transactions of one round, as they are applied.
+@Suite struct OneRoundTests {
     let machine: StateMachine
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
 
-    @Test("Changes become visible at their timestamp, and earlier versions stay readable")
-    func versions() throws {
+    @Test func changesBecomeVisibleAtTheirTimestampAndEarlierVersionsStayReadable() throws {
         try expectEqual(machine.step(once(at: 10, draft(.put("a", "1"), .add("n", 5)))), committed(10))
         try expectEqual(machine.step(once(at: 20, draft(.put("a", "2"), .add("n", -2)))), committed(20))
         try expectEqual(machine.step(once(at: 30, draft(.delete("a"), .delete("n")))), committed(30))
@@ -29,8 +28,7 @@ struct OneRoundTests {
         try expectEqual(machine.range("a", "z", at: 30), [])
     }
 
-    @Test("An insert at a new key stores the same rows as any insert, also before others in its batch")
-    func newKeys() throws {
+    @Test func anInsertAtANewKeyStoresTheSameRowsAsAnyInsertAlsoBeforeOthersInItsBatch() throws {
         let other = try open(EngineFixture(.memory).engine)
         for (machine, isNew) in [(machine, true), (other, false)] {
             let insert = TransactionDraft.Change(key: bytes("a"), .insert(bytes("1")), isNew: isNew)
@@ -47,8 +45,7 @@ struct OneRoundTests {
         try expectEqual(machine.checksum(), other.checksum())
     }
 
-    @Test("Validation fails if a key has changed since it was read")
-    func reads() throws {
+    @Test func validationFailsIfAKeyHasChangedSinceItWasRead() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("c", "1"))))
         try expectEqual(machine.step(once(at: 20, draft(start: 10, reads: ["a"], .put("b", "1")))), committed(20))
         try expectEqual(machine.step(once(at: 30, draft(start: 9, reads: ["a"], .put("b", "2")))), outdated("a"))
@@ -70,8 +67,7 @@ struct OneRoundTests {
         expectEqual(both, [committed(50), outdated("c"), outdated("c"), committed(80)])
     }
 
-    @Test("Checks are evaluated at the commit timestamp")
-    func checks() throws {
+    @Test func checksAreEvaluatedAtTheCommitTimestamp() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"))))
         func check(_ check: TransactionDraft.Check, at timestamp: UInt64) throws -> TransactionOutcome? {
             try machine.step(once(at: timestamp, draft(checks: [check], .put("b", "1"))))
@@ -91,8 +87,7 @@ struct OneRoundTests {
         try expectEqual(machine.at(80, "a"), "3@80")
     }
 
-    @Test("Counters and bytes do not mix on a key")
-    func types() throws {
+    @Test func countersAndBytesDoNotMixOnAKey() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .add("n", 1))))
         try expectEqual(machine.step(once(at: 20, draft(.add("a", 1)))), refused(.wrongType, "a"))
         try expectEqual(machine.step(once(at: 20, draft(.put("n", "1")))), refused(.wrongType, "n"))
@@ -103,8 +98,7 @@ struct OneRoundTests {
         try expectEqual(machine.range("a", "z", at: 10), ["a=1@10", "n=1@10"])
     }
 
-    @Test("A write has a later timestamp than the version it replaces")
-    func order() throws {
+    @Test func aWriteHasALaterTimestampThanTheVersionItReplaces() throws {
         try machine.step(once(at: 20, draft(.put("a", "1"))))
         try expectEqual(machine.step(once(at: 20, draft(.put("a", "2")))), needsNewer("a"))
         try expectEqual(machine.step(once(at: 10, draft(.delete("a")))), needsNewer("a"))
@@ -119,16 +113,14 @@ struct OneRoundTests {
         try expectEqual(machine.at(29, "a"), "1@20")
     }
 
-    @Test("A timestamp is valid only in the term in which it was fetched (history 4)")
-    func term() throws {
+    @Test func aTimestampIsValidOnlyInTheTermInWhichItWasFetched() throws {
         try expectEqual(machine.step(once(at: 10, term: 1, draft(.put("a", "1"))), id: 5, term: 2), .wrongTerm)
         try expectNil(machine.last("a"))
         // The same transaction, proposed again.
         try expectEqual(machine.step(once(at: 30, term: 2, draft(.put("a", "1"))), id: 5, term: 2), committed(30))
     }
 
-    @Test("A duplicate is applied once and returns the first outcome")
-    func duplicates() throws {
+    @Test func aDuplicateIsAppliedOnceAndReturnsTheFirstOutcome() throws {
         let add = draft(.add("n", 1))
         try expectEqual(machine.step(once(at: 10, add), id: 5, mintedAt: 0), committed(10))
         try expectEqual(machine.step(once(at: 20, add), id: 5, mintedAt: 0), committed(10))
@@ -139,8 +131,7 @@ struct OneRoundTests {
         try expectEqual(machine.last("n"), "2@30")
     }
 
-    @Test("A rejection is final, even if its reason no longer holds")
-    func refusalIsFinal() throws {
+    @Test func aRejectionIsFinalEvenIfItsReasonNoLongerHolds() throws {
         let wanted = draft(checks: [.exists("a")], .put("b", "1"))
         try expectEqual(machine.step(once(at: 10, wanted), id: 5, mintedAt: 0), refused(.checkFailed, "a"))
         try machine.step(once(at: 20, draft(.put("a", "1"))))
@@ -148,8 +139,7 @@ struct OneRoundTests {
         try expectNil(machine.last("b"))
     }
 
-    @Test("An undecided transaction may be retried under the same id")
-    func undecided() throws {
+    @Test func anUndecidedTransactionMayBeRetriedUnderTheSameId() throws {
         try machine.step(prepare(1, primary: "a", draft(.put("a", "1"))))
         let wanted = draft(.put("a", "2"))
         try expectEqual(machine.step(once(at: 10, wanted), id: 5, mintedAt: 0)?.blocker, "a by 1")
@@ -158,8 +148,7 @@ struct OneRoundTests {
         try expectEqual(machine.step(once(at: 30, wanted), id: 5, mintedAt: 0), committed(30))
     }
 
-    @Test("No transaction commits after its deadline or reads below the safe point (history 8)")
-    func limits() throws {
+    @Test func noTransactionCommitsAfterItsDeadlineOrReadsBelowTheSafePoint() throws {
         try expectEqual(machine.step(once(at: 11, deadline: 10, draft(.put("a", "1")))), .tooLate)
         try expectEqual(machine.step(once(at: 20, draft(.put("x", "1")))), committed(20))
         try expectEqual(machine.step(once(at: 40, draft(.delete("x")))), committed(40))
@@ -171,8 +160,7 @@ struct OneRoundTests {
         try expectEqual(machine.step(once(at: 45, draft(.put("x", "2")))), needsNewer("x"))
     }
 
-    @Test("A transaction is rejected for keys outside the partition or a different epoch")
-    func partitions() throws {
+    @Test func aTransactionIsRejectedForKeysOutsideThePartitionOrADifferentEpoch() throws {
         try expectEqual(machine.step(once(at: 5, epoch: 1, draft(.put("a", "1")))), .wrongPartition(epoch: 0))
         try expectEqual(machine.step(describe("b", "m", epoch: 3)), .done)
         try expectEqual(machine.step(describe("b", "m", epoch: 3)), .done)
@@ -196,8 +184,7 @@ struct OneRoundTests {
         expectEqual(machine.facts.descriptor?.range, KeyRange(bytes("b"), bytes("f")))
     }
 
-    @Test("A rejection for a future epoch stays final once the partition reaches that epoch")
-    func wrongPartitionIsFinal() throws {
+    @Test func aRejectionForAFutureEpochStaysFinalOnceThePartitionReachesThatEpoch() throws {
         try machine.step(describe("a", "m", epoch: 1))
         let wanted = once(at: 10, epoch: 2, draft(.put("b", "1")))
         try expectEqual(machine.step(wanted, id: 5, mintedAt: 0), .wrongPartition(epoch: 1))
@@ -206,8 +193,7 @@ struct OneRoundTests {
         try expectEqual(machine.step(wanted, id: 6, mintedAt: 0), committed(10))
     }
 
-    @Test("Timestamps are reserved and never given back")
-    func reservation() throws {
+    @Test func timestampsAreReservedAndNeverGivenBack() throws {
         try expectEqual(machine.step(.reserveTimestamps(below: Timestamp(100))), .done)
         try expectEqual(machine.step(.reserveTimestamps(below: Timestamp(50))), .done)
         expectEqual(machine.facts.reserved, Timestamp(100))

@@ -4,8 +4,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Transactions: reverse scans")
-struct ReverseScanTests {
+/// Transactions: reverse scans.
+@Suite struct ReverseScanTests {
     private func all(
         in range: KeyRange,
         entries: Int,

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Transactions: stored rows")
-struct RowTests {
+/// Transactions: stored rows.
+@Suite struct RowTests {
     private static let holder = IntentHolder(
         id: TransactionID(0x0102),
         age: TransactionAge(milliseconds: 300, tieBreak: 4),
@@ -35,8 +35,7 @@ struct RowTests {
         return (key, value)
     }
 
-    @Test("Latest versions")
-    func current() throws {
+    @Test func latestVersions() throws {
         let counter = CounterState(sum: -2, born: Timestamp(3), base: Timestamp(4))
         let minusTwo: [UInt8] = [0xFE] + [UInt8](repeating: 0xFF, count: 7)
         let rows: [(CurrentVersion, [UInt8])] = [
@@ -58,8 +57,7 @@ struct RowTests {
         forEachMutation(of: rows[1].1, seed: 1) { _ = try? CurrentVersion(row: $0[...]) }
     }
 
-    @Test("History: the newest first, whatever the keys")
-    func history() throws {
+    @Test func historySortsTheNewestFirstWhateverTheKeys() throws {
         let counter = CounterState(sum: 1, born: Timestamp(3), base: .zero)
         let entries: [HistoryEntry] = [
             HistoryEntry(.tombstone, Timestamp(9)), HistoryEntry(.counterEnd(counter), Timestamp(8)),
@@ -72,7 +70,7 @@ struct RowTests {
             let range = keys.escapedRange(PartitionKeys.Space.history, of: user)
             for entry in entries {
                 let (place, value) = try row(entry, of: user)
-                #expect(range.contains(place))
+                expect(range.contains(place), "\(range)")
                 let (parsed, suffix) = try HistoryEntry.parse(place.dropFirst(keys.prefix.count))
                 expectEqual(parsed, user)
                 try expectEqual(HistoryEntry(suffix: suffix, value: value[...]), entry)
@@ -83,12 +81,11 @@ struct RowTests {
         let lower = keys.escaped(PartitionKeys.Space.history, [1])
         let rows = try entries.map { try row($0, of: [1]).key }
         expectEqual(rows[2], lower + [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xF7, 3])
-        #expect(HistoryEntry.seekKey(lower, at: Timestamp(8)).lexicographicallyPrecedes(rows[1]))
-        #expect(rows[0].lexicographicallyPrecedes(HistoryEntry.seekKey(lower, at: Timestamp(8))))
+        expect(HistoryEntry.seekKey(lower, at: Timestamp(8)).lexicographicallyPrecedes(rows[1]))
+        expect(rows[0].lexicographicallyPrecedes(HistoryEntry.seekKey(lower, at: Timestamp(8))))
     }
 
-    @Test("Escaping preserves key order and range boundaries")
-    func escaping() throws {
+    @Test func escapingPreservesKeyOrderAndRangeBoundaries() throws {
         let alphabet: [UInt8] = [0, 1, 2, 0xFE, 0xFF]
         var users: [[UInt8]] = [[]]
         for a in alphabet { users.append([a]) }
@@ -107,8 +104,7 @@ struct RowTests {
         }
     }
 
-    @Test("Records")
-    func records() throws {
+    @Test func records() throws {
         let samples: [(TransactionRecord, [UInt8])] = [
             (TransactionRecord(.pending(expires: Timestamp(2)), until: Timestamp(3)), [1] + time(3) + time(2)),
             (
@@ -130,8 +126,7 @@ struct RowTests {
         expectEqual(id, TransactionID(0x0102))
     }
 
-    @Test("Intents")
-    func intents() throws {
+    @Test func intents() throws {
         let use = Footprint(TransactionDraft(changes: [.init(key: [7, 0], .put([8]))])).uses[0]
         let intent = KeyIntent(Self.held, use)
         expectEqual(keys.intent(intent), keys.prefix + [7, 7, 0, 0xFF, 0, 1] + Self.id + [0, 0, 0, 3])
@@ -154,8 +149,7 @@ struct RowTests {
         }
     }
 
-    @Test("Partition metadata")
-    func metadata() throws {
+    @Test func partitionMetadata() throws {
         var facts = PartitionMetadata()
         try expectEqual(PartitionMetadata(encoded: try facts.encoded()[...]), facts)
         facts.safePoint = Timestamp(1)

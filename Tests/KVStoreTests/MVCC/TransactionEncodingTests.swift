@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Transaction steps: encoding")
-struct TransactionEncodingTests {
+/// Transaction steps: encoding.
+@Suite struct TransactionEncodingTests {
     static let draft = TransactionDraft(
         start: Timestamp(0x0102),
         reads: [[1], [2, 0]],
@@ -89,16 +89,16 @@ struct TransactionEncodingTests {
 
     private static let head: [UInt8] = [2, 2, 1] + [UInt8](repeating: 0, count: 14) + [0xAC, 2]
 
-    @Test("The format has not changed", arguments: 0..<10)
-    func golden(number: Int) throws {
+    @Test(arguments: 0..<10)
+    func theFormatHasNotChanged(number: Int) throws {
         let (step, bytes) = Self.samples[number]
         try expectEqual(Self.command(step).encoded(), Self.head + bytes)
         try expectEqual(Command(encoded: Self.head + bytes), Self.command(step))
         try expectEqual(Command(encoded: Self.head + bytes + [9, 1, 0]), Self.command(step))
     }
 
-    @Test("No input crashes the decoder, and decoded values re-encode identically", arguments: 0..<10)
-    func mutations(number: Int) throws {
+    @Test(arguments: 0..<10)
+    func noInputCrashesTheDecoderAndDecodedValuesReEncodeIdentically(number: Int) throws {
         let bytes = Self.head + Self.samples[number].bytes
         forEachMutation(of: bytes, seed: UInt64(number)) { bytes in
             guard let command = try? Command(encoded: bytes) else { return }
@@ -107,8 +107,7 @@ struct TransactionEncodingTests {
         }
     }
 
-    @Test("A draft says which keys are new")
-    func newKeys() throws {
+    @Test func aDraftSaysWhichKeysAreNew() throws {
         let draft = TransactionDraft(changes: [
             .init(key: [8], .insert([7]), isNew: true), .init(key: [9], .insert([])),
         ])
@@ -119,8 +118,7 @@ struct TransactionEncodingTests {
         try expectEqual(TransactionDraft(from: &reader), draft)
     }
 
-    @Test("A draft is validated on arrival and logged with its original bytes")
-    func sentDrafts() throws {
+    @Test func aDraftIsValidatedOnArrivalAndLoggedWithItsOriginalBytes() throws {
         func sent(_ draft: TransactionDraft) throws -> OneRoundDraft? {
             let age = TransactionAge(milliseconds: 1, tieBreak: 2)
             let request = OneRoundRequest(
@@ -149,8 +147,7 @@ struct TransactionEncodingTests {
         expectEqual(field { try sent(TransactionDraft(changes: changes)) }, "transaction")
     }
 
-    @Test("Limits apply to encoding and decoding")
-    func limits() throws {
+    @Test func limitsApplyToEncodingAndDecoding() throws {
         func encode(_ step: TransactionCommand) throws { _ = try Self.command(step).encoded() }
         let long = [UInt8](repeating: 1, count: TransactionLimits.keyBytes + 1)
         expectEqual(field { try encode(.settle(Self.id, primary: [])) }, "primary")
@@ -189,8 +186,8 @@ struct TransactionEncodingTests {
         (.done, [12]), (.needsNewerTimestamp(key: [7]), [13, 1, 7]),
     ]
 
-    @Test("Outcomes: the format has not changed, and no input crashes the decoder", arguments: 0..<15)
-    func outcome(number: Int) throws {
+    @Test(arguments: 0..<15)
+    func outcomesKeepTheirFormatAndNoInputCrashesTheDecoder(number: Int) throws {
         let (outcome, bytes) = Self.outcomes[number]
         var written: [UInt8] = []
         outcome.encode(into: &written)

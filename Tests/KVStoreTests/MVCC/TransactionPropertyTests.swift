@@ -6,13 +6,10 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Transactions: any interleaving")
-struct TransactionPropertyTests {
-    @Test(
-        "Every version reflects the commits at or below it, and the history is serializable",
-        arguments: 0..<TestTier.choose(short: 20, long: 60)
-    )
-    func model(seed: UInt64) throws {
+/// Transactions: any interleaving.
+@Suite struct TransactionPropertyTests {
+    @Test(arguments: 0..<TestTier.choose(short: 20, long: 60))
+    func everyVersionReflectsTheCommitsAtOrBelowItAndTheHistoryIsSerializable(seed: UInt64) throws {
         var world = try TransactionWorld(seed: seed)
         for _ in 0..<400 { try world.act() }
         try world.finish()

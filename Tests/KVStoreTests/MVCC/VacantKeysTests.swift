@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Inserts at keys that a leader has found vacant")
-struct VacantKeysTests {
+/// Inserts at keys that a leader has found vacant.
+@Suite struct VacantKeysTests {
     let machine: StateMachine
 
     init() throws { machine = try open(EngineFixture(.memory).engine) }
@@ -20,8 +20,7 @@ struct VacantKeysTests {
         return .commitOnce(commit)
     }
 
-    @Test("A replica checks keys written since, also in the same batch and after losing its in-memory state")
-    func written() throws {
+    @Test func aReplicaChecksKeysWrittenSinceAlsoInTheSameBatchAndAfterLosingItsInMemoryState() throws {
         let start = machine.vacancy(of: draft(.insert("a", "1")))
         expectEqual(start, machine.state.position.index)
         let outcomes = try machine.steps(
@@ -36,8 +35,7 @@ struct VacantKeysTests {
         try expectEqual(machine.range("a", "z", at: 60), ["a=1@10", "b=1@30"])
     }
 
-    @Test("A key is not vacant if it ever had a value or cannot be proven new")
-    func vacancy() throws {
+    @Test func aKeyIsNotVacantIfItEverHadAValueOrCannotBeProvenNew() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("b", "1"))))
         try machine.step(once(at: 20, draft(.delete("b"))))
         expectNil(machine.vacancy(of: draft(.insert("a", "2"), .insert("c", "1"))))
@@ -49,8 +47,7 @@ struct VacantKeysTests {
         expectNil(machine.vacancy(of: draft(checks: [.isAbsent("a")], isNew, .insert("c", "1"))))
     }
 
-    @Test("Vacancy is an extension field that older programs skip")
-    func encoding() throws {
+    @Test func vacancyIsAnExtensionFieldThatOlderProgramsSkip() throws {
         let step = insert("a", "1", at: 10, vacantAt: LogIndex(300))
         let command = Command(id: CommandID(1), mintedAt: LogIndex(2), transaction: step)
         let plain = Command(

@@ -5,8 +5,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Version cache")
-struct VersionCacheTests {
+@Suite struct VersionCacheTests {
     private static let partition = PartitionID(3)
 
     /// A version whose row has the given size.
@@ -20,8 +19,7 @@ struct VersionCacheTests {
         cache.latest(of: [key], in: partition)?.version.timestamp.rawValue
     }
 
-    @Test("The latest recorded version is cached per partition")
-    func notes() {
+    @Test func theLatestRecordedVersionIsCachedPerPartition() {
         let cache = VersionCache()
         expectNil(found(cache, 1))
         cache.set(row(1), of: [1], in: Self.partition)
@@ -38,8 +36,7 @@ struct VersionCacheTests {
         expectNil(found(cache, 1))
     }
 
-    @Test("Each of many keys has its own entry, even with a common prefix")
-    func manyKeys() {
+    @Test func eachOfManyKeysHasItsOwnEntryEvenWithACommonPrefix() {
         let cache = VersionCache()
         let keys = (0..<2_000).map { [UInt8](repeating: UInt8($0 & 1), count: $0 / 2 + 1) }
         for (number, key) in keys.enumerated() { cache.set(row(UInt64(number)), of: key[...], in: Self.partition) }
@@ -48,8 +45,7 @@ struct VersionCacheTests {
         }
     }
 
-    @Test("Absent keys are not cached")
-    func absence() throws {
+    @Test func absentKeysAreNotCached() throws {
         let fixture = try EngineFixture(.memory)
         let cache = VersionCache()
         let keys = PartitionKeys(Self.partition)
@@ -61,8 +57,7 @@ struct VersionCacheTests {
         expectEqual(cache.latest(of: [1], in: Self.partition), row(5))
     }
 
-    @Test("If a long row's value is not needed, only its version is read and nothing is cached")
-    func longRowsInTheEngine() throws {
+    @Test func ifALongRowsValueIsNotNeededOnlyItsVersionIsReadAndNothingIsCached() throws {
         let fixture = try EngineFixture(.memory)
         let cache = VersionCache()
         let keys = PartitionKeys(Self.partition)
@@ -76,8 +71,7 @@ struct VersionCacheTests {
         expectNil(found(cache, 1))
     }
 
-    @Test("Entries in use stay, others are evicted, and stale ones never return")
-    func eviction() {
+    @Test func entriesInUseStayOthersAreEvictedAndStaleOnesNeverReturn() {
         let cache = VersionCache(limitBytes: 20_000)
         cache.set(row(1), of: [1], in: Self.partition)
         cache.set(row(2), of: [2], in: Self.partition)
@@ -88,20 +82,19 @@ struct VersionCacheTests {
         expectNil(found(cache, 2))
     }
 
-    @Test("A large cache keeps the most recent keys in all its tables, within its limit")
-    func manyTables() {
+    @Test func aLargeCacheKeepsTheMostRecentKeysInAllItsTablesWithinItsLimit() {
         let cache = VersionCache(limitBytes: 4 << 20)
         let keys = (0..<20_000).map { number in withUnsafeBytes(of: number) { Array($0)[...] } }
         func known() -> [ArraySlice<UInt8>] { keys.filter { cache.latest(of: $0, in: Self.partition) != nil } }
         for key in keys { cache.set(row(1, bytes: 1_000), of: key, in: Self.partition) }
-        #expect(keys.suffix(500).allSatisfy { cache.latest(of: $0, in: Self.partition) != nil })
+        expectAll(keys.suffix(500)) { cache.latest(of: $0, in: Self.partition) != nil }
         expectComparison(known().count * 1_000, <=, 4 << 20)
         cache.removeAll()
         expectEmpty(known())
     }
 
-    @Test("A look-up returns the latest recorded version, from either half", arguments: 1...8)
-    func neverStale(seed: Int) {
+    @Test(arguments: 1...8)
+    func aLookUpReturnsTheLatestRecordedVersionFromEitherHalf(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
         let cache = VersionCache(limitBytes: 1 << Int.random(in: 15...17, using: &random))
         var noted: [UInt8: UInt64] = [:]
@@ -128,8 +121,7 @@ struct VersionCacheTests {
         expectComparison(knownCount, >, 500)
     }
 
-    @Test("Replacement rows count against the limit like other rows")
-    func replacedRows() {
+    @Test func replacementRowsCountAgainstTheLimitLikeOtherRows() {
         let cache = VersionCache(limitBytes: 40_000)
         for key in 0..<100 as Range<UInt8> {
             cache.set(row(1), of: [key], in: Self.partition)
@@ -138,8 +130,7 @@ struct VersionCacheTests {
         expectComparison((0..<100 as Range<UInt8>).count { found(cache, $0) != nil }, <=, 12)
     }
 
-    @Test("A long row is not cached, and evicts its previous version")
-    func longRows() {
+    @Test func aLongRowIsNotCachedAndEvictsItsPreviousVersion() {
         let cache = VersionCache()
         cache.set(row(1), of: [1], in: Self.partition)
         cache.set(row(2, bytes: VersionCache.maxRowBytes + 1), of: [1], in: Self.partition)

@@ -75,7 +75,7 @@ import Testing
                 }
                 if !decodes(bytes) { rejected += 1 }
             }
-            #expect((1..<2_000).contains(rejected))
+            expect((1..<2_000).contains(rejected), "\(rejected)")
         }
     }
 
@@ -97,7 +97,7 @@ import Testing
         let isWritten = (try? next.write(to: disk.directory("log"))) != nil
         disk.losePower(.some)
         let found = try MemberFile.read(from: disk.directory("log"))
-        #expect(found == next || (found == file && !isWritten))
+        expect(found == next || (found == file && !isWritten))
     }
 
     @Test func watermarksCountOnlyForTheRunThatWroteThem() throws {
@@ -124,7 +124,7 @@ import Testing
         }
         for run: UInt64 in 10..<60 { history.begin(Watermark(run: run, batch: 500 + run)) }
         expectEqual(history.starts.count, 32)
-        #expect(history.includes(Watermark(run: 2, batch: 500)))
+        expect(history.includes(Watermark(run: 2, batch: 500)))
     }
 
     @Test func lostNodesKeepLaterFields() throws {

@@ -33,7 +33,7 @@ import Testing
         report("from 3 to 30 nodes")
         expectEqual(cluster.loads.count, 30)
         expectComparison(cluster.imbalance, <=, 5)
-        #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
+        expectAll(cluster.dataGroups) { $0.members.count == 3 && zones($0, cluster).count == 3 }
 
         let lostBytes = try require(cluster.loads[NodeID(4)])
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
@@ -41,7 +41,7 @@ import Testing
         report("a node is lost")
         expectNil(cluster.loads[NodeID(4)])
         expectComparison(cluster.copiedBytes, <, lostBytes * 11 / 10)
-        #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 3 })
+        expectAll(cluster.dataGroups) { $0.wantedVoters.count == 3 && zones($0, cluster).count == 3 }
 
         let zone = cluster.topology.nodes.filter { $0.location.zone == "0" }.map(\.id)
         for id in zone { cluster.health[id] = NodeHealth() }
@@ -52,8 +52,8 @@ import Testing
         report("a zone is lost")
         expectEqual(cluster.loads.count, 20)
         expectComparison(cluster.imbalance, <=, 5)
-        #expect(cluster.dataGroups.allSatisfy { $0.wantedVoters.count == 3 && zones($0, cluster).count == 2 })
-        #expect(zone.allSatisfy { cluster.topology.node($0)?.state == .gone })
+        expectAll(cluster.dataGroups) { $0.wantedVoters.count == 3 && zones($0, cluster).count == 2 }
+        expectAll(zone) { cluster.topology.node($0)?.state == .gone }
     }
 
     @Test func aNodeTakesPartInFewMovesAtATime() throws {
@@ -107,7 +107,7 @@ import Testing
         var cluster = PlannedCluster(sizes: Array(repeating: Self.gibibyte, count: 12), zones: 3)
         try cluster.join(1, zones: 3)
         cluster.settle()
-        #expect(cluster.dataGroups.allSatisfy { zones($0, cluster).count == 3 })
+        expectAll(cluster.dataGroups) { zones($0, cluster).count == 3 }
         expectEqual(cluster.loads[NodeID(4)], 6 * Self.gibibyte)
     }
 
@@ -118,7 +118,7 @@ import Testing
         let lostBytes = try require(cluster.loads[NodeID(4)])
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle()
-        #expect(cluster.dataGroups.allSatisfy { $0.members.count == 3 && zones($0, cluster).count == 3 })
+        expectAll(cluster.dataGroups) { $0.members.count == 3 && zones($0, cluster).count == 3 }
         expectEqual(cluster.copiedBytes, lostBytes, "no replica is first put into another zone")
     }
 
@@ -146,7 +146,7 @@ import Testing
         while cluster.copiedBytes == 0 { cluster.step(seconds: 1) }
         cluster.health[NodeID(4)] = NodeHealth(isDead: true)
         cluster.settle()
-        #expect(cluster.dataGroups.allSatisfy { $0.isSteady && $0.members.map(\.id.rawValue) == [1, 2, 3] })
+        expectAll(cluster.dataGroups) { $0.isSteady && $0.members.map(\.id.rawValue) == [1, 2, 3] }
     }
 
     @Test func aReplicaStaysWhereAnOperatorHasMovedIt() throws {
@@ -175,7 +175,7 @@ import Testing
         try cluster.join(1)
         cluster.health[NodeID(1)]?.isAvailable = false
         cluster.settle()
-        try #require(cluster.dataGroups.first?.wantedVoters.count == 4)
+        try requireComparison(cluster.dataGroups.first?.wantedVoters.count, ==, 4)
         cluster.health[NodeID(1)]?.isAvailable = true
         try cluster.order(.move(PartitionID(2), from: NodeID(2), to: NodeID(5)))
         cluster.step(seconds: 1)
@@ -184,7 +184,7 @@ import Testing
         let group = try require(cluster.dataGroups.first)
         expect(group.isSteady)
         expectEqual(group.members.count, 3)
-        #expect((group.member(on: NodeID(5)) != nil) == targetSurvives)
+        expectEqual(group.member(on: NodeID(5)) != nil, targetSurvives)
         if targetSurvives { expectNil(group.member(on: NodeID(2))) }
     }
 

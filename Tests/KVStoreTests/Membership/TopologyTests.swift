@@ -49,7 +49,7 @@ import Testing
     @Test(arguments: 1...4) mutating func replicasAreSpreadEvenly(added: Int) throws {
         for _ in 0..<added { try join() }
         settle()
-        #expect(voters.allSatisfy { $0.count == 3 })
+        expectAll(voters) { $0.count == 3 }
         expectEqual(topology.groups.map(\.members.count), [3 + added, 3, 3, 3, 3, 3])
         let counts = topology.nodes.map { node in voters.dropFirst().joined().count { $0 == node.id.rawValue } }
         try expectComparison(require(counts.max()) - require(counts.min()), <=, 1)
@@ -60,7 +60,7 @@ import Testing
         try join(zone: "b")
         try join(zone: "c")
         settle()
-        #expect(voters.allSatisfy { $0.suffix(2) == [4, 5] })
+        expectAll(voters) { $0.suffix(2) == [4, 5] }
     }
 
     @Test mutating func aLeavingNodeKeepsItsVotesUntilAnotherCanTakeThem() throws {
@@ -69,10 +69,10 @@ import Testing
         settle()
         _ = try topology.apply(.decommission(NodeID(3)), heard: [])
         settle()
-        #expect(voters.allSatisfy { $0 == [1, 2, 3] })
+        expectAll(voters) { $0 == [1, 2, 3] }
         health[NodeID(4)]?.isAvailable = true
         settle()
-        #expect(voters.allSatisfy { $0 == [1, 2, 4] })
+        expectAll(voters) { $0 == [1, 2, 4] }
         expectEqual(topology.node(NodeID(3))?.state, .gone)
     }
 

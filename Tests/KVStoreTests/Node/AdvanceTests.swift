@@ -38,8 +38,7 @@ import Testing
         for reply in try trio.replies(to: messages, of: leader) { leader.receive(reply) }
     }
 
-    @Test("A committed, durable command completes before the next write does")
-    func committed() throws {
+    @Test func aCommittedDurableCommandCompletesBeforeTheNextWriteDoes() throws {
         let first = try beginWrite(1, at: leader)
         try endWrite(at: leader)
         try beginWrite(2, at: leader)
@@ -49,8 +48,7 @@ import Testing
         expect(try endWrite(at: leader).isEmpty)
     }
 
-    @Test("New entries reach the followers at once, and are not applied before they are durable here")
-    func replicated() throws {
+    @Test func newEntriesReachTheFollowersAtOnceAndAreNotAppliedBeforeTheyAreDurableHere() throws {
         let first = try beginWrite(1, at: leader)
         try leader.submit(command(2, put("a", "2")), to: partition, token: RequestToken(2))
         try deliver(first + (try leader.advance().messages), from: leader, in: trio)
@@ -61,16 +59,14 @@ import Testing
         try expectEqual(leader.takeTurn().answers.map(\.token), [RequestToken(2)])
     }
 
-    @Test("A read is confirmed and served within one write")
-    func reads() throws {
+    @Test func aReadIsConfirmedAndServedWithinOneWrite() throws {
         try beginWrite(1, at: leader)
         try leader.read(partition, .value(of: bytes("a")[...]), token: RequestToken(2))
         try deliver(try leader.advance().messages, from: leader, in: trio)
         try expectEqual(leader.advance().answers.map(\.token), [RequestToken(2)])
     }
 
-    @Test("A follower acknowledges nothing that its write has not made durable")
-    func acknowledgements() throws {
+    @Test func aFollowerAcknowledgesNothingThatItsWriteHasNotMadeDurable() throws {
         let follower = try require(trio.nodes.compactMap(\.store).first { $0 !== leader })
         let appends = try beginWrite(1, at: leader).filter { $0.to == follower.node }
         for message in appends { follower.receive(message) }
@@ -80,8 +76,7 @@ import Testing
         expect(try follower.advance().messages.isEmpty)
     }
 
-    @Test("Entries that have to be read from the log wait until it is free")
-    func uncached() throws {
+    @Test func entriesThatHaveToBeReadFromTheLogWaitUntilItIsFree() throws {
         var options = StoreOptions()
         options.raft.entryCacheBytes = 0
         let (trio, leader) = try Self.started(options)
@@ -93,8 +88,7 @@ import Testing
         try expectEqual(endWrite(at: leader).map(\.token), [RequestToken(1)])
     }
 
-    @Test("A turn with a notice is not advanced")
-    func notices() throws {
+    @Test func aTurnWithANoticeIsNotAdvanced() throws {
         let other = try require(trio.nodes.first { $0.id != leader.node })
         let term = try require(leader.term(of: partition)).next
         let heartbeat = Message.heartbeat(Heartbeat(commit: .zero, readRound: .none))
@@ -105,8 +99,7 @@ import Testing
         expect(!leader.canAdvance)
     }
 
-    @Test("A leader whose disk hangs is replaced, however many requests it gets")
-    func hangingDisk() throws {
+    @Test func aLeaderWhoseDiskHangsIsReplacedHoweverManyRequestsItGets() throws {
         var sent = try beginWrite(1, at: leader)
         let others = trio.nodes.compactMap(\.store).filter { $0 !== leader }
         for tick in 0..<UInt64(leader.options.stallTicks + 300) {
@@ -117,7 +110,7 @@ import Testing
             sent = try trio.replies(to: sent, of: leader)
             for message in sent where message.to == leader.node { leader.receive(message) }
         }
-        #expect(others.contains { $0.status(of: partition)?.role == .leader })
+        expect(others.contains { $0.status(of: partition)?.role == .leader }, "\(others)")
     }
 }
 

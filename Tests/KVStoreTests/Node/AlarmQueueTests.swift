@@ -4,10 +4,9 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Alarms")
-struct AlarmQueueTests {
-    @Test("Alarms fire in deadline order, whatever the insertion order", arguments: 0..<20)
-    func order(seed: UInt64) {
+@Suite struct AlarmQueueTests {
+    @Test(arguments: 0..<20)
+    func alarmsFireInDeadlineOrderWhateverTheInsertionOrder(seed: UInt64) {
         var random = SplitMix(seed: seed)
         var alarms = AlarmQueue<Int>()
         var expected: [Int] = []

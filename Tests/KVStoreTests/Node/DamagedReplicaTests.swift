@@ -53,8 +53,8 @@ import Testing
         try node.start()
     }
 
-    @Test("Damage to applied and flushed entries is tolerated", arguments: 1...5)
-    func appliedDamage(number: Int) throws {
+    @Test(arguments: 1...5)
+    func damageToAppliedAndFlushedEntriesIsTolerated(number: Int) throws {
         try write(1...5)
         let last = try require(node.store?.status(of: partition)).last
         try node.engine?.flush()
@@ -75,8 +75,8 @@ import Testing
         try expectEqual(value("key 7"), bytes("needle 7"))
     }
 
-    @Test("If unflushed entries follow the damage, the replica does not run and reports why", arguments: [1, 3, 5])
-    func unappliedDamage(number: Int) throws {
+    @Test(arguments: [1, 3, 5])
+    func ifUnflushedEntriesFollowTheDamageTheReplicaDoesNotRunAndReportsWhy(number: Int) throws {
         try write(1...2)
         try node.engine?.flush()
         try write(3...5)

@@ -48,8 +48,7 @@ import Testing
         return answers
     }
 
-    @Test("The first entry is applied immediately, later ones in a batch after the delay")
-    func together() throws {
+    @Test func theFirstEntryIsAppliedImmediatelyLaterOnesInABatchAfterTheDelay() throws {
         expectEqual(lag, 0)
         for number in UInt64(2)...4 { try commit(number) }
         for _ in 0..<3 {
@@ -60,8 +59,7 @@ import Testing
         expectEqual(lag, 0)
     }
 
-    @Test("A follower read does not wait for the delay")
-    func reads() throws {
+    @Test func aFollowerReadDoesNotWaitForTheDelay() throws {
         try commit(2)
         expectEqual(lag, 1)
         try follower.read(partition, .value(of: bytes("a")[...]), token: RequestToken(3))
@@ -69,8 +67,7 @@ import Testing
         expectEqual(lag, 0)
     }
 
-    @Test("A follower that becomes leader does not wait for the delay")
-    func leading() throws {
+    @Test func aFollowerThatBecomesLeaderDoesNotWaitForTheDelay() throws {
         try commit(2)
         try leader.transferLeadership(of: partition, to: follower.node)
         for message in try leader.takeTurn().messages where message.to == follower.node { follower.receive(message) }
@@ -80,8 +77,7 @@ import Testing
         expectEqual(follower.appliedPosition(of: partition), status.last)
     }
 
-    @Test("A follower that gets large batches does not wait between them")
-    func catchingUp() throws {
+    @Test func aFollowerThatGetsLargeBatchesDoesNotWaitBetweenThem() throws {
         for _ in 0..<3 { follower.tick() }
         for number in UInt64(2)...4 {
             try commit(number, value: String(repeating: "v", count: 600))

@@ -32,20 +32,18 @@ import Testing
         return Command(id: CommandID(id), mintedAt: .zero, transaction: .reserveTimestamps(below: limit))
     }
 
-    @Test("A node low on space still follows; one almost out of space does not")
-    func following() throws {
+    @Test func aNodeLowOnSpaceFollowsUntilItIsAlmostOutOfSpace() throws {
         _ = try trio.live(300)
         let leader = try leader()
         let followers = nodes.map(\.store).filter { $0 !== leader }
         give(.nothing, to: followers)
         expect(try !submit(command(1, put("a", "1")), to: leader))
-        #expect(followers.allSatisfy { $0?.drops.shed ?? 0 > 0 })
+        expectAll(followers) { $0?.drops.shed ?? 0 > 0 }
         give(.little, to: followers)
         expect(try submit(command(2, put("a", "2")), to: leader))
     }
 
-    @Test("A new leader serves reads, however full the other disks are")
-    func reading() throws {
+    @Test func aNewLeaderServesReadsHoweverFullTheOtherDisksAre() throws {
         _ = try trio.live(300)
         let first = try leader()
         expect(try submit(command(1, put("a", "1")), to: first))
@@ -61,8 +59,7 @@ import Testing
         expect(isRead)
     }
 
-    @Test("When space is low, commands that unblock readers are accepted and data is rejected")
-    func commands() throws {
+    @Test func whenSpaceIsLowCommandsThatUnblockReadersAreAcceptedAndDataIsRejected() throws {
         _ = try trio.live(300)
         let leader = try leader()
         leader.room = .little
@@ -74,8 +71,7 @@ import Testing
         expect(try submit(command(4, put("a", "1")), to: leader))
     }
 
-    @Test("A leader rejects commands for which a quorum has no space")
-    func quorum() throws {
+    @Test func aLeaderRejectsCommandsForWhichAQuorumHasNoSpace() throws {
         _ = try trio.live(300)
         let leader = try leader()
         let others = nodes.map(\.id).filter { $0 != leader.node }
@@ -89,8 +85,7 @@ import Testing
         expectThrows(RequestRefusal.diskFull) { try submit(command(4, put("a", "4")), to: leader) }
     }
 
-    @Test("Entries that do not fit in the engine are applied once space is free")
-    func fullEngine() throws {
+    @Test func entriesThatDoNotFitInTheEngineAreAppliedOnceSpaceIsFree() throws {
         let engine = FailingEngine(try MemoryEngine(MemoryDisk(), directory: "engine"))
         let directory = SimulatedDisk(seed: 1).directory("log")
         let log = try WriteAheadLog.create(in: directory, identity: 1, options: .small)
@@ -130,8 +125,7 @@ import Testing
         expectEqual(store.appliedPosition(of: partition), store.status(of: partition)?.last)
     }
 
-    @Test("An oversized log retains no entries for lagging followers")
-    func longLog() throws {
+    @Test func anOversizedLogRetainsNoEntriesForLaggingFollowers() throws {
         var options = StoreOptions()
         options.keptLogBytes = 4_000
         let node = SimulatedNode(NodeID(1), options: options, seed: 1)

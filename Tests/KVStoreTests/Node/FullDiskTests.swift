@@ -140,7 +140,7 @@ import Testing
             if leader == NodeID(3) { continue }
             try cluster.loop(leader.rawValue).transferLeadership(of: partition, to: NodeID(3))
         }
-        #expect(cluster.run(milliseconds: 10_000) { leads(3, all: cluster) })
+        expect(cluster.run(milliseconds: 10_000) { leads(3, all: cluster) })
         try expectReadable(cluster)
         expectEqual(write(Self.keys[0], [2], in: cluster), .failure(.diskFull))
         try expectWritableOnceThereIsRoom(cluster)
@@ -151,7 +151,7 @@ import Testing
         defer { cluster.end() }
         for node in cluster.ids { fill(node.rawValue, of: cluster) }
         cluster.run(milliseconds: 6_000)
-        #expect((1...3).allSatisfy { cluster.loop($0).store.shedsWrites })
+        expectAll(1...3) { cluster.loop($0).store.shedsWrites }
         try expectReadable(cluster)
         expectEqual(write(Self.keys[0], [2], in: cluster), .failure(.diskFull))
         try expectWritableOnceThereIsRoom(cluster)
@@ -185,7 +185,7 @@ import Testing
         options.maintenanceTicks = 2
         try cluster.startAll(options)
         cluster.create(partition)
-        #expect(cluster.run(milliseconds: 5_000) { cluster.loop(1).store.leader(of: partition) != nil })
+        expect(cluster.run(milliseconds: 5_000) { cluster.loop(1).store.leader(of: partition) != nil })
         cluster.node(1).disk.capacityBytes = 1 << 20
         let store = cluster.loop(1).store
         var number: UInt64 = 0
@@ -194,7 +194,7 @@ import Testing
             _ = execute(number, at: 1, in: cluster)
         }
         expect(store.shedsWrites)
-        #expect(cluster.run(milliseconds: 10_000) { !store.shedsWrites })
+        expect(cluster.run(milliseconds: 10_000) { !store.shedsWrites })
         expectEqual(execute(number + 1, at: 1, in: cluster), .decided(.applied))
     }
 
@@ -210,7 +210,7 @@ import Testing
         options.criticalDiskBytes = 0
         try cluster.startAll(options)
         cluster.create(partition)
-        #expect(
+        expect(
             cluster.run(milliseconds: 5_000) {
                 cluster.ids.allSatisfy { cluster.loop($0.rawValue).store.leader(of: partition) != nil }
             }
@@ -240,7 +240,7 @@ import Testing
         expectComparison(replica.core.waitingMessages, <, 10)
         expectEqual(execute(1_000, at: leader, in: cluster), .decided(.applied))
         cluster.node(follower).disk.capacityBytes = nil
-        #expect(cluster.run(milliseconds: 10_000) { applied(follower, of: cluster) == applied(leader, of: cluster) })
+        expect(cluster.run(milliseconds: 10_000) { applied(follower, of: cluster) == applied(leader, of: cluster) })
         expect(!cluster.loop(follower).store.awaitsSpace)
     }
 
@@ -249,10 +249,10 @@ import Testing
         defer { cluster.end() }
         var hasEnded = false
         cluster.loop(follower).end { hasEnded = true }
-        #expect(cluster.run(milliseconds: 5_000) { hasEnded })
+        expect(cluster.run(milliseconds: 5_000) { hasEnded })
         cluster.node(follower).kill()
         cluster.node(follower).disk.capacityBytes = nil
         try cluster.node(follower).start(options)
-        #expect(cluster.run(milliseconds: 10_000) { applied(follower, of: cluster) == applied(leader, of: cluster) })
+        expect(cluster.run(milliseconds: 10_000) { applied(follower, of: cluster) == applied(leader, of: cluster) })
     }
 }

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Requests between nodes")
-struct PeerRequestTests {
+/// Requests between nodes.
+@Suite struct PeerRequestTests {
     private let partition = PartitionID(7)
 
     private func started(_ count: Int = 2) throws -> LoopCluster {
@@ -115,7 +115,7 @@ struct PeerRequestTests {
         for id in cluster.ids.map(\.rawValue) {
             cluster.loop(id).onTraced = { reported[id, default: []].append(($0, $1)) }
         }
-        #expect(cluster.run(milliseconds: 5_000) { cluster.loop(1).store.leader(of: partition) != nil })
+        expect(cluster.run(milliseconds: 5_000) { cluster.loop(1).store.leader(of: partition) != nil })
         let leader = try require(cluster.loop(1).store.leader(of: partition))
         let caller = try require(cluster.ids.first { $0 != leader })
         var response: ExecutionResult?
@@ -124,7 +124,7 @@ struct PeerRequestTests {
         } operations: { _ in
             [.put(key: [1], value: [2])]
         }
-        #expect(cluster.run(milliseconds: 5_000) { response != nil })
+        expect(cluster.run(milliseconds: 5_000) { response != nil })
         expectEqual(response, .decided(.applied))
         cluster.loop(caller.rawValue).ask(leader, about: partition, [1], patienceTicks: 1, trace: "r-2") { _ in }
         cluster.loop(caller.rawValue).withTrace("r-3") {
@@ -135,7 +135,7 @@ struct PeerRequestTests {
         let work = reported[leader.rawValue] ?? []
         expectEqual(work.map(\.0), ["r-1", "r-2", "r-3"])
         expectEqual(work.map(\.1.kind), [.command(partition), .request(partition), .request(partition)])
-        #expect(work.allSatisfy { $0.1.from == caller })
+        expectAll(work) { $0.1.from == caller }
         expectEqual(reported.count, 1)
     }
 }

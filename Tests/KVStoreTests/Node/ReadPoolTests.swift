@@ -50,8 +50,8 @@ import Testing
 
     @Test func aFloodOfLongReadsNeitherDelaysNorRefusesANeighbour() {
         submit(300, for: .namespace(1), .long)
-        #expect(!pool.hasCapacity(in: ReadLane(.namespace(1), .long)))
-        #expect(pool.hasCapacity(in: ReadLane(.namespace(2), .long)))
+        expect(!pool.hasCapacity(in: ReadLane(.namespace(1), .long)))
+        expect(pool.hasCapacity(in: ReadLane(.namespace(2), .long)))
         submit(1, for: .namespace(2), .long)
         expectEqual(readers.begun, [.namespace(1), .namespace(2)])
     }
@@ -59,6 +59,6 @@ import Testing
     @Test func busyNamespacesTakeTurns() {
         for id: UInt64 in 1...4 { submit(50, for: .namespace(id), .long) }
         for _ in 0..<38 { readers.completeOldest() }
-        for id: UInt64 in 1...4 { #expect(9...11 ~= readers.begun.count { $0 == .namespace(id) }) }
+        for id: UInt64 in 1...4 { expect(9...11 ~= readers.begun.count { $0 == .namespace(id) }) }
     }
 }

@@ -17,40 +17,40 @@ private final class Seen {
 @Suite struct SeenRequestsTests {
     @Test func aRequestIsNewOnce() {
         let seen = Seen()
-        #expect(seen.note(1, from: NodeID(2), incarnation: 7))
-        #expect(!seen.note(1, from: NodeID(2), incarnation: 7))
-        #expect(seen.note(1, from: NodeID(3), incarnation: 7))
-        #expect(seen.note(1, from: NodeID(2), incarnation: 8))
+        expect(seen.note(1, from: NodeID(2), incarnation: 7))
+        expect(!seen.note(1, from: NodeID(2), incarnation: 7))
+        expect(seen.note(1, from: NodeID(3), incarnation: 7))
+        expect(seen.note(1, from: NodeID(2), incarnation: 8))
     }
 
     @Test func requestsMayOvertakeEachOther() {
         let seen = Seen()
         for number in [5, 3, 9, 4, 1] as [UInt64] {
-            #expect(seen.note(number, from: NodeID(1), incarnation: 1))
+            expect(seen.note(number, from: NodeID(1), incarnation: 1))
         }
         for number in [1, 3, 4, 5, 9] as [UInt64] {
-            #expect(!seen.note(number, from: NodeID(1), incarnation: 1))
+            expect(!seen.note(number, from: NodeID(1), incarnation: 1))
         }
-        #expect(seen.note(2, from: NodeID(1), incarnation: 1))
+        expect(seen.note(2, from: NodeID(1), incarnation: 1))
     }
 
     @Test func requestsOlderThanTheWindowCountAsSeen() {
         let seen = Seen()
-        #expect(seen.note(SeenRequests.window + 10, from: NodeID(1), incarnation: 1))
-        #expect(!seen.note(10, from: NodeID(1), incarnation: 1))
-        #expect(seen.note(11, from: NodeID(1), incarnation: 1))
+        expect(seen.note(SeenRequests.window + 10, from: NodeID(1), incarnation: 1))
+        expect(!seen.note(10, from: NodeID(1), incarnation: 1))
+        expect(seen.note(11, from: NodeID(1), incarnation: 1))
     }
 
     /// A peer may send any number.
     @Test func theLargestNumbersAreHandledNormally() {
         let seen = Seen()
-        #expect(seen.note(7, from: NodeID(1), incarnation: 1))
+        expect(seen.note(7, from: NodeID(1), incarnation: 1))
         let first = UInt64.max - SeenRequests.window + 1
         for number in [UInt64.max, UInt64.max - 1, first] {
-            #expect(seen.note(number, from: NodeID(1), incarnation: 1))
-            #expect(!seen.note(number, from: NodeID(1), incarnation: 1))
+            expect(seen.note(number, from: NodeID(1), incarnation: 1))
+            expect(!seen.note(number, from: NodeID(1), incarnation: 1))
         }
-        for number in [first - 1, 8, 7, 0] { #expect(!seen.note(number, from: NodeID(1), incarnation: 1)) }
+        for number in [first - 1, 8, 7, 0] { expect(!seen.note(number, from: NodeID(1), incarnation: 1)) }
     }
 
     /// The ring's slots are reused, so a stale mark must not count as a new one.
@@ -71,7 +71,7 @@ private final class Seen {
         let seen = Seen()
         for number in 1...200 as ClosedRange<UInt64> { _ = seen.note(number, from: NodeID(1), incarnation: 1) }
         let far = SeenRequests.window * 5 + 100
-        #expect(seen.note(far, from: NodeID(1), incarnation: 1))
-        for number in far - 300..<far { #expect(seen.note(number, from: NodeID(1), incarnation: 1)) }
+        expect(seen.note(far, from: NodeID(1), incarnation: 1))
+        for number in far - 300..<far { expect(seen.note(number, from: NodeID(1), incarnation: 1)) }
     }
 }

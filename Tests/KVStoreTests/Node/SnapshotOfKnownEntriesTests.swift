@@ -15,8 +15,7 @@ import Testing
         trio = try StoreTrio(options)
     }
 
-    @Test("A follower that does not need a snapshot declines it and learns the commit index")
-    func nothingNeeded() throws {
+    @Test func aFollowerThatDoesNotNeedASnapshotDeclinesItAndLearnsTheCommitIndex() throws {
         try trio.live(300)
         let leader = try require(trio.leader)
         let follower = try require(trio.nodes.first { $0 !== leader })

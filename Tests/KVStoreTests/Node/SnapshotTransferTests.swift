@@ -64,8 +64,7 @@ import Testing
         return options
     }
 
-    @Test("A sender that restarts at the same state resumes at the receiver's position")
-    func secondWriter() throws {
+    @Test func aSenderThatRestartsAtTheSameStateResumesAtTheReceiversPosition() throws {
         let pair = try Lagging(options)
         try pair.live(untilChunks: 30)
         let store = try require(pair.leader.store)
@@ -77,11 +76,10 @@ import Testing
         expect(pair.isWhole)
         let after = pair.chunks[before...]
         expectEqual(after.first, 0)
-        #expect(after.dropFirst().allSatisfy { $0 >= 28 })
+        expectAll(after.dropFirst()) { $0 >= 28 }
     }
 
-    @Test("A receiver that requests a chunk past the end restarts immediately")
-    func chunkPastTheEnd() throws {
+    @Test func aReceiverThatRequestsAChunkPastTheEndRestartsImmediately() throws {
         let pair = try Lagging(options)
         try pair.live(untilChunks: 20)
         let store = try require(pair.leader.store)
@@ -109,8 +107,7 @@ import Testing
         expect(pair.isWhole)
     }
 
-    @Test("A lost snapshot is detected while another partition's is queued for the same follower")
-    func lossWhileAnotherWaits() throws {
+    @Test func aLostSnapshotIsDetectedWhileAnotherPartitionsIsQueuedForTheSameFollower() throws {
         var options = options
         options.maxOutgoingSnapshots = 1
         let pair = try Lagging(options, [partition, Self.other])
@@ -134,29 +131,29 @@ import Testing
         try pair.live(150) { message in
             if case .snapshot(let snapshot) = message { snapshot.partition == Self.other } else { false }
         }
-        #expect(store.outgoing.isWaiting(Self.other, to: pair.follower.id))
-        #expect(store.outgoing.isWaiting(partition, to: pair.follower.id))
+        expect(store.outgoing.isWaiting(Self.other, to: pair.follower.id))
+        expect(store.outgoing.isWaiting(partition, to: pair.follower.id))
         try pair.live(2_000)
         expect(pair.isWhole)
     }
 
     @Test func queuedTransfersGiveATurnNoWork() {
         var outgoing = OutgoingSnapshots()
-        #expect(!outgoing.hasWork(limit: 1, now: 0))
+        expect(!outgoing.hasWork(limit: 1, now: 0))
         outgoing.add(SnapshotRequest(follower: NodeID(2), minimumIndex: LogIndex(5)), of: partition)
-        #expect(outgoing.hasWork(limit: 1, now: 0))
-        #expect(!outgoing.hasWork(limit: 0, now: 0))
+        expect(outgoing.hasWork(limit: 1, now: 0))
+        expect(!outgoing.hasWork(limit: 0, now: 0))
     }
 
     @Test func aDeclinedSnapshotIsRetriedLaterWithoutDelayingOthers() {
         var outgoing = OutgoingSnapshots()
         outgoing.pause(partition, to: NodeID(2), until: 20, now: 0)
         outgoing.add(SnapshotRequest(follower: NodeID(2), minimumIndex: LogIndex(5)), of: partition)
-        #expect(!outgoing.hasWork(limit: 1, now: 19))
+        expect(!outgoing.hasWork(limit: 1, now: 19))
         expectNil(outgoing.takeWaiting(now: 19))
         outgoing.add(SnapshotRequest(follower: NodeID(3), minimumIndex: LogIndex(5)), of: partition)
         expectEqual(outgoing.takeWaiting(now: 19)?.request.follower, NodeID(3))
-        #expect(outgoing.hasWork(limit: 1, now: 20))
+        expect(outgoing.hasWork(limit: 1, now: 20))
         expectEqual(outgoing.takeWaiting(now: 20)?.request.follower, NodeID(2))
     }
 }

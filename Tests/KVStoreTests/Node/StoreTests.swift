@@ -54,8 +54,7 @@ import Testing
         return value
     }
 
-    @Test("A tick that leaves nothing to do gives a turn no work")
-    func idleTicks() throws {
+    @Test func aTickThatLeavesNothingToDoGivesATurnNoWork() throws {
         let node = try node()
         try store(node).create(partition, initial: alone)
         try lead(node)
@@ -65,8 +64,7 @@ import Testing
         }
     }
 
-    @Test("A command is applied, acknowledged, read, and recovered after power loss")
-    func lifecycle() throws {
+    @Test func aCommandIsAppliedAcknowledgedReadAndRecoveredAfterPowerLoss() throws {
         let node = try node()
         try store(node).create(partition, initial: alone)
         try lead(node)
@@ -81,8 +79,7 @@ import Testing
         expectEqual(decided(try submit(node, command(2, compare("a", "2", set: "3")))), .conditionFailed(operation: 0))
     }
 
-    @Test("The first configuration outlives a crash before anything was applied")
-    func initialConfiguration() throws {
+    @Test func theFirstConfigurationOutlivesACrashBeforeAnythingWasApplied() throws {
         let node = try node()
         try store(node).create(partition, initial: alone)
         node.crash(power: .nothing)
@@ -90,8 +87,7 @@ import Testing
         try expectEqual(store(node).status(of: partition)?.configuration, alone)
     }
 
-    @Test("One synchronisation serves all groups of a turn")
-    func oneSynchronisation() throws {
+    @Test func oneSynchronisationServesAllGroupsOfATurn() throws {
         let node = try node()
         let partitions = (1...20).map { PartitionID($0) }
         for id in partitions { try store(node).create(id, initial: alone) }
@@ -107,8 +103,7 @@ import Testing
         try expectEqual(store(node).complete().answers.count, 20)
     }
 
-    @Test("A destroyed replica is never revived")
-    func destruction() throws {
+    @Test func aDestroyedReplicaIsNeverRevived() throws {
         let node = try node()
         try store(node).create(partition, initial: alone)
         try lead(node)
@@ -137,8 +132,7 @@ import Testing
         }
     }
 
-    @Test("A store rejects requests above its limits, and accepts more once it has responded")
-    func limits() throws {
+    @Test func aStoreRejectsRequestsAboveItsLimitsAndAcceptsMoreOnceItHasResponded() throws {
         var options = StoreOptions()
         options.maxPendingCommands = 2
         options.maxPendingReads = 1

@@ -14,8 +14,7 @@ import Testing
         try trio.live(300)
     }
 
-    @Test("A command acknowledged during a turn's write completes in that turn")
-    func commands() throws {
+    @Test func aCommandAcknowledgedDuringATurnsWriteCompletesInThatTurn() throws {
         let leader = try require(trio.leader?.store)
         try leader.submit(command(1, put("a", "1")), to: partition, token: RequestToken(1))
         let replies = try trio.replies(to: try leader.takeTurn().messages, of: leader)
@@ -28,8 +27,7 @@ import Testing
         expectEqual(answers.count, 1)
     }
 
-    @Test("A read confirmed during a turn's write completes in that turn")
-    func reads() throws {
+    @Test func aReadConfirmedDuringATurnsWriteCompletesInThatTurn() throws {
         let leader = try require(trio.leader?.store)
         try leader.read(partition, .value(of: bytes("a")[...]), token: RequestToken(1))
         let replies = try trio.replies(to: try leader.takeTurn().messages, of: leader)

@@ -8,11 +8,8 @@ import Testing
 
 /// Under any faults, three stores keep acknowledged results and converge.
 @Suite struct StoreWorldTests {
-    @Test(
-        "Responses stay valid under message loss, partitions, crashes and power loss",
-        arguments: 4..<TestTier.choose(short: 8, long: 25)
-    )
-    func randomRuns(block: UInt64) throws {
+    @Test(arguments: 4..<TestTier.choose(short: 8, long: 25))
+    func responsesStayValidUnderMessageLossPartitionsCrashesAndPowerLoss(block: UInt64) throws {
         for seed in block * 10..<(block + 1) * 10 { _ = try Self.run(seed) }
     }
 
@@ -27,8 +24,7 @@ import Testing
         return world
     }
 
-    @Test("The first runs are valid too, and cover the expected events")
-    func coverage() throws {
+    @Test func theFirstRunsAreValidTooAndCoverTheExpectedEvents() throws {
         var totals = World.Totals()
         for seed: UInt64 in 0..<40 { totals.add(try Self.run(seed)) }
         expectComparison(totals.crashes, >, 60)

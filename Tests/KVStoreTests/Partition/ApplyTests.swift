@@ -5,10 +5,10 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("State machine: applying")
-struct ApplyTests {
-    @Test("Each operation has its documented effect", arguments: EngineKind.allCases)
-    func operations(kind: EngineKind) throws {
+/// State machine: applying.
+@Suite struct ApplyTests {
+    @Test(arguments: EngineKind.allCases)
+    func eachOperationHasItsDocumentedEffect(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         try expectEqual(
             machine.run(put("a", "1"), put("b", "2"), put("b", "3"), put("", "empty")),
@@ -24,11 +24,8 @@ struct ApplyTests {
         try expectNil(machine.text("d"))
     }
 
-    @Test(
-        "A condition sees the preceding value, in the engine or in the same batch",
-        arguments: EngineKind.allCases
-    )
-    func conditions(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aConditionSeesThePrecedingValueInTheEngineOrInTheSameBatch(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         let failed = CommandOutcome.conditionFailed(operation: 0)
         try expectEqual(machine.run(compare("a", "x", set: "1"), compare("a", nil, set: "1")), [failed, .applied])
@@ -43,8 +40,8 @@ struct ApplyTests {
         try expectEqual(machine.contents(), [Pair("a", "")])
     }
 
-    @Test("A command takes effect as a whole or not at all", arguments: EngineKind.allCases)
-    func atomicity(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aCommandTakesEffectAsAWholeOrNotAtAll(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         let entries = [
             try Entry(1, command(1, put("a", "1"), put("b", "1"))),
@@ -58,8 +55,8 @@ struct ApplyTests {
         try expectEqual(machine.contents(), [Pair("a", "5")])
     }
 
-    @Test("The state machine matches a simple model under any batching", arguments: EngineKind.allCases, 0..<12)
-    func model(kind: EngineKind, seed: UInt64) throws {
+    @Test(arguments: EngineKind.allCases, 0..<12)
+    func theStateMachineMatchesASimpleModelUnderAnyBatching(kind: EngineKind, seed: UInt64) throws {
         let machine = try open(EngineFixture(kind).engine)
         var model = PartitionModel()
         var history = CommandHistory(seed: seed)
@@ -73,8 +70,8 @@ struct ApplyTests {
         }
     }
 
-    @Test("Replicas agree, whatever their engines and batches", arguments: 0..<6)
-    func agreement(seed: UInt64) throws {
+    @Test(arguments: 0..<6)
+    func replicasAgreeWhateverTheirEnginesAndBatches(seed: UInt64) throws {
         let memory = try open(EngineFixture(.memory).engine)
         let rocks = try open(EngineFixture(.rocks).engine)
         var history = CommandHistory(seed: seed)
@@ -87,8 +84,7 @@ struct ApplyTests {
         }
     }
 
-    @Test("A batch is one write, with position and configuration in it")
-    func oneWrite() throws {
+    @Test func aBatchIsOneWriteWithPositionAndConfigurationInIt() throws {
         let fixture = try EngineFixture(.memory)
         let engine = try require(fixture.memory)
         let machine = try open(engine)
@@ -104,8 +100,8 @@ struct ApplyTests {
         )
     }
 
-    @Test("Entries that were already applied are skipped", arguments: EngineKind.allCases)
-    func replay(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func entriesThatWereAlreadyAppliedAreSkipped(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         let machine = try open(engine)
         let entries = try (1...6).map { try Entry(UInt64($0), command(UInt128($0), put("a", "\($0)"))) }
@@ -125,8 +121,8 @@ struct ApplyTests {
         try expectEqual(machine.text("a"), "6")
     }
 
-    @Test("Out-of-sequence entries are rejected and change nothing", arguments: EngineKind.allCases)
-    func refusals(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func outOfSequenceEntriesAreRejectedAndChangeNothing(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         _ = try machine.apply([Entry(1, term: 3), Entry(2, term: 3)])
         let state = machine.state
@@ -145,8 +141,8 @@ struct ApplyTests {
         expect(.otherHistory(applied: position, found: entry(1, 4).position), entry(1, 4))
     }
 
-    @Test("Garbage in the log stops the replica with an error, and changes nothing", arguments: EngineKind.allCases)
-    func garbage(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func garbageInTheLogStopsTheReplicaWithAnErrorAndChangesNothing(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         let machine = try open(fixture.engine)
         try machine.run(put("a", "1"))
@@ -168,8 +164,8 @@ struct ApplyTests {
         try expectEqual(machine.apply([good]).map(\.commandOutcome), [.applied])
     }
 
-    @Test("A damaged applied state is an error, not a trap", arguments: EngineKind.allCases)
-    func damagedState(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aDamagedAppliedStateIsAnErrorNotATrap(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         let machine = try open(engine)
         try machine.run(put("a", "1"))
@@ -188,11 +184,10 @@ struct ApplyTests {
     }
 
     @Test(
-        "Missing or malformed deduplication records are an error, not a trap",
         arguments: EngineKind.allCases,
         [0, 1, 2]
     )
-    func damagedMemory(kind: EngineKind, change: Int) throws {
+    func missingOrMalformedDeduplicationRecordsAreAnErrorNotATrap(kind: EngineKind, change: Int) throws {
         let engine = try EngineFixture(kind).engine
         try open(engine).run(put("a", "1"), put("b", "1"))
         let stored = try engine.contents()

@@ -5,8 +5,7 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Commands: encoding")
-struct CommandEncodingTests {
+@Suite struct CommandEncodingTests {
     static let sample = command(
         0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10,
         mintedAt: 300,
@@ -18,8 +17,7 @@ struct CommandEncodingTests {
         delete(from: "z", upTo: nil)
     )
 
-    @Test("The format has not changed")
-    func golden() throws {
+    @Test func theFormatHasNotChanged() throws {
         let expected: [UInt8] =
             [1, 0x10, 0x0F, 0x0E, 0x0D, 0x0C, 0x0B, 0x0A, 9, 8, 7, 6, 5, 4, 3, 2, 1, 0xAC, 2, 6]
             + [1, 1, 0x6B, 1, 0x76] + [2, 1, 0x64] + [3, 1, 0x63, 0, 1, 1, 0x6E] + [3, 1, 0x63, 1, 1, 0x6E, 0]
@@ -28,8 +26,8 @@ struct CommandEncodingTests {
         try expectEqual(Command(encoded: expected), Self.sample)
     }
 
-    @Test("Commands round-trip", arguments: 0..<20)
-    func roundTrip(seed: UInt64) throws {
+    @Test(arguments: 0..<20)
+    func commandsRoundTrip(seed: UInt64) throws {
         var history = CommandHistory(seed: seed)
         for _ in 0..<100 {
             let command = history.nextCommand()
@@ -37,8 +35,7 @@ struct CommandEncodingTests {
         }
     }
 
-    @Test("Extension fields are skipped; other trailing bytes are rejected")
-    func laterFields() throws {
+    @Test func extensionFieldsAreSkippedButOtherTrailingBytesAreRejected() throws {
         let bytes = try Self.sample.encoded()
         try expectEqual(Command(encoded: bytes + [1, 2, 0xFF, 0xFF, 5, 0]), Self.sample)
         for tail: [UInt8] in [[0], [1], [1, 1], [1, 2, 9], [0, 0], [2, 0, 1, 0], [1, 0, 1, 0]] {
@@ -46,8 +43,7 @@ struct CommandEncodingTests {
         }
     }
 
-    @Test("A newer version is refused by name")
-    func version() throws {
+    @Test func aNewerVersionIsRefusedByName() throws {
         var bytes = try Self.sample.encoded()
         bytes[0] = 3
         let error = expectThrows(FieldError.self) { try Command(encoded: bytes) }
@@ -56,8 +52,7 @@ struct CommandEncodingTests {
         expectEqual(field { try Command(encoded: bytes) }, "command version")
     }
 
-    @Test("Limits apply to encoding")
-    func limitsOfWriting() throws {
+    @Test func limitsApplyToEncoding() throws {
         let key = [UInt8](repeating: 1, count: CommandLimits.keyBytes)[...]
         let value = [UInt8](repeating: 1, count: CommandLimits.valueBytes)[...]
         func encode(_ operations: Command.Operation...) throws -> [UInt8] {
@@ -80,8 +75,7 @@ struct CommandEncodingTests {
         expectEqual(field { try late.encoded() }, "minted at")
     }
 
-    @Test("Limits apply to decoding, before any allocation")
-    func limitsOfReading() {
+    @Test func limitsApplyToDecodingBeforeAnyAllocation() {
         let head: [UInt8] = [1] + [UInt8](repeating: 0, count: 16) + [0]
         let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1]
         expectEqual(field { try Command(encoded: head + huge) }, "operations")
@@ -101,8 +95,7 @@ struct CommandEncodingTests {
         )
     }
 
-    @Test("No input crashes the decoder, and decoded values can be encoded")
-    func mutations() throws {
+    @Test func noInputCrashesTheDecoderAndDecodedValuesCanBeEncoded() throws {
         var accepted = 0
         let sample = try Self.sample.encoded()
         forEachMutation(of: sample, seed: 1) { bytes in

@@ -5,10 +5,10 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("State machine: crashes")
-struct CrashTests {
-    @Test("Replaying the log after any crash leads to the same state", arguments: 0..<8)
-    func everyPoint(seed: UInt64) throws {
+/// State machine: crashes.
+@Suite struct CrashTests {
+    @Test(arguments: 0..<8)
+    func replayingTheLogAfterAnyCrashLeadsToTheSameState(seed: UInt64) throws {
         var history = CommandHistory(seed: seed)
         try history.append(80)
         let batches = history.batches(from: LogIndex(1))
@@ -34,8 +34,8 @@ struct CrashTests {
         }
     }
 
-    @Test("A real engine that flushes by itself loses no more than it may", arguments: 0..<4)
-    func realEngine(seed: UInt64) throws {
+    @Test(arguments: 0..<4)
+    func aRealEngineThatFlushesByItselfLosesNoMoreThanItMay(seed: UInt64) throws {
         var history = CommandHistory(seed: seed)
         try history.append(400)
         let undisturbed = try open(EngineFixture(.memory).engine)
@@ -55,8 +55,8 @@ struct CrashTests {
         try expectEqual(machine.checksum(), undisturbed.checksum())
     }
 
-    @Test("A crash around an installation leaves the old data or the new", arguments: EngineKind.allCases)
-    func installation(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aCrashAroundAnInstallationLeavesTheOldDataOrTheNew(kind: EngineKind) throws {
         let source = try open(EngineFixture(.memory).engine)
         try source.run(put("new", "1"), put("newer", "2"))
         let fixture = try EngineFixture(kind)
@@ -74,8 +74,7 @@ struct CrashTests {
         try expectEqual(open(fixture.engine).checksum(), source.checksum())
     }
 
-    @Test("A failed write changes nothing in memory, and can be repeated")
-    func failedWrite() throws {
+    @Test func aFailedWriteChangesNothingInMemoryAndCanBeRepeated() throws {
         let engine = FailingEngine(try EngineFixture(.memory).engine)
         let machine = try open(engine)
         try machine.run(put("a", "1"))

@@ -5,10 +5,9 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Partitions: reading")
-struct PartitionReaderTests {
-    @Test("A scan comes in pages that join without gap or overlap", arguments: EngineKind.allCases, [1, 2, 3, 7, 100])
-    func pages(kind: EngineKind, count: Int) throws {
+@Suite struct PartitionReaderTests {
+    @Test(arguments: EngineKind.allCases, [1, 2, 3, 7, 100])
+    func aScanComesInPagesThatJoinWithoutGapOrOverlap(kind: EngineKind, count: Int) throws {
         let machine = try open(EngineFixture(kind).engine)
         let expected = letters("abcdefg")
         for pair in expected { _ = try machine.run(.put(key: pair.key[...], value: pair.value[...])) }
@@ -23,8 +22,8 @@ struct PartitionReaderTests {
         expectEqual(read, expected)
     }
 
-    @Test("Ends, limits and neighbours", arguments: EngineKind.allCases)
-    func ends(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func endsLimitsAndNeighbours(kind: EngineKind) throws {
         let engine = try EngineFixture(kind).engine
         for number in [partition.rawValue - 1, partition.rawValue + 1] {
             try open(engine, PartitionID(number)).run(put("b", "of a neighbour"))
@@ -61,8 +60,8 @@ struct PartitionReaderTests {
         }
     }
 
-    @Test("The checksum detects every difference, and covers only replicated state", arguments: EngineKind.allCases)
-    func checksum(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func theChecksumDetectsEveryDifferenceAndCoversOnlyReplicatedState(kind: EngineKind) throws {
         func make(
             _ initial: Configuration,
             _ change: (StateMachine, any Engine) throws -> Void
@@ -92,7 +91,7 @@ struct PartitionReaderTests {
                     try engine.delete(KeyRange(pair.key, pair.key + [0]))
                     try engine.put(changed)
                 }
-                #expect(other.checksum != plain.checksum)
+                expectComparison(other.checksum, !=, plain.checksum)
             }
         }
         let other = try make(threeVoters) { machine, _ in _ = try machine.apply([Entry(3, .configuration(threeVoters))])
@@ -101,11 +100,10 @@ struct PartitionReaderTests {
             _ = try machine.apply([Entry(3, .configuration(Configuration(voters: [NodeID(1)])))])
         }
         expectEqual(other.position, another.position)
-        #expect(other.checksum != another.checksum)
+        expectComparison(other.checksum, !=, another.checksum)
     }
 
-    @Test("The checksum of a known partition has not changed")
-    func golden() throws {
+    @Test func theChecksumOfAKnownPartitionHasNotChanged() throws {
         let machine = try open(EngineFixture(.memory).engine)
         try machine.run(put("a", "1"), put("bc", "23"))
         // From another program's CRC32C over the bytes that the format describes.
@@ -113,10 +111,9 @@ struct PartitionReaderTests {
     }
 }
 
-@Suite("Partitions: destroying")
-struct DestroyTests {
-    @Test("Nothing is left of a partition, and its neighbours stay", arguments: EngineKind.allCases)
-    func destroy(kind: EngineKind) throws {
+@Suite struct DestroyTests {
+    @Test(arguments: EngineKind.allCases)
+    func nothingIsLeftOfAPartitionAndItsNeighboursStay(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         let neighbours = [partition.rawValue - 1, partition.rawValue + 1].map { PartitionID($0) }
         for neighbour in neighbours { try open(fixture.engine, neighbour).run(put("n", "1")) }
@@ -139,11 +136,8 @@ struct DestroyTests {
         try expectEqual(fixture.engine.contents(), before)
     }
 
-    @Test(
-        "A replica that is made later never takes the flushed index of an earlier one",
-        arguments: EngineKind.allCases
-    )
-    func laterReplica(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aReplicaThatIsMadeLaterNeverTakesTheFlushedIndexOfAnEarlierOne(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         try open(fixture.engine).run(put("a", "1"), put("a", "2"), put("a", "3"))
         try fixture.engine.flush()

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Command deduplication window")
-struct RecentCommandsTests {
+/// Command deduplication window.
+@Suite struct RecentCommandsTests {
     private static let capacity = UInt64(CommandLimits.rememberedCommands)
 
     private static let outcomes: [CommandOutcome] = [
@@ -25,8 +25,8 @@ struct RecentCommandsTests {
         { 0xABCD_0000_0000_0001 << 64 | 1 << 63 | UInt128($0) }, { UInt128($0) << 64 }, { UInt128($0) << 100 },
     ]
 
-    @Test("Exactly the most recent commands are found, for any ids", arguments: 0..<3)
-    func ring(kind: Int) {
+    @Test(arguments: 0..<3)
+    func exactlyTheMostRecentCommandsAreFoundForAnyIds(kind: Int) {
         var recent = RecentCommands()
         let id = Self.ids[kind]
         for number in 0..<Self.capacity * 2 + 100 {

@@ -5,12 +5,12 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("State machine: a command that is proposed again")
-struct ReproposalTests {
+/// State machine: a command that is proposed again.
+@Suite struct ReproposalTests {
     private let counter = command(99, mintedAt: 0, compare("n", nil, set: "1"), put("log", "first"))
 
-    @Test("A duplicate is applied once and returns the first outcome", arguments: EngineKind.allCases, [false, true])
-    func once(kind: EngineKind, inOneBatch: Bool) throws {
+    @Test(arguments: EngineKind.allCases, [false, true])
+    func aDuplicateIsAppliedOnceAndReturnsTheFirstOutcome(kind: EngineKind, inOneBatch: Bool) throws {
         let machine = try open(EngineFixture(kind).engine)
         let entries = [
             try Entry(1, counter), try Entry(2, command(5, mintedAt: 1, put("log", "later"))), try Entry(3, counter),
@@ -26,8 +26,8 @@ struct ReproposalTests {
         try expectEqual(machine.text("log"), "later")
     }
 
-    @Test("A failed condition stays failed", arguments: EngineKind.allCases)
-    func failed(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aFailedConditionStaysFailed(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         _ = try machine.apply([try Entry(1, command(1, put("n", "0"))), try Entry(2, counter)])
         let applied = try machine.apply([try Entry(3, command(2, delete("n"))), try Entry(4, counter)])
@@ -38,8 +38,8 @@ struct ReproposalTests {
         try expectEqual(machine.contents(), [])
     }
 
-    @Test("Deduplication survives a restart", arguments: EngineKind.allCases, [false, true])
-    func restart(kind: EngineKind, flushed: Bool) throws {
+    @Test(arguments: EngineKind.allCases, [false, true])
+    func deduplicationSurvivesARestart(kind: EngineKind, flushed: Bool) throws {
         let fixture = try EngineFixture(kind)
         let entries = [try Entry(1, counter), try Entry(2, command(1, put("log", "later")))]
         _ = try open(fixture.engine).apply(entries)
@@ -53,8 +53,8 @@ struct ReproposalTests {
         try expectEqual(machine.text("log"), "later")
     }
 
-    @Test("Deduplication survives a snapshot", arguments: EngineKind.allCases, EngineKind.allCases)
-    func snapshot(from: EngineKind, to: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases, EngineKind.allCases)
+    func deduplicationSurvivesASnapshot(from: EngineKind, to: EngineKind) throws {
         let source = try open(EngineFixture(from).engine)
         _ = try source.apply([try Entry(1, counter), try Entry(2, command(1, put("log", "later")))])
         let fixture = try EngineFixture(to)
@@ -66,8 +66,8 @@ struct ReproposalTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("Released deduplication state is reloaded", arguments: EngineKind.allCases)
-    func releasedMemory(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func releasedDeduplicationStateIsReloaded(kind: EngineKind) throws {
         let machine = try open(EngineFixture(kind).engine)
         _ = try machine.apply([try Entry(1, counter)])
         machine.releaseMemory()
@@ -77,11 +77,8 @@ struct ReproposalTests {
         )
     }
 
-    @Test(
-        "The deduplication window is bounded; an older command is rejected, never reapplied",
-        arguments: EngineKind.allCases
-    )
-    func bound(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func theDeduplicationWindowIsBoundedAndAnOlderCommandIsRejectedNeverReapplied(kind: EngineKind) throws {
         let fixture = try EngineFixture(kind)
         let machine = try open(fixture.engine)
         let capacity = UInt64(CommandLimits.rememberedCommands)
@@ -121,8 +118,7 @@ struct ReproposalTests {
         try expectEqual(reopened.text("n"), "1")
     }
 
-    @Test("A command that claims to come from the future is refused")
-    func future() throws {
+    @Test func aCommandThatClaimsToComeFromTheFutureIsRefused() throws {
         let machine = try open(EngineFixture(.memory).engine)
         try expectEqual(
             machine.apply([try Entry(1, command(1, mintedAt: 1, put("a", "1")))]).first?.commandOutcome,

@@ -6,8 +6,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Snapshots: transfer faults")
-struct SnapshotDamageTests {
+/// Snapshots: transfer faults.
+@Suite struct SnapshotDamageTests {
     private func refuses(_ receiver: SnapshotReceiver, _ chunk: [UInt8]) -> SnapshotError? {
         do {
             try receiver.receive(chunk)
@@ -17,11 +17,8 @@ struct SnapshotDamageTests {
         }
     }
 
-    @Test(
-        "Any corruption of a chunk is detected, and the intact chunk is still accepted",
-        arguments: EngineKind.allCases
-    )
-    func damage(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anyCorruptionOfAChunkIsDetectedAndTheIntactChunkIsStillAccepted(kind: EngineKind) throws {
         let source = try SnapshotTests.source(kind, entries: 4)
         let all = try chunks(of: source, chunkBytes: 300)
         let machine = try open(EngineFixture(kind).engine)
@@ -37,8 +34,8 @@ struct SnapshotDamageTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("Duplicate, early and foreign chunks are rejected with specific errors", arguments: EngineKind.allCases)
-    func order(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func duplicateEarlyAndForeignChunksAreRejectedWithSpecificErrors(kind: EngineKind) throws {
         let source = try SnapshotTests.source(kind)
         let all = try chunks(of: source, chunkBytes: 1_000)
         try source.run(put("more", "1"))
@@ -66,8 +63,7 @@ struct SnapshotDamageTests {
         expectEqual(refuses(receiver, all[all.count - 1]), .finished)
     }
 
-    @Test("A chunk of the same position and another content is refused")
-    func otherContent() throws {
+    @Test func aChunkOfTheSamePositionAndAnotherContentIsRefused() throws {
         let machines = try ["1", "2"].map { value in
             let machine = try open(EngineFixture(.memory).engine)
             try machine.run(put("a", value))
@@ -81,8 +77,7 @@ struct SnapshotDamageTests {
         expectEqual(refuses(receiver, all[0][3]), .otherContent)
     }
 
-    @Test("The first chunk provides the snapshot's metadata before it is accepted")
-    func metadata() throws {
+    @Test func theFirstChunkProvidesTheSnapshotsMetadataBeforeItIsAccepted() throws {
         let source = try SnapshotTests.source(.memory)
         let all = try chunks(of: source, chunkBytes: 1_000)
         try expectEqual(SnapshotReceiver.metadata(ofFirst: all[0]), source.state.metadata)
@@ -90,8 +85,7 @@ struct SnapshotDamageTests {
         forEachMutation(of: all[0], seed: 1) { bytes in _ = try? SnapshotReceiver.metadata(ofFirst: bytes) }
     }
 
-    @Test("The chunk's format has not changed")
-    func golden() throws {
+    @Test func theChunksFormatHasNotChanged() throws {
         let machine = try open(EngineFixture(.memory).engine)
         _ = try machine.apply([Entry(1, term: 2)])
         let all = try chunks(of: machine, chunkBytes: 1_000)
@@ -117,8 +111,8 @@ struct SnapshotDamageTests {
     }
 
     /// Malformed bodies with valid checksums, as a broken or hostile sender could produce.
-    @Test("A sealed chunk with a malformed body is rejected and changes nothing", arguments: EngineKind.allCases)
-    func malformedBodies(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aSealedChunkWithAMalformedBodyIsRejectedAndChangesNothing(kind: EngineKind) throws {
         let source = try open(EngineFixture(.memory).engine)
         try source.run(put("a", "1"), put("b", "2"))
         let state = source.state
@@ -164,8 +158,7 @@ struct SnapshotDamageTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("Invalid entries are rejected with the field's name")
-    func invalidEntries() throws {
+    @Test func invalidEntriesAreRejectedWithTheFieldsName() throws {
         let source = try open(EngineFixture(.memory).engine)
         try source.run(put("a", "1"), put("b", "2"))
         let all = try chunks(of: source, chunkBytes: 10_000)
@@ -226,8 +219,7 @@ struct SnapshotDamageTests {
         expectNil(outcome(two, end: [2, 42]))
     }
 
-    @Test("A receiver that is abandoned, released or killed leaves no file")
-    func noFileLeft() throws {
+    @Test func aReceiverThatIsAbandonedReleasedOrKilledLeavesNoFile() throws {
         let fixture = try EngineFixture(.rocks)
         let files = { try FileManager.default.contentsOfDirectory(atPath: fixture.path("data/sorted-files")).count }
         let machine = try open(fixture.engine)
@@ -253,8 +245,7 @@ struct SnapshotDamageTests {
         try fixture.engine.close()
     }
 
-    @Test("A large claimed uncompressed size allocates little")
-    func claims() throws {
+    @Test func aLargeClaimedUncompressedSizeAllocatesLittle() throws {
         let machine = try open(EngineFixture(.memory).engine)
         _ = try machine.apply([Entry(1)])
         var chunk = try chunks(of: machine, chunkBytes: 1_000)[0]

@@ -4,11 +4,10 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Snapshots: memory", .serialized)
+@Suite(.serialized)
 struct SnapshotMemoryTests {
     /// In a process of its own, where nothing else takes memory.
-    @Test("A transfer of much data takes little memory")
-    func bounded() async throws {
+    @Test func aTransferOfMuchDataTakesLittleMemory() async throws {
         let root = try TemporaryDirectory.make()
         await #expect(processExitsWith: .success) { [root = root as String] in
             let source = try StateMachine(partition, in: Self.engine("\(root)/a"), initial: threeVoters)
@@ -32,8 +31,7 @@ struct SnapshotMemoryTests {
         }
     }
 
-    @Test("Decoders take little memory, whatever they are given")
-    func decoders() async {
+    @Test func decodersTakeLittleMemoryWhateverTheyAreGiven() async {
         await #expect(processExitsWith: .success) {
             let sample = try CommandEncodingTests.sample.encoded()
             let machine = try open(EngineFixture(.memory).engine)

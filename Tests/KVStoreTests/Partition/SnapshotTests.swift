@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Snapshots: a transfer")
-struct SnapshotTests {
+/// Snapshots: a transfer.
+@Suite struct SnapshotTests {
     /// A replica with data of all kinds: small and large, compressible and not.
     static func source(_ kind: EngineKind, entries: Int = 60) throws -> StateMachine {
         let machine = try open(EngineFixture(kind).engine)
@@ -22,8 +22,8 @@ struct SnapshotTests {
         return machine
     }
 
-    @Test("Everything arrives, and nothing of the old data stays", arguments: EngineKind.allCases, EngineKind.allCases)
-    func replacing(from: EngineKind, to: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases, EngineKind.allCases)
+    func everythingArrivesAndNothingOfTheOldDataStays(from: EngineKind, to: EngineKind) throws {
         let source = try Self.source(from)
         let fixture = try EngineFixture(to)
         let engine = FailingEngine(fixture.engine)
@@ -47,8 +47,8 @@ struct SnapshotTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("A snapshot is unaffected by later writes", arguments: EngineKind.allCases)
-    func isolation(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aSnapshotIsUnaffectedByLaterWrites(kind: EngineKind) throws {
         let source = try Self.source(kind)
         let checksum = try source.checksum()
         let writer = try source.makeSnapshot(chunkBytes: 1_000)
@@ -62,18 +62,18 @@ struct SnapshotTests {
         try expectEqual(machine.checksum(), checksum)
     }
 
-    @Test("Chunks keep to their size, the same from every kind of engine", arguments: [1, 100, 1_000, 100_000])
-    func sizes(chunkBytes: Int) throws {
+    @Test(arguments: [1, 100, 1_000, 100_000])
+    func chunksKeepToTheirSizeTheSameFromEveryKindOfEngine(chunkBytes: Int) throws {
         let memory = try chunks(of: try Self.source(.memory), chunkBytes: chunkBytes)
         let rocks = try chunks(of: try Self.source(.rocks), chunkBytes: chunkBytes)
         expectEqual(memory, rocks)
-        #expect(memory.allSatisfy { $0.count <= SnapshotChunk.headerBytes + max(chunkBytes, 450) })
+        expectAll(memory) { $0.count <= SnapshotChunk.headerBytes + max(chunkBytes, 450) }
         let compressed = memory.filter { $0[2] == 1 }
-        #expect(chunkBytes < 1_000 || !compressed.isEmpty)
+        expect(chunkBytes < 1_000 || !compressed.isEmpty)
     }
 
-    @Test("The largest entries fit", arguments: EngineKind.allCases)
-    func largest(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func theLargestEntriesFit(kind: EngineKind) throws {
         let source = try open(EngineFixture(kind).engine)
         var random = SplitMix(seed: 3)
         let value = random.bytes(CommandLimits.valueBytes)
@@ -84,8 +84,8 @@ struct SnapshotTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("An empty partition can be sent", arguments: EngineKind.allCases)
-    func empty(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anEmptyPartitionCanBeSent(kind: EngineKind) throws {
         let source = try open(EngineFixture(kind).engine)
         _ = try source.apply([Entry(1)])
         let machine = try open(EngineFixture(kind).engine)
@@ -93,8 +93,8 @@ struct SnapshotTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("An interrupted transfer resumes at any requested chunk", arguments: EngineKind.allCases)
-    func resuming(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func anInterruptedTransferResumesAtAnyRequestedChunk(kind: EngineKind) throws {
         let source = try Self.source(kind, entries: 120)
         let all = try chunks(of: source, chunkBytes: 200)
         expectComparison(all.count, >, SnapshotWriter.bookmarkCount + 2)
@@ -123,8 +123,8 @@ struct SnapshotTests {
         try expectEqual(machine.checksum(), source.checksum())
     }
 
-    @Test("A second writer resumes at the first one's position, a few chunks at a time", arguments: EngineKind.allCases)
-    func secondWriter(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func aSecondWriterResumesAtTheFirstOnesPositionAFewChunksAtATime(kind: EngineKind) throws {
         let source = try Self.source(kind, entries: 120)
         let all = try chunks(of: source, chunkBytes: 200)
         for wanted in [1, 7, 40, all.count - 1] {
@@ -141,8 +141,7 @@ struct SnapshotTests {
         try expectEqual(writer.nextChunk(), all[0])
     }
 
-    @Test("Another replica at the same position can resume the transfer")
-    func otherSender() throws {
+    @Test func anotherReplicaAtTheSamePositionCanResumeTheTransfer() throws {
         let all = [try Self.source(.memory), try Self.source(.rocks)].map { try? chunks(of: $0, chunkBytes: 500) }
         let machine = try open(EngineFixture(.rocks).engine)
         let receiver = machine.receiveSnapshot()
@@ -151,8 +150,8 @@ struct SnapshotTests {
         try expectEqual(machine.checksum(), Self.source(.memory).checksum())
     }
 
-    @Test("Only a complete snapshot is installed, and only once", arguments: EngineKind.allCases)
-    func installingOnce(kind: EngineKind) throws {
+    @Test(arguments: EngineKind.allCases)
+    func onlyACompleteSnapshotIsInstalledAndOnlyOnce(kind: EngineKind) throws {
         let source = try Self.source(kind)
         let machine = try open(EngineFixture(kind).engine)
         let partial = machine.receiveSnapshot()
@@ -175,8 +174,7 @@ struct SnapshotTests {
         }
     }
 
-    @Test("An engine error ends the receiver and keeps the data")
-    func refusingEngine() throws {
+    @Test func anEngineErrorEndsTheReceiverAndKeepsTheData() throws {
         let source = try Self.source(.memory)
         let engine = FailingEngine(try EngineFixture(.memory).engine)
         let machine = try open(engine)

@@ -5,8 +5,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Partitions: stored format")
-struct StoredFormatTests {
+@Suite struct StoredFormatTests {
     static let state = AppliedState(
         position: LogPosition(term: Term(300), index: LogIndex(1_000)),
         configuration: Configuration(
@@ -24,8 +23,7 @@ struct StoredFormatTests {
         forgottenThrough: LogIndex(7)
     )
 
-    @Test("The applied state's format has not changed")
-    func goldenState() throws {
+    @Test func theAppliedStatesFormatHasNotChanged() throws {
         let expected: [UInt8] =
             [1, 0xAC, 2, 0xE8, 7, 0xE7, 7, 0x84, 7, 7, 2, 1, 2, 2, 1, 3, 2, 4, 1, 5, 0, 1, 3, 2, 9, 0xC8, 1]
         expectEqual(Self.state.encoded, expected)
@@ -34,8 +32,7 @@ struct StoredFormatTests {
         expectEqual(field { try AppliedState(encoded: ([2] + expected.dropFirst())[...]) }, "applied state version")
     }
 
-    @Test("A remembered command's format has not changed")
-    func goldenRemembered() throws {
+    @Test func aRememberedCommandsFormatHasNotChanged() throws {
         let id = CommandID(0x0100_0000_0000_0000_0000_0000_0000_0002)
         let bytes: [UInt8] = [2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xAC, 2]
         let applied = RememberedCommand(id: id, index: LogIndex(300), outcome: .applied)
@@ -46,8 +43,7 @@ struct StoredFormatTests {
         try expectEqual(RememberedCommand(encoded: (bytes + [5])[...]), failed)
     }
 
-    @Test("Keys match the documented layout")
-    func goldenKeys() {
+    @Test func keysMatchTheDocumentedLayout() {
         let keys = PartitionKeys(PartitionID(0x0102_0304_0506_0708))
         let prefix: [UInt8] = [2, 1, 2, 3, 4, 5, 6, 7, 8]
         expectEqual(keys.state, prefix + [1])
@@ -60,27 +56,26 @@ struct StoredFormatTests {
         let id = TransactionID(0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10)
         expectEqual(keys.record([7], id), prefix + [6, 7, 0, 1] + (1...16).map { UInt8($0) })
         expectEqual(keys.facts, prefix + [9])
-        #expect(keys.userRange(from: [5], upTo: [4]).isEmpty)
+        expect(keys.userRange(from: [5], upTo: [4]).isEmpty)
     }
 
-    @Test("A partition's keys are contiguous", arguments: [0, 1, 0xFF, 0xFFFF, .max - 1, .max])
-    func ranges(number: UInt64) {
+    @Test(arguments: [0, 1, 0xFF, 0xFFFF, .max - 1, .max])
+    func aPartitionsKeysAreContiguous(number: UInt64) {
         let keys = PartitionKeys(PartitionID(number))
         let last = keys.user([UInt8](repeating: 0xFF, count: CommandLimits.keyBytes)[...])
         for key in [keys.state, keys.remembered(slot: 0), keys.remembered(slot: 8_191), keys.user([]), last] {
-            #expect(keys.range.contains(key))
+            expect(keys.range.contains(key))
             for other in [number &- 1, number &+ 1] {
-                #expect(!PartitionKeys(PartitionID(other)).range.contains(key))
+                expect(!PartitionKeys(PartitionID(other)).range.contains(key))
             }
         }
-        #expect(keys.userRange(from: [], upTo: nil).contains(last))
-        #expect(!keys.userRange(from: [], upTo: nil).contains(keys.remembered(slot: 8_191)))
-        #expect(keys.remembered.contains(keys.remembered(slot: 8_191)))
-        #expect(!keys.remembered.contains(keys.user([])))
+        expect(keys.userRange(from: [], upTo: nil).contains(last))
+        expect(!keys.userRange(from: [], upTo: nil).contains(keys.remembered(slot: 8_191)))
+        expect(keys.remembered.contains(keys.remembered(slot: 8_191)))
+        expect(!keys.remembered.contains(keys.user([])))
     }
 
-    @Test("No input crashes the decoder")
-    func mutations() throws {
+    @Test func noInputCrashesTheDecoder() throws {
         forEachMutation(of: Self.state.encoded, seed: 2) { bytes in
             guard let state = try? AppliedState(encoded: bytes[...]) else { return }
             expectEqual((try? AppliedState(encoded: state.encoded[...])), state)
@@ -96,8 +91,7 @@ struct StoredFormatTests {
         }
     }
 
-    @Test("A state that contradicts itself is refused")
-    func contradictions() {
+    @Test func aStateThatContradictsItselfIsRefused() {
         func refused(_ change: (inout AppliedState) -> Void) -> String? {
             var state = Self.state
             change(&state)

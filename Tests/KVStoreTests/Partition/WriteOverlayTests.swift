@@ -5,10 +5,10 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Partitions: a batch's write overlay")
-struct WriteOverlayTests {
-    @Test("The overlay matches a map with range deletions", arguments: 0..<40)
-    func model(seed: UInt64) {
+/// Partitions: a batch's write overlay.
+@Suite struct WriteOverlayTests {
+    @Test(arguments: 0..<40)
+    func theOverlayMatchesAMapWithRangeDeletions(seed: UInt64) {
         let keys = PartitionKeys(partition)
         var random = SplitMix(seed: seed)
         var overlay = WriteOverlay(keys)

@@ -5,17 +5,16 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Keys that were written lately")
-struct WrittenKeysTests {
+/// Keys that were written lately.
+@Suite struct WrittenKeysTests {
     private static let start = LogIndex(100)
 
     private func key(_ number: UInt64) -> ArraySlice<UInt8> { withUnsafeBytes(of: number) { Array($0)[...] } }
 
-    @Test("There are no false negatives and few false positives")
-    func keys() {
+    @Test func thereAreNoFalseNegativesAndFewFalsePositives() {
         var written = WrittenKeys(after: Self.start)
-        #expect(!written.mayHave(key(1), after: Self.start))
-        #expect(written.mayHave(key(1), after: LogIndex(99)))
+        expect(!written.mayHave(key(1), after: Self.start))
+        expect(written.mayHave(key(1), after: LogIndex(99)))
         // Each entry writes ten keys, every third of them one that was written before.
         var last: [UInt64: LogIndex] = [:]
         for entry in 1...2_000 as ClosedRange<UInt64> {
@@ -27,21 +26,20 @@ struct WrittenKeysTests {
             }
         }
         for (number, index) in last.sorted(by: { $0.key < $1.key }) {
-            #expect(written.mayHave(key(number), after: index.previous))
+            expect(written.mayHave(key(number), after: index.previous))
         }
         let recent = LogIndex(Self.start.rawValue + 1_980)
         let mistaken = (1_000_000..<1_010_000 as Range<UInt64>).count { written.mayHave(key($0), after: recent) }
         expectComparison(mistaken, <, 200, "one place of ten has one of 200 keys, and one of two hundred has two")
     }
 
-    @Test("Tracking continues across index gaps too large for its counters")
-    func farApart() {
+    @Test func trackingContinuesAcrossIndexGapsTooLargeForItsCounters() {
         var written = WrittenKeys(after: Self.start)
         written.note(key(1), at: Self.start.next)
         let far = LogIndex(Self.start.rawValue + 5 << 32)
         written.note(key(2), at: far)
-        #expect(written.mayHave(key(1), after: Self.start))
-        #expect(written.mayHave(key(2), after: far.previous))
-        #expect(!written.mayHave(key(3), after: far.previous))
+        expect(written.mayHave(key(1), after: Self.start))
+        expect(written.mayHave(key(2), after: far.previous))
+        expect(!written.mayHave(key(3), after: far.previous))
     }
 }

@@ -6,8 +6,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Leaderships are spread over the nodes")
-struct LeaderBalanceTests {
+/// Leaderships are spread over the nodes.
+@Suite struct LeaderBalanceTests {
     private typealias View = LeaderBalance.View
 
     /// The transfers chosen once the view has been stable for a while.
@@ -69,11 +69,8 @@ struct LeaderBalanceTests {
         expectEqual(tries.prefix(4).map(\.partition.rawValue), [4, 3, 2, 1])
     }
 
-    @Test(
-        "Any cluster converges to a stable difference of at most one between nodes",
-        arguments: 0..<TestTier.choose(short: 4, long: 40)
-    )
-    func convergence(seed: UInt64) {
+    @Test(arguments: 0..<TestTier.choose(short: 4, long: 40))
+    func anyClusterConvergesToAStableDifferenceOfAtMostOneBetweenNodes(seed: UInt64) {
         var cluster = BalancingCluster(seed: seed)
         let nodes = cluster.nodes
         let domainFrom = Int.random(in: 0...cluster.leaders.count, using: &cluster.random)

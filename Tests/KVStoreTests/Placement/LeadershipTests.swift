@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Leaderships in a cluster of loops")
-struct LeadershipTests {
+/// Leaderships in a cluster of loops.
+@Suite struct LeadershipTests {
     private var options: StoreLoopOptions {
         var options = StoreLoopOptions()
         options.placement = PlacementOptions()
@@ -31,7 +31,7 @@ struct LeadershipTests {
         let cluster = LoopCluster(3)
         try cluster.startAll(options)
         cluster.create(StoreLoop.metaPartition)
-        #expect(cluster.run(milliseconds: 30_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
+        expect(cluster.run(milliseconds: 30_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
         return cluster
     }
 
@@ -49,11 +49,9 @@ struct LeadershipTests {
         defer { cluster.end() }
         cluster.node(2).kill()
         for id: UInt64 in [1, 3] { cluster.loop(id).connectionLost(to: NodeID(2)) }
-        #expect(
-            cluster.run(milliseconds: 5_000) { leaderships(cluster).map { $0[2] == nil && $0[1] != 9 } ?? false }
-        )
+        expect(cluster.run(milliseconds: 5_000) { leaderships(cluster).map { $0[2] == nil && $0[1] != 9 } ?? false })
         try cluster.node(2).start(options)
-        #expect(cluster.run(milliseconds: 10_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
+        expect(cluster.run(milliseconds: 10_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
     }
 
     @Test func aNodeCanBeDrainedThroughAnyNode() throws {
@@ -61,7 +59,7 @@ struct LeadershipTests {
         defer { cluster.end() }
         var outcome: AdminOutcome?
         cluster.loop(1).orderDraining(true, of: NodeID(2), patienceTicks: 300) { outcome = $0 }
-        #expect(cluster.run(milliseconds: 5_000) { outcome != nil })
+        expect(cluster.run(milliseconds: 5_000) { outcome != nil })
         expectEqual(outcome, .done)
         expect(cluster.loop(2).isDraining)
         cluster.run(milliseconds: 5_000)
@@ -71,7 +69,7 @@ struct LeadershipTests {
         expectEqual(cluster.loop(3).state(of: NodeID(2))?.isDraining, true)
         outcome = nil
         cluster.loop(3).orderDraining(false, of: NodeID(2), patienceTicks: 300) { outcome = $0 }
-        #expect(cluster.run(milliseconds: 10_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
+        expect(cluster.run(milliseconds: 10_000) { leaderships(cluster) == [1: 3, 2: 3, 3: 3] })
         expectEqual(outcome, .done)
     }
 
@@ -84,7 +82,7 @@ struct LeadershipTests {
             cluster.run(milliseconds: 2_000)
         }
         expectEqual(outcomes, [.done, .done])
-        #expect(cluster.run(milliseconds: 5_000) { leaderships(cluster) == [3: 9] })
+        expect(cluster.run(milliseconds: 5_000) { leaderships(cluster) == [3: 9] })
         cluster.run(milliseconds: 5_000)
         expectEqual(leaderships(cluster), [3: 9])
     }
@@ -114,7 +112,7 @@ struct LeadershipTests {
         let requested = (1...3).first { $0 != now } ?? now
         expectEqual(order(requested, 5, to: 9), .refused("node 9 has no vote in partition 5"))
         cluster.node(requested).kill()
-        #expect(cluster.run(milliseconds: 2_000) { cluster.loop(now).store.silentNodes == [NodeID(requested)] })
+        expect(cluster.run(milliseconds: 2_000) { cluster.loop(now).store.silentNodes == [NodeID(requested)] })
         expectEqual(order(now, 5, to: requested), .refused("node \(requested) is unreachable"))
     }
 }

@@ -6,8 +6,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Node-level requests")
-struct NodeRequestTests {
+/// Node-level requests.
+@Suite struct NodeRequestTests {
     private static let requests: [(NodeRequest, [UInt8])] = [
         (.state, [1, 1]), (.handOver(PartitionID(300), to: nil), [1, 2, 0xAC, 2, 0]),
         (.handOver(PartitionID(3), to: NodeID(7)), [1, 2, 3, 1, 7]), (.setDraining(true), [1, 3, 1]),

@@ -68,7 +68,7 @@ import Testing
             expectEqual(busy.count { cluster.topology.group($0)?.member(on: node.id) != nil }, 2)
         }
         expectEqual(cluster.imbalance, 0)
-        #expect(cluster.dataGroups.allSatisfy { Set($0.members.map { $0.id.node.rawValue % 3 }).count == 3 })
+        expectAll(cluster.dataGroups) { Set($0.members.map { $0.id.node.rawValue % 3 }).count == 3 }
     }
 
     @Test func sizesDoNotUndoMovesForLoad() throws {
@@ -79,7 +79,7 @@ import Testing
         }
         cluster.settle()
         let nodes = cluster.dataGroups.map { Set($0.members.map(\.id.node)) }
-        #expect(nodes.dropFirst().allSatisfy { $0.isDisjoint(with: nodes[0]) })
+        expectAll(nodes.dropFirst()) { $0.isDisjoint(with: nodes[0]) }
     }
 
     @Test func aBurstIsNeitherBusyNorIdle() {
@@ -88,8 +88,8 @@ import Testing
         for (tick, rate) in [0, 0, 50_000, 0, 0, 0, 500, 500, 500].enumerated() {
             let report = Leadership(partition: partition, term: .zero, applied: .zero, requestsPerSecond: rate)
             loads.observe([report], PlacementOptions(), at: tick)
-            #expect(loads.load(of: partition, busySince: tick - 2).isBusy == (tick == 8))
-            #expect(loads.isIdle(partition, since: tick - 1) == (tick == 1))
+            expectEqual(loads.load(of: partition, busySince: tick - 2).isBusy, tick == 8)
+            expectEqual(loads.isIdle(partition, since: tick - 1), tick == 1)
         }
     }
 }

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Partition bootstrap")
-struct PlacementTests {
+/// Partition bootstrap.
+@Suite struct PlacementTests {
     private func options(_ partitions: Int) -> StoreLoopOptions {
         var options = StoreLoopOptions()
         options.placement = PlacementOptions()
@@ -22,13 +22,13 @@ struct PlacementTests {
         }
     }
 
-    @Test("Every node discovers and hosts all partitions, starting from the meta partition", arguments: [1, 5, 16])
-    func bootstrap(partitions: Int) throws {
+    @Test(arguments: [1, 5, 16])
+    func everyNodeDiscoversAndHostsAllPartitionsStartingFromTheMetaPartition(partitions: Int) throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
         try cluster.startAll(options(partitions))
         cluster.create(StoreLoop.metaPartition)
-        #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, partitions) })
+        expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, partitions) })
         for id in cluster.ids {
             let known = cluster.loop(id.rawValue).routing.descriptors
             expectEqual(known, PartitionLayout(partitions: partitions).descriptors)
@@ -41,14 +41,14 @@ struct PlacementTests {
         for (place, id) in cluster.ids.enumerated() { try cluster.node(id.rawValue).start(options([3, 4, 6][place])) }
         cluster.create(StoreLoop.metaPartition)
         let isKnown = { cluster.ids.allSatisfy { cluster.loop($0.rawValue).routing.isComplete } }
-        #expect(cluster.run(milliseconds: 20_000, until: isKnown))
+        expect(cluster.run(milliseconds: 20_000, until: isKnown))
         let counts = cluster.ids.map { cluster.loop($0.rawValue).routing.descriptors.count }
-        #expect(counts.allSatisfy { $0 == counts[0] })
-        #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, counts[0]) })
+        expectAll(counts) { $0 == counts[0] }
+        expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, counts[0]) })
     }
 
-    @Test("A node that crashes during bootstrap resumes it", arguments: [20, 200, 600, 700, 1_000, 1_500])
-    func crash(milliseconds: UInt64) throws {
+    @Test(arguments: [20, 200, 600, 700, 1_000, 1_500])
+    func aNodeThatCrashesDuringBootstrapResumesIt(milliseconds: UInt64) throws {
         let cluster = LoopCluster(3)
         defer { cluster.end() }
         try cluster.startAll(options(16))
@@ -57,7 +57,7 @@ struct PlacementTests {
         for id in cluster.ids { cluster.node(id.rawValue).kill() }
         try cluster.startAll(options(16))
         if milliseconds < 100 { cluster.create(StoreLoop.metaPartition) }
-        #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, 16) })
+        expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, 16) })
     }
 
     @Test func aNodeNotifiedOfANewerEpochPollsUntilItLearnsIt() throws {
@@ -65,7 +65,7 @@ struct PlacementTests {
         defer { cluster.end() }
         try cluster.startAll(options(2))
         cluster.create(StoreLoop.metaPartition)
-        #expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, 2) })
+        expect(cluster.run(milliseconds: 20_000) { isWhole(cluster, 2) })
         let newer = PlacementRecord(
             PartitionDescriptor(id: PartitionID(2), range: KeyRange([1], [0x10]), epoch: 9),
             replicas: cluster.ids
@@ -76,11 +76,11 @@ struct PlacementTests {
         } operations: { _ in
             [.put(key: newer.key[...], value: newer.encoded()[...])]
         }
-        #expect(cluster.run(milliseconds: 5_000) { isWritten })
+        expect(cluster.run(milliseconds: 5_000) { isWritten })
         cluster.run(milliseconds: 1_000)
         expectEqual(cluster.loop(2).routing.epoch(of: PartitionID(2)), 1, "it has not been notified")
         cluster.loop(2).learnEpoch(9, of: PartitionID(2))
-        #expect(cluster.run(milliseconds: 1_000) { cluster.loop(2).routing.epoch(of: PartitionID(2)) == 9 })
+        expect(cluster.run(milliseconds: 1_000) { cluster.loop(2).routing.epoch(of: PartitionID(2)) == 9 })
         expect(cluster.loop(2).routing.isComplete)
     }
 
@@ -99,7 +99,7 @@ struct PlacementTests {
             }
         }
         cluster.create(StoreLoop.metaPartition)
-        #expect(cluster.run(milliseconds: 20_000) { reported.count == 4 })
+        expect(cluster.run(milliseconds: 20_000) { reported.count == 4 })
         cluster.run(milliseconds: 2_000)
         expectEqual(reported.sorted { $0.id < $1.id }, PartitionLayout(partitions: 4).descriptors)
     }

@@ -6,8 +6,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Routing table")
-struct RoutingTableTests {
+@Suite struct RoutingTableTests {
     private func descriptor(_ id: UInt64, _ lower: UInt8, _ upper: UInt8, _ epoch: UInt64) -> PartitionDescriptor {
         PartitionDescriptor(id: PartitionID(id), range: KeyRange([lower], [upper]), epoch: epoch)
     }
@@ -50,8 +49,8 @@ struct RoutingTableTests {
         expectEqual(table.descriptors, [descriptor(3, 5, 9, 4)])
     }
 
-    @Test("The table converges for any splits and merges, learned in any order", arguments: 0..<50)
-    func anyOrder(seed: UInt64) {
+    @Test(arguments: 0..<50)
+    func theTableConvergesForAnySplitsAndMergesLearnedInAnyOrder(seed: UInt64) {
         var random = SplitMix(seed: seed)
         var current = PartitionLayout(partitions: 1 + Int(seed % 5)).descriptors
         var history = current
@@ -88,8 +87,8 @@ struct RoutingTableTests {
     }
 }
 
-@Suite("Partition records")
-struct PlacementRecordTests {
+/// Partition records.
+@Suite struct PlacementRecordTests {
     private let record = PlacementRecord(
         PartitionDescriptor(id: PartitionID(0x0102), range: KeyRange([1], [1, 0x35]), epoch: 300),
         replicas: [NodeID(1), NodeID(2), NodeID(130)]

@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Feature-level upgrades")
-struct UpgradeTests {
+/// Feature-level upgrades.
+@Suite struct UpgradeTests {
     private func options(_ program: FeatureLevel = .newest) -> StoreLoopOptions {
         var options = StoreLoopOptions()
         options.placement = PlacementOptions()
@@ -62,7 +62,7 @@ struct UpgradeTests {
         expectEqual(finalize(cluster, at: 2), .done, "there is nothing left to do")
         cluster.node(2).kill()
         try cluster.node(2).start(options())
-        #expect(cluster.run(milliseconds: 5_000) { cluster.loop(2).level == .newest })
+        expect(cluster.run(milliseconds: 5_000) { cluster.loop(2).level == .newest })
     }
 
     @Test func aClusterBootstrappedWithOldProgramsStartsAtTheirLevel() throws {
@@ -122,7 +122,7 @@ struct UpgradeTests {
         if cluster.loop(2).possibleLevel != nil, cluster.loop(2).nextLevel == nil {
             expectEqual(finalize(cluster, at: 2), .done)
         }
-        #expect(cluster.run(milliseconds: 20_000) { levels(cluster).allSatisfy { $0 == .newest } })
+        expect(cluster.run(milliseconds: 20_000) { levels(cluster).allSatisfy { $0 == .newest } })
     }
 
     @Test func aNodeRolledBackBeforePersistingTheLevelBlocksItsActivation() throws {
@@ -139,7 +139,7 @@ struct UpgradeTests {
         expectEqual(levels(cluster), [.first, .first, .first])
         expectEqual(cluster.loop(1).nextLevel, .newest)
         try restart(cluster, 3, .newest)
-        #expect(cluster.run(milliseconds: 10_000) { levels(cluster).allSatisfy { $0 == .newest } })
+        expect(cluster.run(milliseconds: 10_000) { levels(cluster).allSatisfy { $0 == .newest } })
     }
 
     @Test func aNodeWithAnOlderLogWritesTheLevelBeforeItTakesPart() throws {
@@ -162,8 +162,8 @@ struct UpgradeTests {
             message: .voteRequest(VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin))
         )
         loop.receive([.raft(message)])
-        #expect(loop.store.status(of: StoreLoop.metaPartition)?.term != Term(9), "it does not listen yet")
-        #expect(cluster.run(milliseconds: 1_000) { loop.levels.log == .newest })
+        expectComparison(loop.store.status(of: StoreLoop.metaPartition)?.term, !=, Term(9), "it does not listen yet")
+        expect(cluster.run(milliseconds: 1_000) { loop.levels.log == .newest })
         loop.receive([.raft(message)])
         expectEqual(loop.store.status(of: StoreLoop.metaPartition)?.term, Term(9))
     }

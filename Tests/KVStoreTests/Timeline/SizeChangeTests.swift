@@ -11,8 +11,8 @@ private let boundaries: [Timestamp] = [12, 15, 18]
 
 private func key(_ name: String) -> String { namespace + "\u{1}" + name }
 
-@Suite("The change of a namespace's sizes between two timestamps")
-struct SizeChangeTests {
+/// The change of a namespace's sizes between two timestamps.
+@Suite struct SizeChangeTests {
     private func makeMachine(journalBytes: Int, isIndexed: Bool) throws -> StateMachine {
         let (engine, journal) = (try EngineFixture(.memory).engine, ChangeJournal(limitBytes: journalBytes))
         let versions = try open(engine).versions

@@ -10,8 +10,8 @@ private let watched = KeyRange(bytes(namespace + "\u{1}"), bytes(namespace + "\u
 
 private func key(_ name: String) -> String { namespace + "\u{1}" + name }
 
-@Suite("The index of namespaces' writes by time")
-struct TimelineTests {
+/// The index of namespaces' writes by time.
+@Suite struct TimelineTests {
     private func indexed(_ engine: any Engine) throws -> StateMachine {
         let machine = try open(engine)
         try machine.step(describe("\u{1}", "z", epoch: 0))

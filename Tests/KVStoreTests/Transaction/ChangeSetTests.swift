@@ -18,7 +18,7 @@ func changesMatchADictionaryModel(keys: Int) {
         let change = TransactionDraft.Change(key: key, .put([UInt8(truncatingIfNeeded: step)]), isNew: step % 2 == 0)
         expectEqual(set[key], model[key])
         if generator.next() % 2 == 0 {
-            #expect(set.add(change) == (model[key] == nil))
+            expectEqual(set.add(change), model[key] == nil)
             if model[key] == nil { model[key] = change }
         } else {
             set.set(change)

@@ -5,8 +5,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Coordinator")
-struct CoordinatorTests {
+@Suite struct CoordinatorTests {
     private static let left = PartitionID(1)
     private static let right = PartitionID(2)
     private static let moved = PartitionResponse.moved(to: nil, mayHappen: false)
@@ -53,8 +52,7 @@ struct CoordinatorTests {
         return coordinator
     }
 
-    @Test("Keys of one partition take one round")
-    func oneRound() {
+    @Test func keysOfOnePartitionTakeOneRound() {
         var (coordinator, actions) = begun("b", "a")
         guard case .send(Self.left, .commitOnce(let request))? = actions.only else {
             Issue.record("\(actions)")
@@ -71,10 +69,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test(
-        "Several partitions prepare at once; the timestamp is fetched when the last one has, the commit goes to the primary"
-    )
-    func twoPhases() {
+    @Test func partitionsPrepareAtOnceThenTheTimestampIsFetchedAndThePrimaryCommits() {
         var (coordinator, actions) = begun("x", "a")
         expectEqual(actions.count, 2)
         expectEqual(coordinator.received(.outcome(.prepared), by: Self.right, isCertain: true), [])
@@ -96,21 +91,17 @@ struct CoordinatorTests {
         expectEqual(coordinator.received(.outcome(.done), by: Self.left, isCertain: true), [.end])
     }
 
-    @Test(
-        "A record is kept until every participant has applied its outcome",
-        arguments: [
-            PartitionResponse.outcome(.needsNewerTimestamp(key: bytes("x"))), .outcome(.wrongPartition(epoch: 5)),
-            moved,
-        ]
-    )
-    func unresolved(response: PartitionResponse) {
+    @Test(arguments: [
+        PartitionResponse.outcome(.needsNewerTimestamp(key: bytes("x"))), .outcome(.wrongPartition(epoch: 5)),
+        moved,
+    ])
+    func aRecordIsKeptUntilEveryParticipantHasAppliedItsOutcome(response: PartitionResponse) {
         var coordinator = committing()
         _ = coordinator.received(.outcome(.committed(9)), by: Self.left, isCertain: true)
         expectEqual(coordinator.received(response, by: Self.right, isCertain: true), [.end])
     }
 
-    @Test("An outcome after the timeout goes to the participants, and not again to the caller")
-    func lateOutcome() {
+    @Test func anOutcomeAfterTheTimeoutGoesToTheParticipantsAndNotAgainToTheCaller() {
         var coordinator = committing()
         expectEqual(coordinator.timeOut(), [.finish(.failed(.unknown))])
         expectEqual(
@@ -121,30 +112,23 @@ struct CoordinatorTests {
         )
     }
 
-    @Test(
-        "A response after the timeout never completes the caller twice",
-        arguments: [PartitionResponse.outcome(.rolledBack), .outcome(.tooLate), .overloaded, moved]
-    )
-    func lateFailure(response: PartitionResponse) {
+    @Test(arguments: [PartitionResponse.outcome(.rolledBack), .outcome(.tooLate), .overloaded, moved])
+    func aResponseAfterTheTimeoutNeverCompletesTheCallerTwice(response: PartitionResponse) {
         var coordinator = committing()
         _ = coordinator.timeOut()
         let actions = coordinator.received(response, by: Self.left, isCertain: false)
-        #expect(!actions.contains { if case .finish = $0 { true } else { false } })
+        expect(!actions.contains { if case .finish = $0 { true } else { false } }, "\(actions)")
     }
 
-    @Test(
-        "A delay or a split blames no key",
-        arguments: [TransactionOutcome.tooLate, .rolledBack, .wrongPartition(epoch: 2)]
-    )
-    func interruption(outcome: TransactionOutcome) {
+    @Test(arguments: [TransactionOutcome.tooLate, .rolledBack, .wrongPartition(epoch: 2)])
+    func aDelayOrASplitBlamesNoKey(outcome: TransactionOutcome) {
         for var coordinator in [begun("a").0, begun("a", "x").0] {
             let actions = coordinator.received(.outcome(outcome), by: Self.left, isCertain: true)
             expectEqual(actions.first, .finish(.failed(.interrupted)))
         }
     }
 
-    @Test("A commit whose response is lost is unknown")
-    func lostCommit() {
+    @Test func aCommitWhoseResponseIsLostIsUnknown() {
         var coordinator = committing()
         expectEqual(
             coordinator.received(Self.moved, by: Self.left, isCertain: false),
@@ -152,8 +136,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("With copies in doubt, the coordinator bars the transaction before reporting no effect")
-    func barred() {
+    @Test func withCopiesInDoubtTheCoordinatorBarsTheTransactionBeforeReportingNoEffect() {
         var (coordinator, _) = begun("a")
         expectEqual(
             coordinator.received(.timedOut(key: bytes("a")), by: Self.left, isCertain: false),
@@ -169,8 +152,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A bar that arrives too late reports the commit")
-    func barredTooLate() {
+    @Test func aBarThatArrivesTooLateReportsTheCommit() {
         var (coordinator, _) = begun("a")
         _ = coordinator.received(Self.moved, by: Self.left, isCertain: false)
         expectEqual(
@@ -181,8 +163,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A bar without a response leaves the outcome unknown")
-    func unbarred() {
+    @Test func aBarWithoutAResponseLeavesTheOutcomeUnknown() {
         var (coordinator, _) = begun("a")
         _ = coordinator.received(Self.moved, by: Self.left, isCertain: false)
         expectEqual(
@@ -191,8 +172,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("Without doubt about copies nothing needs to be barred")
-    func certain() {
+    @Test func withoutDoubtAboutCopiesNothingNeedsToBeBarred() {
         var (coordinator, _) = begun("a")
         expectEqual(
             coordinator.received(Self.moved, by: Self.left, isCertain: true),
@@ -200,8 +180,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A one-round transaction outside the deduplication window is unknown")
-    func expiredOutcome() {
+    @Test func aOneRoundTransactionOutsideTheDeduplicationWindowIsUnknown() {
         var (coordinator, _) = begun("a")
         expectEqual(
             coordinator.received(.expired, by: Self.left, isCertain: false),
@@ -209,8 +188,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A failed prepare rolls back itself and every part that may be prepared")
-    func failedPrepare() {
+    @Test func aFailedPrepareRollsBackItselfAndEveryPartThatMayBePrepared() {
         var (coordinator, _) = begun("a", "x")
         _ = coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true)
         let refusal = TransactionOutcome.refused(.checkFailed, key: bytes("x"))
@@ -224,8 +202,7 @@ struct CoordinatorTests {
         )
     }
 
-    @Test("A timestamp that comes after a rollback has begun commits nothing")
-    func lateTimestamp() {
+    @Test func aTimestampThatComesAfterARollbackHasBegunCommitsNothing() {
         var (coordinator, _) = begun("a", "x")
         _ = coordinator.received(.outcome(.prepared), by: Self.left, isCertain: true)
         _ = coordinator.received(.outcome(.prepared), by: Self.right, isCertain: true)
@@ -233,8 +210,7 @@ struct CoordinatorTests {
         expectEqual(coordinator.fetched(9), [])
     }
 
-    @Test("A transaction that has locked a key uses a record, even within one partition")
-    func locked() {
+    @Test func aTransactionThatHasLockedAKeyUsesARecordEvenWithinOnePartition() {
         let (_, actions) = begun("b", locked: "a")
         guard case .send(Self.left, .prepare(let prepare))? = actions.only else {
             Issue.record("\(actions)")
@@ -244,8 +220,7 @@ struct CoordinatorTests {
         expectEqual(prepare.step, 1)
     }
 
-    @Test("Giving up reports unknown only if a commit was sent")
-    func givingUp() {
+    @Test func givingUpReportsUnknownOnlyIfACommitWasSent() {
         var (preparing, _) = begun("a", "x")
         expectEqual(preparing.giveUp(), [.finish(.failed(.stopping)), .end])
         var committing = committing()

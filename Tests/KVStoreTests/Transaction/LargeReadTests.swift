@@ -151,7 +151,7 @@ import Testing
         expectComparison(responses.longest, <=, WireLimits.responseBytes)
         let now = try scan(at: started.timestamp())
         expectEqual(now.count, Self.keys.count)
-        #expect(now.allSatisfy { $0.entry.content == .bytes([]) })
+        expectAll(now) { $0.entry.content == .bytes([]) }
         started.cluster.end()
     }
 }

@@ -4,37 +4,33 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Latches")
-struct LatchTableTests {
-    @Test(
-        "Only two shared or two additive latches are compatible",
-        arguments: [
-            (reading("k"), reading("k"), true), (adding(1, to: "k"), adding(2, to: "k"), true),
-            (reading("k"), adding(1, to: "k"), false), (adding(1, to: "k"), reading("k"), false),
-            (putting("k"), reading("k"), false), (reading("k"), putting("k"), false),
-            (putting("k"), adding(1, to: "k"), false), (adding(1, to: "k"), putting("k"), false),
-            (putting("k"), putting("k"), false), (putting("k"), putting("l"), true),
-        ]
-    )
-    func compatibility(held: TransactionDraft, wanted: TransactionDraft, goTogether: Bool) {
+@Suite struct LatchTableTests {
+    @Test(arguments: [
+        (reading("k"), reading("k"), true), (adding(1, to: "k"), adding(2, to: "k"), true),
+        (reading("k"), adding(1, to: "k"), false), (adding(1, to: "k"), reading("k"), false),
+        (putting("k"), reading("k"), false), (reading("k"), putting("k"), false),
+        (putting("k"), adding(1, to: "k"), false), (adding(1, to: "k"), putting("k"), false),
+        (putting("k"), putting("k"), false), (putting("k"), putting("l"), true),
+    ])
+    func onlyTwoSharedOrTwoAdditiveLatchesAreCompatible(
+        held: TransactionDraft,
+        wanted: TransactionDraft,
+        goTogether: Bool
+    ) {
         var latches = LatchTable()
         latches.acquire(Claims(of: held), for: 1)
-        #expect((latches.conflict(with: Claims(of: wanted)) == nil) == goTogether)
+        expectEqual(latches.conflict(with: Claims(of: wanted)) == nil, goTogether)
     }
 
-    @Test("A check is a read")
-    func checks() {
+    @Test func aCheckIsARead() {
         var latches = LatchTable()
         latches.acquire(Claims(of: TransactionDraft(checks: [.init(key: bytes("k"), .isAbsent)])), for: 1)
         expectEqual(latches.conflict(with: Claims(of: putting("k")))?.0, 1)
         expectNil(latches.conflict(with: Claims(of: reading("k"))))
     }
 
-    @Test(
-        "A range and a change inside it exclude each other",
-        arguments: [putting("b"), adding(1, to: "b"), TransactionDraft(changes: [.init(key: bytes("b"), .delete)])]
-    )
-    func ranges(change: TransactionDraft) {
+    @Test(arguments: [putting("b"), adding(1, to: "b"), TransactionDraft(changes: [.init(key: bytes("b"), .delete)])])
+    func aRangeAndAChangeInsideItExcludeEachOther(change: TransactionDraft) {
         let scan = TransactionDraft(start: 1, ranges: [KeyRange(bytes("a"), bytes("c"))])
         var latches = LatchTable()
         latches.acquire(Claims(of: scan), for: 1)
@@ -47,19 +43,18 @@ struct LatchTableTests {
         expectEqual(latches.conflict(with: Claims(of: scan))?.0, 2)
     }
 
-    @Test("A released latch blocks nothing, and releasing one that is not held is harmless")
-    func release() {
+    @Test func aReleasedLatchBlocksNothingAndReleasingOneThatIsNotHeldIsHarmless() {
         var latches = LatchTable()
         latches.acquire(Claims(of: putting("k", "l")), for: 1)
         latches.release(2)
-        #expect(latches.holds(1) && !latches.isEmpty)
+        expect(latches.holds(1))
+        expect(!latches.isEmpty)
         latches.release(1)
         expectNil(latches.conflict(with: Claims(of: putting("k", "l"))))
-        #expect(latches.isEmpty)
+        expect(latches.isEmpty)
     }
 
-    @Test("A transaction that reads and writes a key still blocks additions to it")
-    func readAndAdd() {
+    @Test func aTransactionThatReadsAndWritesAKeyStillBlocksAdditionsToIt() {
         var draft = adding(1, to: "k")
         draft.start = 1
         draft.reads = [bytes("k")]
@@ -69,8 +64,7 @@ struct LatchTableTests {
         expectEqual(latches.conflict(with: Claims(of: draft))?.0, 1)
     }
 
-    @Test("Writers of any of the keys are listed once, and readers are not")
-    func changers() {
+    @Test func writersOfAnyOfTheKeysAreListedOnceAndReadersAreNot() {
         var latches = LatchTable()
         latches.acquire(Claims(of: putting("k", "l")), for: 2)
         latches.acquire(Claims(of: reading("m")), for: 1)
@@ -106,8 +100,8 @@ struct LatchTableTests {
         }
     }
 
-    @Test("The table matches a linear scan of all claims", arguments: 0..<40)
-    func model(seed: UInt64) {
+    @Test(arguments: 0..<40)
+    func theTableMatchesALinearScanOfAllClaims(seed: UInt64) {
         var random = SplitMix(seed: seed)
         func draw(_ bound: Int) -> Int { Int.random(in: 0..<bound, using: &random) }
         // Few keys cause contention; many keys make the table grow.
@@ -142,7 +136,7 @@ struct LatchTableTests {
             while model.held.count > staying {
                 let ended = model.held.remove(at: draw(model.held.count)).number
                 latches.release(ended)
-                #expect(!latches.holds(ended))
+                expect(!latches.holds(ended))
             }
         }
         expectEqual(latches.isEmpty, model.held.isEmpty)

@@ -5,8 +5,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Participant")
-struct ParticipantTests {
+@Suite struct ParticipantTests {
     private var participant = Participant(term: Term(3))
     private var contents = ScriptedContents()
     private var now = NodeTime(tick: 0, cluster: 10)
@@ -42,7 +41,7 @@ struct ParticipantTests {
         let isDue = participant.isDue(at: now.tick)
         participant.tick(now, contents: contents)
         let actions = participant.takeActions()
-        #expect(isDue || actions.isEmpty)
+        expect(isDue || actions.isEmpty)
         return actions
     }
 
@@ -58,8 +57,7 @@ struct ParticipantTests {
 
     // MARK: New leader
 
-    @Test("A new leader admits steps once it has caught up, in the order in which they came, and reads at any time")
-    mutating func newLeader() {
+    @Test mutating func aNewLeaderAdmitsStepsOnceItHasCaughtUpInTheOrderInWhichTheyCameAndReadsAtAnyTime() {
         participant = Participant(term: Term(4))
         participant.begin()
         expectEqual(participant.takeActions(), [.confirm(Participant.start)])
@@ -74,8 +72,7 @@ struct ParticipantTests {
         expectEqual(confirmed(Participant.start), [.fetchTimestamp(first), .fetchTimestamp(second)])
     }
 
-    @Test("An early request has the usual timeout, and is rejected if the leader steps down before catching up")
-    mutating func earlySteps() {
+    @Test mutating func anEarlyRequestHasTheUsualTimeoutAndIsRejectedIfTheLeaderStepsDownBeforeCatchingUp() {
         participant = Participant(term: Term(4))
         participant.begin()
         _ = participant.takeActions()
@@ -86,8 +83,7 @@ struct ParticipantTests {
         expectEqual(confirmed(Participant.start), [])
     }
 
-    @Test("A request with a later epoch must retry; a prepare with an earlier one learns the current epoch")
-    mutating func epochs() {
+    @Test mutating func aRequestOfALaterEpochRetriesAndAPrepareOfAnEarlierOneLearnsTheCurrent() {
         contents.epoch = 3
         func routed(_ epoch: UInt64) -> PartitionRequest {
             guard case .commitOnce(var request) = oneRound(TransactionID(UInt128(epoch)), putting("a")) else {
@@ -105,10 +101,7 @@ struct ParticipantTests {
 
     // MARK: One round
 
-    @Test(
-        "A transaction of one round fetches its timestamp when it has its latches, and is proposed in its leader's term"
-    )
-    mutating func oneRoundTransaction() {
+    @Test mutating func aOneRoundTransactionFetchesItsTimestampUnderLatchesAndIsProposedInThatTerm() {
         let (number, actions) = receive(oneRound(1, putting("a")))
         expectEqual(actions, [.fetchTimestamp(number)])
         guard case .propose(number, let proposal)? = fetched(20, for: number).only,
@@ -121,11 +114,11 @@ struct ParticipantTests {
         expectEqual(commit.timestamp, 20)
         expectEqual(proposal.identity?.id, 1)
         expectEqual(applied(number, .committed(20)), [.respond(number, .outcome(.committed(20)))])
-        #expect(participant.isIdle && participant.latches.isEmpty)
+        expect(participant.isIdle)
+        expect(participant.latches.isEmpty)
     }
 
-    @Test("A later request waits for latches, including read latches, and proceeds on release")
-    mutating func latchesCoverReads() {
+    @Test mutating func aLaterRequestWaitsForLatchesIncludingReadLatchesAndProceedsOnRelease() {
         var draft = putting("b")
         draft.start = 5
         draft.reads = [bytes("a")]
@@ -141,31 +134,28 @@ struct ParticipantTests {
         )
     }
 
-    @Test("Additions to one counter do not wait for each other")
-    mutating func additions() {
+    @Test mutating func additionsToOneCounterDoNotWaitForEachOther() {
         let (first, _) = receive(oneRound(1, adding(1, to: "c")))
         let (second, actions) = receive(oneRound(2, adding(2, to: "c")))
         expectEqual(actions, [.fetchTimestamp(second)])
-        #expect(first != second)
+        expectComparison(first, !=, second)
     }
 
-    @Test(
-        "A step that needs a newer timestamp, or one of this term, keeps its latches and fetches another",
-        arguments: [TransactionOutcome.needsNewerTimestamp(key: bytes("c")), .wrongTerm]
-    )
-    mutating func newerTimestamp(outcome: TransactionOutcome) {
+    @Test(arguments: [TransactionOutcome.needsNewerTimestamp(key: bytes("c")), .wrongTerm])
+    mutating func aStepThatNeedsANewerTimestampOrOneOfThisTermKeepsItsLatchesAndFetchesAnother(
+        outcome: TransactionOutcome
+    ) {
         let (number, _) = receive(oneRound(1, adding(1, to: "c")))
         _ = fetched(20, for: number)
         expectEqual(applied(number, outcome), [.fetchTimestamp(number)])
-        #expect(participant.latches.holds(number))
+        expect(participant.latches.holds(number))
         guard case .propose(number, _)? = fetched(21, for: number).only else {
             Issue.record("it was not proposed again")
             return
         }
     }
 
-    @Test("A step that keeps needing newer timestamps times out")
-    mutating func newerTimestampsEnd() {
+    @Test mutating func aStepThatKeepsNeedingNewerTimestampsTimesOut() {
         let (number, _) = receive(oneRound(1, adding(1, to: "c")))
         _ = fetched(20, for: number)
         _ = tick(participant.options.timeoutTicks)
@@ -173,11 +163,11 @@ struct ParticipantTests {
             applied(number, .needsNewerTimestamp(key: bytes("c"))),
             [.respond(number, .timedOut(key: bytes("c")))]
         )
-        #expect(participant.latches.isEmpty && participant.isIdle)
+        expect(participant.latches.isEmpty)
+        expect(participant.isIdle)
     }
 
-    @Test("A read that waits for a lost proposal is not served: the next leader may commit it")
-    mutating func lostBeforeARead() {
+    @Test mutating func aReadThatWaitsForALostProposalIsNotServedBecauseTheNextLeaderMayCommitIt() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
         let (reader, _) = receive(read("a", at: 30))
@@ -191,11 +181,11 @@ struct ParticipantTests {
                 .respond(reader, .moved(to: nil, mayHappen: false)), .respond(writer, .moved(to: nil, mayHappen: true)),
             ]
         )
-        #expect(participant.isIdle && participant.latches.isEmpty)
+        expect(participant.isIdle)
+        expect(participant.latches.isEmpty)
     }
 
-    @Test("A resolution that was not applied wakes no waiter")
-    mutating func unresolved() {
+    @Test mutating func aResolutionThatWasNotAppliedWakesNoWaiter() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (reader, _) = receive(read("a"))
         expectEqual(confirmed(reader), [])
@@ -204,15 +194,14 @@ struct ParticipantTests {
         expectEqual(applied(resolution, outcome), [.respond(resolution, .outcome(outcome))])
     }
 
-    @Test("A step that meets an intent when applied releases its latches and waits")
-    mutating func blockedWhenApplied() {
+    @Test mutating func aStepThatMeetsAnIntentWhenAppliedReleasesItsLatchesAndWaits() {
         let (number, _) = receive(oneRound(1, putting("a")))
         let (reader, _) = receive(read("a"))
         _ = fetched(20, for: number)
         expectEqual(confirmed(reader), [])
         // Any outcome is now ordered after the read.
         expectEqual(applied(number, .blocked(key: bytes("a"), by: holder(9))), [.respond(reader, Self.nothing)])
-        #expect(participant.latches.isEmpty)
+        expect(participant.latches.isEmpty)
         let (resolution, _) = receive(.resolve(9, anchor: bytes("a"), .rolledBack))
         expectEqual(
             applied(resolution, .done),
@@ -220,8 +209,7 @@ struct ParticipantTests {
         )
     }
 
-    @Test("A retried step runs once, and its last caller gets the response")
-    mutating func repeated() {
+    @Test mutating func aRetriedStepRunsOnceAndItsLastCallerGetsTheResponse() {
         let (first, _) = receive(oneRound(1, putting("a")))
         let (second, actions) = receive(oneRound(1, putting("a")))
         expectEqual(actions, [.respond(first, .moved(to: nil, mayHappen: true))])
@@ -231,8 +219,7 @@ struct ParticipantTests {
 
     // MARK: Reads
 
-    @Test("A step that ends a transaction is logged once, and every caller gets a response")
-    mutating func endingsOnce() {
+    @Test mutating func aStepThatEndsATransactionIsLoggedOnceAndEveryCallerGetsAResponse() {
         let resolution = PartitionRequest.resolve(1, anchor: bytes("a"), .committed(20))
         let (first, actions) = receive(resolution)
         guard case .propose(first, _)? = actions.only else {
@@ -241,7 +228,8 @@ struct ParticipantTests {
         }
         let (second, repeated) = receive(resolution)
         let (third, again) = receive(resolution)
-        #expect(repeated.isEmpty && again.isEmpty)
+        expectEmpty(repeated)
+        expectEmpty(again)
         let response = PartitionResponse.outcome(.done)
         expectEqual(
             applied(first, .done),
@@ -251,8 +239,7 @@ struct ParticipantTests {
         expectEqual(receive(resolution).actions.count, 1)
     }
 
-    @Test("The oldest caller retries if too many wait for one ending; all do when the leader steps down")
-    mutating func manyCallers() {
+    @Test mutating func theOldestCallerRetriesIfTooManyWaitAndAllRetryWhenTheLeaderStepsDown() {
         let question = PartitionRequest.decide(1, primary: bytes("a"), mustEnd: true)
         let first = receive(question).number
         let others = (1...16).map { _ in receive(question).number }
@@ -265,8 +252,7 @@ struct ParticipantTests {
         )
     }
 
-    @Test("A read of the latest version waits only for latches held on arrival")
-    mutating func latestWaits() {
+    @Test mutating func aReadOfTheLatestVersionWaitsOnlyForLatchesHeldOnArrival() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
         let (reader, actions) = receive(read("a"))
@@ -278,8 +264,7 @@ struct ParticipantTests {
         expectContains(applied(writer, .committed(20)), .respond(reader, .entries([entry])))
     }
 
-    @Test("A read at a timestamp waits only for writers that may have an earlier one")
-    mutating func snapshotWaits() {
+    @Test mutating func aReadAtATimestampWaitsOnlyForWritersThatMayHaveAnEarlierOne() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: writer)
         let (early, _) = receive(read("a", at: 19))
@@ -289,8 +274,7 @@ struct ParticipantTests {
         expectContains(applied(writer, .committed(20)), .respond(late, Self.nothing))
     }
 
-    @Test("A read at a timestamp waits for a writer without one, which may still get an earlier one")
-    mutating func fetchingWaits() {
+    @Test mutating func aReadAtATimestampWaitsForAWriterWithoutOneWhichMayStillGetAnEarlierOne() {
         let (writer, _) = receive(oneRound(1, putting("a")))
         let (reader, _) = receive(read("a", at: 21))
         expectEqual(confirmed(reader), [])
@@ -298,8 +282,7 @@ struct ParticipantTests {
         expectContains(applied(writer, .committed(20)), .respond(reader, Self.nothing))
     }
 
-    @Test("A scan waits for changes inside its range, and not for others")
-    mutating func scanWaits() {
+    @Test mutating func aScanWaitsForChangesInsideItsRangeAndNotForOthers() {
         let (writer, _) = receive(oneRound(1, putting("b")))
         let (inside, _) = receive(.scan(KeyRange(bytes("a"), bytes("c")), at: 50, limit: ScanLimit()))
         expectEqual(confirmed(inside), [])
@@ -310,16 +293,14 @@ struct ParticipantTests {
         expectContains(applied(writer, .committed(20)), .respond(inside, page))
     }
 
-    @Test("No read is served before leadership is confirmed")
-    mutating func unconfirmed() {
+    @Test mutating func noReadIsServedBeforeLeadershipIsConfirmed() {
         let (reader, actions) = receive(read("a"))
         expectEqual(actions, [.confirm(reader)])
         participant.unconfirmed(reader, now: now, contents: contents)
         expectEqual(participant.takeActions(), [.respond(reader, .moved(to: nil, mayHappen: false))])
     }
 
-    @Test("A read waits for intents that may commit below it, and queries their primary when they expire")
-    mutating func readWaitsForIntents() {
+    @Test mutating func aReadWaitsForIntentsThatMayCommitBelowItAndQueriesTheirPrimaryWhenTheyExpire() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive, floor: 15)]
         let (early, _) = receive(read("a", at: 15))
         expectEqual(confirmed(early), [.respond(early, Self.nothing)])
@@ -337,16 +318,14 @@ struct ParticipantTests {
         expectContains(applied(resolution, .done), .respond(late, Self.nothing))
     }
 
-    @Test("A transaction ended by another leader's entry blocks for at most one tick")
-    mutating func endedByOthers() {
+    @Test mutating func aTransactionEndedByAnotherLeadersEntryBlocksForAtMostOneTick() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (number, _) = receive(oneRound(1, putting("a")))
         contents.held = []
         expectEqual(tick(1), [.fetchTimestamp(number)])
     }
 
-    @Test("A transaction's read does not wait for its own locks")
-    mutating func ownIntents() {
+    @Test mutating func aTransactionsReadDoesNotWaitForItsOwnLocks() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         let (reader, _) = receive(read("a", by: 9))
         expectEqual(confirmed(reader), [.respond(reader, Self.nothing)])
@@ -354,8 +333,7 @@ struct ParticipantTests {
 
     // MARK: Prepares
 
-    @Test("A prepare carries the greatest timestamp that its leader has seen")
-    mutating func floor() {
+    @Test mutating func aPrepareCarriesTheGreatestTimestampThatItsLeaderHasSeen() {
         let (reader, _) = receive(read("a", at: 40))
         _ = confirmed(reader)
         let (number, actions) = receive(prepareRequest(1, putting("a")))
@@ -367,15 +345,13 @@ struct ParticipantTests {
         expectNil(proposal.identity)
     }
 
-    @Test("A read does not wait for a prepare in progress, which commits later")
-    mutating func preparing() {
+    @Test mutating func aReadDoesNotWaitForAPrepareInProgressWhichCommitsLater() {
         _ = receive(prepareRequest(1, putting("a")))
         let (reader, _) = receive(read("a"))
         expectEqual(confirmed(reader), [.respond(reader, Self.nothing)])
     }
 
-    @Test("A younger transaction with intents elsewhere waits a bounded time; an older one keeps waiting")
-    mutating func waitDie() {
+    @Test mutating func aYoungerTransactionWithIntentsElsewhereWaitsABoundedTimeAndAnOlderOneKeepsWaiting() {
         contents.held = [.init(holder: holder(9, age: 5), key: bytes("a"), mode: .exclusive)]
         let (younger, _) = receive(prepareRequest(1, putting("a"), age: 6))
         let (older, _) = receive(prepareRequest(2, putting("a"), age: 4))
@@ -383,8 +359,7 @@ struct ParticipantTests {
         expectNotContains(tick(participant.options.waitDieTicks), .respond(older, .died(key: bytes("a"))))
     }
 
-    @Test("A transaction of one round holds nothing while it waits, and so need not die")
-    mutating func oneRoundWaits() {
+    @Test mutating func aTransactionOfOneRoundHoldsNothingWhileItWaitsAndSoNeedNotDie() {
         contents.held = [.init(holder: holder(9, age: 1), key: bytes("a"), mode: .exclusive)]
         let (number, _) = receive(oneRound(1, putting("a"), age: 9))
         expectNotContains(tick(participant.options.waitDieTicks * 2), .respond(number, .died(key: bytes("a"))))
@@ -392,8 +367,7 @@ struct ParticipantTests {
         expectContains(tick(participant.options.timeoutTicks), response)
     }
 
-    @Test("Waiting behind an entry that is not applied is no conflict")
-    mutating func slowLog() {
+    @Test mutating func waitingBehindAnEntryThatIsNotAppliedIsNoConflict() {
         let (first, _) = receive(oneRound(1, putting("a")))
         _ = fetched(11, for: first)
         let (writer, _) = receive(prepareRequest(2, putting("a")))
@@ -403,8 +377,7 @@ struct ParticipantTests {
         expectEqual(tick(participant.options.timeoutTicks), refusals)
     }
 
-    @Test("A later transaction queues after an older one that waits for the same key")
-    mutating func queue() {
+    @Test mutating func aLaterTransactionQueuesAfterAnOlderOneThatWaitsForTheSameKey() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .shared)]
         let (writer, _) = receive(oneRound(1, putting("a"), age: 4))
         // The reader is compatible with the held latches, but would starve the writer.
@@ -419,8 +392,7 @@ struct ParticipantTests {
 
     // MARK: Decisions
 
-    @Test("A recorded outcome is returned immediately; a pending transaction stays pending until it expires")
-    mutating func decisions() {
+    @Test mutating func aRecordedOutcomeIsReturnedAtOnceAndAPendingTransactionWaitsUntilItExpires() {
         contents.records = [1: .committed(20), 2: .rolledBack, 3: .pending(expires: 50)]
         func decide(_ id: TransactionID, mustEnd: Bool = false) -> PartitionRequest {
             .decide(id, primary: bytes("a"), mustEnd: mustEnd)
@@ -436,8 +408,7 @@ struct ParticipantTests {
     }
 
     /// Its record would not outlast the steps still in flight, so one of them could take effect after all.
-    @Test("A transaction of which nothing is known is not ended by a node that does not know the time")
-    mutating func endedWithoutTime() {
+    @Test mutating func aTransactionOfWhichNothingIsKnownIsNotEndedByANodeThatDoesNotKnowTheTime() {
         let question = PartitionRequest.decide(1, primary: bytes("a"), mustEnd: true)
         now.cluster = .zero
         expectEqual(receive(question).actions, [.respond(1, .moved(to: nil, mayHappen: false))])
@@ -446,8 +417,7 @@ struct ParticipantTests {
         expectEqual(receive(question).actions, [.propose(2, .init(identity: nil, command: ended))])
     }
 
-    @Test("Expired intents are queried even without waiters")
-    mutating func expiredIntents() {
+    @Test mutating func expiredIntentsAreQueriedEvenWithoutWaiters() {
         contents.held = [.init(holder: holder(9), key: bytes("a"), mode: .exclusive)]
         expectEqual(tick(participant.options.expiryScanTicks), [])
         now.cluster = 101
@@ -456,8 +426,7 @@ struct ParticipantTests {
 
     // MARK: Stepping down
 
-    @Test("On step-down, every caller learns whether its request may be in the log")
-    mutating func stepDown() {
+    @Test mutating func onStepDownEveryCallerLearnsWhetherItsRequestMayBeInTheLog() {
         let (waiting, _) = receive(oneRound(1, putting("a")))
         let (proposed, _) = receive(oneRound(2, putting("b")))
         _ = fetched(20, for: proposed)
@@ -472,12 +441,11 @@ struct ParticipantTests {
         )
     }
 
-    @Test("A lost proposal that may be in the log is unknown")
-    mutating func lost() {
+    @Test mutating func aLostProposalThatMayBeInTheLogIsUnknown() {
         let (number, _) = receive(oneRound(1, putting("a")))
         _ = fetched(20, for: number)
         participant.lost(number, now: now, contents: contents)
         expectEqual(participant.takeActions(), [.respond(number, .moved(to: nil, mayHappen: true))])
-        #expect(participant.latches.isEmpty)
+        expect(participant.latches.isEmpty)
     }
 }

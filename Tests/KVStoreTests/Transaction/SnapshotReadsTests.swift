@@ -4,10 +4,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Snapshot reads")
-struct SnapshotReadsTests {
-    @Test("Each key is requested once, even if it is absent")
-    func keys() {
+@Suite struct SnapshotReadsTests {
+    @Test func eachKeyIsRequestedOnceEvenIfItIsAbsent() {
         let memory = SnapshotCache()
         expectEqual(memory.missing(of: [[1], [2], [1]]), [[1], [2]])
         let entry = StoredEntry(.bytes([7]), version: Timestamp(5))
@@ -17,8 +15,7 @@ struct SnapshotReadsTests {
         expectNil(memory.entries(of: [[1], [3]]))
     }
 
-    @Test("A page is identified by its range and limit")
-    func pages() {
+    @Test func aPageIsIdentifiedByItsRangeAndLimit() {
         let memory = SnapshotCache()
         let range = KeyRange([1], [2])
         let page = EntryPage(entries: [], next: [1, 5])

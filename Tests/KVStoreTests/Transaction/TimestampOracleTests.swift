@@ -5,8 +5,7 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Oracle")
-struct TimestampOracleTests {
+@Suite struct TimestampOracleTests {
     private var oracle = TimestampOracle(term: Term(2), voters: 3)
     private var now = MonotonicTime(nanoseconds: 10_000_000_000)
 
@@ -43,8 +42,7 @@ struct TimestampOracleTests {
         return answers
     }
 
-    @Test("No timestamp is issued below a predecessor's limit, or before a new reservation is logged")
-    mutating func begins() {
+    @Test mutating func noTimestampIsIssuedBelowAPredecessorsLimitOrBeforeANewReservationIsLogged() {
         let reserved = Timestamp(milliseconds: 500)
         expectEqual(sendRequest(1), [.confirm])
         let actions = oracle.roundEnded(reserved: reserved, now: now)
@@ -58,8 +56,7 @@ struct TimestampOracleTests {
         expectEqual(first.map { $0 > reserved && $0 < below }, true)
     }
 
-    @Test("A request that arrives during a round is served after the next one")
-    mutating func laterRequests() {
+    @Test mutating func aRequestThatArrivesDuringARoundIsServedAfterTheNextOne() {
         open(at: .zero)
         expectEqual(sendRequest(1), [.confirm])
         expectEqual(sendRequest(2), [])
@@ -69,8 +66,7 @@ struct TimestampOracleTests {
         expectEqual(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted(), [2])
     }
 
-    @Test("A request that confirms leadership is served immediately; others wait for their round")
-    mutating func confirmedRequests() {
+    @Test mutating func aRequestThatConfirmsLeadershipIsServedImmediatelyAndOthersWaitForTheirRound() {
         expectEqual(sendRequest(1, isConfirmed: true), [.confirm], "the limit is not known yet")
         for case .reserve(let below) in oracle.roundEnded(reserved: .zero, now: now) {
             expectEqual(answers(oracle.reserved(below: below, now: now)).keys.sorted(), [1])
@@ -80,8 +76,7 @@ struct TimestampOracleTests {
         expectEqual(answers(oracle.roundEnded(reserved: .zero, now: now)).keys.sorted(), [2])
     }
 
-    @Test("A failed round serves no waiting request, and returns them all")
-    mutating func failedRound() {
+    @Test mutating func aFailedRoundServesNoWaitingRequestAndReturnsThemAll() {
         open(at: .zero)
         _ = sendRequest(1)
         _ = sendRequest(2)
@@ -89,8 +84,7 @@ struct TimestampOracleTests {
         expectEqual(sendRequest(3), [.confirm])
     }
 
-    @Test("Batches do not overlap, whatever their lengths")
-    mutating func batches() {
+    @Test mutating func batchesDoNotOverlapWhateverTheirLengths() {
         open(at: .zero)
         _ = sendRequest(1, count: 10)
         _ = oracle.roundEnded(reserved: .zero, now: now)
@@ -107,8 +101,7 @@ struct TimestampOracleTests {
         }
     }
 
-    @Test("No timestamp at or above the limit is issued before a new limit is logged")
-    mutating func limit() {
+    @Test mutating func noTimestampAtOrAboveTheLimitIsIssuedBeforeANewLimitIsLogged() {
         open(at: .zero)
         var waiting: UInt64 = 1
         var reservation: Timestamp?
@@ -123,11 +116,10 @@ struct TimestampOracleTests {
             Issue.record("the window has no end")
             return
         }
-        #expect(answers(oracle.reserved(below: reservation, now: now)).allSatisfy { $0.value < reservation })
+        expectAll(answers(oracle.reserved(below: reservation, now: now))) { $0.value < reservation }
     }
 
-    @Test("Time runs at most a tenth faster than the steady clock, however far the nodes' clocks are ahead")
-    mutating func slewed() {
+    @Test mutating func timeRunsAtMostATenthFasterThanTheSteadyClockHoweverFarTheNodesClocksAreAhead() {
         open(at: Timestamp(milliseconds: 1_000))
         let begin = Timestamp(milliseconds: 1_000)
         for node in UInt64(1)...3 { _ = sendRequest(node, node: node, clock: 9_000_000_000) }
@@ -136,11 +128,13 @@ struct TimestampOracleTests {
         now = now + .seconds(1)
         _ = sendRequest(9)
         let first = answers(oracle.roundEnded(reserved: .zero, now: now))[9] ?? .zero
-        #expect((begin.milliseconds + 900...begin.milliseconds + 1_100).contains(first.milliseconds))
+        expect(
+            (begin.milliseconds + 900...begin.milliseconds + 1_100).contains(first.milliseconds),
+            "\(first.milliseconds)"
+        )
     }
 
-    @Test("After a full stop it steps forward to the median of the nodes' clocks")
-    mutating func steps() {
+    @Test mutating func afterAFullStopItStepsForwardToTheMedianOfTheNodesClocks() {
         let clock: UInt64 = 1_700_000_000_000
         _ = sendRequest(1, node: 1, clock: clock, hasTime: false)
         _ = sendRequest(2, node: 2, clock: clock + 5, hasTime: false)
@@ -150,8 +144,7 @@ struct TimestampOracleTests {
         expectEqual(answers(actions)[1].map { $0.milliseconds }, clock)
     }
 
-    @Test("Time does not step while any node knows the cluster time")
-    mutating func doesNotStep() {
+    @Test mutating func timeDoesNotStepWhileAnyNodeKnowsTheClusterTime() {
         _ = sendRequest(1, node: 1, clock: 1_700_000_000_000, hasTime: false)
         _ = sendRequest(2, node: 2, clock: 1_700_000_000_000, hasTime: true)
         var actions = oracle.roundEnded(reserved: Timestamp(milliseconds: 77), now: now)
@@ -161,10 +154,8 @@ struct TimestampOracleTests {
     }
 }
 
-@Suite("Timestamp batcher")
-struct TimestampBatcherTests {
-    @Test("Callers share a request until it is sent; later ones wait for the next")
-    func shares() {
+@Suite struct TimestampBatcherTests {
+    @Test func callersShareARequestUntilItIsSentAndLaterOnesWaitForTheNext() {
         var batcher = TimestampBatcher<UInt64>()
         batcher.want(1)
         batcher.want(2)
@@ -177,8 +168,7 @@ struct TimestampBatcherTests {
         expectNil(batcher.send())
     }
 
-    @Test("A batch without a response is retried, and a late response is ignored")
-    func retries() {
+    @Test func aBatchWithoutAResponseIsRetriedAndALateResponseIsIgnored() {
         var batcher = TimestampBatcher<UInt64>()
         batcher.want(1)
         _ = batcher.send()
@@ -189,8 +179,7 @@ struct TimestampBatcherTests {
         expectEqual(batcher.given(50, to: 2).map(\.caller), [1, 2])
     }
 
-    @Test("An impossible timestamp is rejected, and counting from the largest valid one does not overflow")
-    func endOfTime() throws {
+    @Test func anImpossibleTimestampIsRejectedAndCountingFromTheLargestValidOneDoesNotOverflow() throws {
         for first in [Timestamp.mintedEnd, .max] {
             let response = PartitionResponse.timestamps(first: first).encoded
             expectThrows(FieldError.self) { try PartitionResponse(encoded: response) }
@@ -210,10 +199,8 @@ struct TimestampBatcherTests {
     }
 }
 
-@Suite("Cluster clock")
-struct ClusterClockTests {
-    @Test("The clock advances from its last observation and ignores small steps back")
-    func advances() {
+@Suite struct ClusterClockTests {
+    @Test func theClockAdvancesFromItsLastObservationAndIgnoresSmallStepsBack() {
         var clock = ClusterClock()
         expect(!clock.isSet)
         expectEqual(clock.now(.zero), .zero)
@@ -226,8 +213,7 @@ struct ClusterClockTests {
         expectEqual(clock.now(later).milliseconds, 2_000)
     }
 
-    @Test("A safe point derives from issued timestamps, however far the local estimate is ahead")
-    func greatestIssued() {
+    @Test func aSafePointDerivesFromIssuedTimestampsHoweverFarTheLocalEstimateIsAhead() {
         var clock = ClusterClock()
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .seconds(60)
@@ -238,8 +224,7 @@ struct ClusterClockTests {
         expectEqual(clock.greatest, Timestamp(milliseconds: 1_500))
     }
 
-    @Test("The clock steps back to an oracle that starts far below its estimate")
-    func followsTheOracleBack() {
+    @Test func theClockStepsBackToAnOracleThatStartsFarBelowItsEstimate() {
         var clock = ClusterClock()
         clock.observe(Timestamp(milliseconds: 1_000), at: .zero)
         let later = MonotonicTime.zero + .seconds(1_800)

@@ -49,7 +49,7 @@ import Testing
             let request = PartitionRequest.read(keys: keys, at: nil, attempt: nil)
             let decoded = try ReadWitness.decode(witness.prefixed(to: request.encoded()))
             expectEqual(decoded.request, request)
-            #expect(decoded.witness == (count == 1 ? witness : nil))
+            expectEqual(decoded.witness, count == 1 ? witness : nil)
         }
     }
 
@@ -92,7 +92,7 @@ import Testing
             loop.withTrace("r-\(asker)") {
                 loop.page(prefix: [], from: nil, at: nil, limit: 10, .linearizable) { page = $0 }
             }
-            #expect(cluster.run(milliseconds: 20_000) { page != nil })
+            expect(cluster.run(milliseconds: 20_000) { page != nil })
             _ = try require(page).get()
             for (descriptor, _) in try require(loop.routing.descriptors(of: range)) {
                 let leader = try require(loop.store.leader(of: descriptor.id))
@@ -307,7 +307,7 @@ import Testing
             }
         }
         want(1, 2, 3, 4, 5, 6)
-        #expect(cluster.run(milliseconds: 5) { given == [1, 2, 3, 4, 5, 6] })
+        expect(cluster.run(milliseconds: 5) { given == [1, 2, 3, 4, 5, 6] })
         expectEqual(transactions.counts.timestampBatches, before + 5)
 
         // If all four are lost, later callers do not wait for their retries.
@@ -320,9 +320,9 @@ import Testing
             return true
         }
         want(7, 8, 9, 10, 11)
-        #expect(cluster.run(milliseconds: 50) { given.last == 11 })
+        expect(cluster.run(milliseconds: 50) { given.last == 11 })
         expectEqual(given.count, 7)
-        #expect(cluster.run(milliseconds: 1_000) { given.count == 11 })
+        expect(cluster.run(milliseconds: 1_000) { given.count == 11 })
         cluster.end()
     }
 
@@ -393,11 +393,11 @@ import Testing
         } else {
             loop.latest(of: Self.c, patience: .seconds(20)) { response = $0 }
         }
-        #expect(cluster.run(milliseconds: 1_000) { !broken.failures.isEmpty })
+        expect(cluster.run(milliseconds: 1_000) { !broken.failures.isEmpty })
         expectEqual(broken.failures, [.stateMachine(home, .engine(failure))])
         expectNil(response)
         broken.kill()
-        #expect(cluster.run(milliseconds: 20_000) { response != nil })
+        expect(cluster.run(milliseconds: 20_000) { response != nil })
         let entry = try require(response).get()
         expectEqual(entry, StoredEntry(.bytes([1]), version: version))
         cluster.end()
@@ -427,7 +427,7 @@ import Testing
             case 1: loop.page(prefix: key, from: nil, at: nil, limit: 1, .stale) { _ in }
             default: break
             }
-            #expect(cluster.run(milliseconds: 5_000) { !broken.failures.isEmpty }, "reader \(reader)")
+            expect(cluster.run(milliseconds: 5_000) { !broken.failures.isEmpty }, "reader \(reader)")
             expectEqual(broken.failures, [.stateMachine(home, .engine(.corruption("block")))])
             cluster.end()
         }

@@ -6,8 +6,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Frames between nodes")
-struct FrameTests {
+/// Frames between nodes.
+@Suite struct FrameTests {
     static let hello = Hello(
         cluster: ClusterID(0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10),
         node: NodeID(300),
@@ -33,8 +33,7 @@ struct FrameTests {
         return (encoder.takeBytes(), frames)
     }
 
-    @Test("The format has not changed")
-    func golden() throws {
+    @Test func theFormatHasNotChanged() throws {
         var encoder = FrameEncoder()
         encoder.append(Self.hello)
         let body: [UInt8] =
@@ -53,8 +52,8 @@ struct FrameTests {
         expectEqual(encoder.takeBytes(), golden.flatMap { frame($0.kind, $0.body) })
     }
 
-    @Test("Frames round-trip under any fragmentation", arguments: 0..<50)
-    func pieces(seed: UInt64) throws {
+    @Test(arguments: 0..<50)
+    func framesRoundTripUnderAnyFragmentation(seed: UInt64) throws {
         let sample = try sample(seed: seed)
         var random = SplitMix(seed: seed)
         var decoder = FrameDecoder.open
@@ -70,8 +69,7 @@ struct FrameTests {
         expectEqual(decoder.skipped, 0)
     }
 
-    @Test("Every flipped bit is detected without waiting for more input")
-    func flippedBits() throws {
+    @Test func everyFlippedBitIsDetectedWithoutWaitingForMoreInput() throws {
         let sample = try sample(seed: 3)
         for place in sample.bytes.indices {
             for bit: UInt8 in 0..<8 {
@@ -87,8 +85,7 @@ struct FrameTests {
         }
     }
 
-    @Test("The decoder waits for the rest of a truncated frame")
-    func truncation() throws {
+    @Test func theDecoderWaitsForTheRestOfATruncatedFrame() throws {
         let sample = try sample(seed: 4)
         for count in sample.bytes.indices {
             var decoder = FrameDecoder.open
@@ -101,8 +98,7 @@ struct FrameTests {
         }
     }
 
-    @Test("An oversized length is rejected from the header, with a lower limit before the handshake")
-    func oversize() throws {
+    @Test func anOversizedLengthIsRejectedFromTheHeaderWithALowerLimitBeforeTheHandshake() throws {
         func refused(_ bodyBytes: Int, by decoder: FrameDecoder) -> FrameError? {
             var decoder = decoder
             var frames: [Frame] = []
@@ -120,8 +116,7 @@ struct FrameTests {
         expectNil(decoder.failure)
     }
 
-    @Test("No input is accepted after an error")
-    func failure() throws {
+    @Test func noInputIsAcceptedAfterAnError() throws {
         let sample = try sample(seed: 5)
         var decoder = FrameDecoder.open
         var frames: [Frame] = []
@@ -133,8 +128,7 @@ struct FrameTests {
         expectEmpty(frames)
     }
 
-    @Test("Kinds and flags of later versions")
-    func evolution() throws {
+    @Test func kindsAndFlagsOfLaterVersions() throws {
         var decoder = FrameDecoder.open
         var frames: [Frame] = []
         let later = frame(7, [1, 2, 3]) + frame(255, [], version: 9) + frame(3, [1, 2, 8, 8], optionalFlags: 0xFF)
@@ -158,8 +152,7 @@ struct FrameTests {
         expectEqual(refused(frame(6, [1, 2, 0])), .malformed(FieldError("error text", "must be complete")))
     }
 
-    @Test("Frames after a hello wait until its version is accepted")
-    func greeting() throws {
+    @Test func framesAfterAHelloWaitUntilItsVersionIsAccepted() throws {
         var decoder = FrameDecoder()
         let sample = try sample(seed: 6)
         let (first, second) = try sample.bytes.withUnsafeBytes { raw in
@@ -172,8 +165,7 @@ struct FrameTests {
         expectEqual(second, sample.frames[1])
     }
 
-    @Test("Messages share frames up to the target size and keep their order")
-    func batching() throws {
+    @Test func messagesShareFramesUpToTheTargetSizeAndKeepTheirOrder() throws {
         var random = RandomMessages(using: SplitMix(seed: 8))
         let sent = (0..<400).map { _ in random.next() }
         var encoder = FrameEncoder(version: 1, targetBytes: 1_000)
@@ -183,13 +175,12 @@ struct FrameTests {
         expectEqual(encoder.waitingBytes, 0)
         expectEmpty(encoder.takeBytes())
         for case .messages(let batch) in frames.dropLast() {
-            #expect((1_000 - FrameHeader.bytes..<4_000).contains(batch.remainingBytes))
+            expect((1_000 - FrameHeader.bytes..<4_000).contains(batch.remainingBytes), "\(batch.remainingBytes)")
         }
         try expectEqual(receivedMessages(in: bytes), sent)
     }
 
-    @Test("Draining returns the same frames as taking, after any amount of output")
-    func drained() throws {
+    @Test func drainingReturnsTheSameFramesAsTakingAfterAnyAmountOfOutput() throws {
         var random = RandomMessages(using: SplitMix(seed: 10))
         var encoder = FrameEncoder()
         for count in [1, 3, 2_000, 0, 2] {
@@ -205,8 +196,7 @@ struct FrameTests {
         }
     }
 
-    @Test("An oversized message is rejected without affecting others")
-    func refusal() throws {
+    @Test func anOversizedMessageIsRejectedWithoutAffectingOthers() throws {
         var random = RandomMessages(using: SplitMix(seed: 9))
         let sent = [random.next(), random.next()]
         let chunk = [UInt8](repeating: 0, count: SnapshotMessage.chunkBytes + 1)

@@ -5,8 +5,7 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Handshakes")
-struct HandshakeTests {
+@Suite struct HandshakeTests {
     private func hello(
         _ node: UInt64,
         versions: ClosedRange<UInt8> = 1...1,
@@ -37,8 +36,7 @@ struct HandshakeTests {
         return handshake.state
     }
 
-    @Test("Both sides negotiate the highest common version")
-    func agreement() throws {
+    @Test func bothSidesNegotiateTheHighestCommonVersion() throws {
         let ranges: [(ClosedRange<UInt8>, ClosedRange<UInt8>, UInt8)] = [
             (1...1, 1...1, 1), (1...3, 2...5, 3), (1...9, 4...4, 4), (2...3, 3...4, 3),
         ]
@@ -55,8 +53,7 @@ struct HandshakeTests {
         }
     }
 
-    @Test("Every other handshake fails with a specific reason")
-    func failures() {
+    @Test func everyOtherHandshakeFailsWithASpecificReason() {
         expectEqual(response(to: .hello(hello(2, versions: 2...3))), .failed(.noCommonVersion(2...3, own: 1...1)))
         expectEqual(response(to: .hello(hello(2)), versions: 2...3), .failed(.noCommonVersion(1...1, own: 2...3)))
         let other = ClusterID(78)
@@ -72,8 +69,7 @@ struct HandshakeTests {
         expectEqual(response(to: .reply(id: 1, payload: [])), .failed(.notAHello))
     }
 
-    @Test("Either side rejects a program that does not support the cluster's level")
-    func levels() throws {
+    @Test func eitherSideRejectsAProgramThatDoesNotSupportTheClustersLevel() throws {
         let old = hello(1)
         let ready = hello(2, levels: NodeLevels(program: 2, log: 1, cluster: 1))
         let raised = hello(3, levels: NodeLevels(program: 2, log: 2, cluster: 2))
@@ -86,8 +82,7 @@ struct HandshakeTests {
         expectThrows(HandshakeError.outdated(cluster: 2, own: 1)) { try meet(old, raised) }
     }
 
-    @Test("A listener accepts any node of the cluster except itself")
-    func called() throws {
+    @Test func aListenerAcceptsAnyNodeOfTheClusterExceptItself() throws {
         for node: UInt64 in [2, 3, .max - 1_000] {
             var handshake = Handshake(hello(1), expecting: nil)
             try expectEqual(handshake.receive(.hello(hello(node))).peer.node, NodeID(node))
@@ -96,8 +91,7 @@ struct HandshakeTests {
         expectThrows(HandshakeError.connectedToItself) { try handshake.receive(.hello(hello(1))) }
     }
 
-    @Test("A connection allows one hello")
-    func again() throws {
+    @Test func aConnectionAllowsOneHello() throws {
         var handshake = Handshake(hello(1), expecting: NodeID(2))
         expectEqual(handshake.state, .awaiting)
         _ = try handshake.receive(.hello(hello(2)))
@@ -106,8 +100,7 @@ struct HandshakeTests {
         expectThrows(HandshakeError.over) { try handshake.receive(.hello(hello(2))) }
     }
 
-    @Test("The peer receives the reason for a rejection")
-    func reasons() {
+    @Test func thePeerReceivesTheReasonForARejection() {
         let error = HandshakeError.noCommonVersion(2...3, own: 1...1).connectionError
         expectEqual(error.code, .handshake)
         expectEqual(error.text, "no version in common: the peer uses 2 to 3, this node 1 to 1")

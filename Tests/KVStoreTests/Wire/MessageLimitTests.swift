@@ -5,8 +5,8 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Messages between stores: limits")
-struct MessageLimitTests {
+/// Messages between stores: limits.
+@Suite struct MessageLimitTests {
     private static let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1]
     /// One more than the maximum term and index.
     private static let beyond: [UInt8] = [0x81, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x40]
@@ -15,8 +15,7 @@ struct MessageLimitTests {
         field { try StoreMessage(fields: ([kind.rawValue] + fields.flatMap(\.self))[...]) }
     }
 
-    @Test("The decoder validates every number")
-    func numbers() {
+    @Test func theDecoderValidatesEveryNumber() {
         let head: [UInt8] = [1, 1, 2]
         expectEqual(refused(.wakeRequest, head, Self.beyond), "term")
         expectEqual(refused(.preVoteRequest, head, [7], Self.beyond), "prospective term")
@@ -31,8 +30,7 @@ struct MessageLimitTests {
         expectEqual(refused(.wakeRequest, head, [0x87, 0]), "term", "a number has one encoding")
     }
 
-    @Test("A count larger than the input is rejected before allocation")
-    func counts() {
+    @Test func aCountLargerThanTheInputIsRejectedBeforeAllocation() {
         let append: [UInt8] = [1, 1, 2, 7, 5, 9, 8]
         expectEqual(refused(.append, append, Self.huge), "entries")
         expectEqual(refused(.append, append, [0x81, 0x80, 4]), "entries", "one more than there may be")
@@ -57,8 +55,7 @@ struct MessageLimitTests {
     /// The greatest index.
     private static let maximum: [UInt8] = [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x40]
 
-    @Test("Message length is limited")
-    func messages() {
+    @Test func messageLengthIsLimited() {
         var batch = MessageBatch((Self.huge + [0])[...])
         expectEqual(field { try batch.next() }, "message")
         batch = MessageBatch([3, 6, 1])
@@ -75,12 +72,11 @@ struct MessageLimitTests {
         )
     }
 
-    @Test("The encoder enforces the same limits and writes nothing on failure")
-    func writing() throws {
+    @Test func theEncoderEnforcesTheSameLimitsAndWritesNothingOnFailure() throws {
         func refused(_ message: StoreMessage) -> String? {
             var bytes: [UInt8] = [9]
             let name = field { try message.encode(into: &bytes) }
-            #expect(name == nil || bytes == [9])
+            expect(name == nil || bytes == [9])
             return name
         }
         let longest = [UInt8](repeating: 1, count: CommandLimits.commandBytes)
@@ -106,8 +102,7 @@ struct MessageLimitTests {
         expectEqual(refused(forwarded(.response(response + [1]))), "response")
     }
 
-    @Test("Oversized lengths of requests and responses are rejected before allocation")
-    func lengths() {
+    @Test func oversizedLengthsOfRequestsAndResponsesAreRejectedBeforeAllocation() {
         let head: [UInt8] = [1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 1]
         expectEqual(refused(.request, head, [1], Self.huge), "request")
         expectEqual(refused(.request, head, [1, 2, 0]), "request")
@@ -141,8 +136,7 @@ struct MessageLimitTests {
         )
     }
 
-    @Test("Heartbeats of very many groups between two nodes are split into parts")
-    func parts() throws {
+    @Test func heartbeatsOfVeryManyGroupsBetweenTwoNodesAreSplitIntoParts() throws {
         func items(_ count: Int) -> [HeartbeatBundle.Item<Heartbeat>] {
             (0..<count).map { place in
                 let heartbeat = Heartbeat(commit: .max, readRound: ReadRound(.max))

@@ -6,10 +6,10 @@ import Testing
 @testable import KVStore
 @testable import KVStoreHarness
 
-@Suite("Messages between stores: encoding")
-struct StoreMessageTests {
-    @Test("Messages round-trip", arguments: 0..<20)
-    func roundTrip(seed: UInt64) throws {
+/// Messages between stores: encoding.
+@Suite struct StoreMessageTests {
+    @Test(arguments: 0..<20)
+    func messagesRoundTrip(seed: UInt64) throws {
         var messages = RandomMessages(using: SplitMix(seed: seed))
         for round in 0..<50 {
             let sent = (1...RandomMessages<SplitMix>.kinds).map { messages.next(kind: $0) }
@@ -17,14 +17,13 @@ struct StoreMessageTests {
         }
     }
 
-    @Test("The format has not changed", arguments: GoldenMessage.all)
-    func golden(_ sample: GoldenMessage) throws {
+    @Test(arguments: GoldenMessage.all)
+    func theFormatHasNotChanged(_ sample: GoldenMessage) throws {
         try expectEqual(encode([sample.message]), sample.bytes)
         try expectEqual(decode(sample.bytes).messages, [sample.message])
     }
 
-    @Test("Every message kind has a golden sample and a number")
-    func kinds() throws {
+    @Test func everyMessageKindHasAGoldenSampleAndANumber() throws {
         var messages = RandomMessages(using: SplitMix(seed: 1))
         expectEqual(MessageKind.allCases.map(\.rawValue), Array(1...UInt8(RandomMessages<SplitMix>.kinds)))
         for kind in MessageKind.allCases {
@@ -36,8 +35,7 @@ struct StoreMessageTests {
         expectEqual(Set(GoldenMessage.all.map { $0.bytes[1] }).count, RandomMessages<SplitMix>.kinds)
     }
 
-    @Test("A heartbeat among many takes a few bytes")
-    func size() throws {
+    @Test func aHeartbeatAmongManyTakesAFewBytes() throws {
         let items = (0..<1_000).map { place in
             let heartbeat = Heartbeat(commit: LogIndex(UInt64(1_000_000 + place)), readRound: ReadRound(17))
             return HeartbeatBundle.Item(partition: PartitionID(UInt64(3 * place)), term: Term(9), payload: heartbeat)
@@ -46,8 +44,7 @@ struct StoreMessageTests {
         try expectComparison(encode([.heartbeats(bundle)]).count, <, 6_100)
     }
 
-    @Test("Any truncation is detected")
-    func truncation() throws {
+    @Test func anyTruncationIsDetected() throws {
         var messages = RandomMessages(using: SplitMix(seed: 2))
         for kind in 1...RandomMessages<SplitMix>.kinds {
             let bytes = try encode([messages.next(kind: kind).untraced])
@@ -63,11 +60,8 @@ struct StoreMessageTests {
         }
     }
 
-    @Test(
-        "No input crashes the decoder, and decoded values can be encoded",
-        arguments: 1...RandomMessages<SplitMix>.kinds
-    )
-    func mutations(kind: Int) throws {
+    @Test(arguments: 1...RandomMessages<SplitMix>.kinds)
+    func noInputCrashesTheDecoderAndDecodedValuesCanBeEncoded(kind: Int) throws {
         var messages = RandomMessages(using: SplitMix(seed: UInt64(kind)))
         let bytes = try encode([messages.next(kind: kind)])
         var accepted = 0
@@ -82,8 +76,8 @@ struct StoreMessageTests {
         expectComparison(accepted, >, 0)
     }
 
-    @Test("Extension fields of a known kind are skipped; other trailing bytes are rejected", arguments: 1...26)
-    func laterFields(kind: Int) throws {
+    @Test(arguments: 1...26)
+    func extensionFieldsOfAKnownKindAreSkippedAndOtherTrailingBytesAreRejected(kind: Int) throws {
         var messages = RandomMessages(using: SplitMix(seed: 5))
         let sent = messages.next(kind: kind)
         let fields = fields(of: try encode([sent]))
@@ -93,29 +87,28 @@ struct StoreMessageTests {
         }
     }
 
-    @Test("The first extension field is a trace id only in requests", arguments: GoldenMessage.all)
-    func traces(_ sample: GoldenMessage) throws {
+    @Test(arguments: GoldenMessage.all)
+    func theFirstExtensionFieldIsATraceIdOnlyInRequests(_ sample: GoldenMessage) throws {
         guard case .forwarded(let message) = sample.message else { return }
         let fields = fields(of: sample.bytes)
         switch message.content {
         case .command, .request:
             guard message.trace == nil else { return }
             let traced = try StoreMessage(fields: fields + [1, 2, 0x61, 0x62])
-            guard case .forwarded(let read)? = traced else { return #expect(Bool(false), "it is another message") }
+            guard case .forwarded(let read)? = traced else { return expect(Bool(false), "it is another message") }
             expectEqual(read.trace, "ab")
             expectEqual(read.content, message.content)
             expectEqual(field { try StoreMessage(fields: fields + [1, 0]) }, "trace")
             expectEqual(field { try StoreMessage(fields: fields + [1, 1, 0xFF]) }, "trace")
             let longest = [UInt8](repeating: 0x61, count: 128)
-            #expect(throws: Never.self) { try StoreMessage(fields: fields + [1, 0x80, 1] + longest) }
+            expectNoThrow { try StoreMessage(fields: fields + [1, 0x80, 1] + longest) }
             expectEqual(field { try StoreMessage(fields: fields + [1, 0x81, 1] + longest + [0x61]) }, "trace")
         case .answer, .refused, .response:
             try expectEqual(StoreMessage(fields: fields + [1, 2, 0xFF, 0xFF]), sample.message)
         }
     }
 
-    @Test("A trace id that cannot be encoded is omitted")
-    func tracesLeftOut() {
+    @Test func aTraceIdThatCannotBeEncodedIsOmitted() {
         func trace(_ content: ForwardedMessage.Content, _ trace: String) -> String? {
             let (from, to) = (NodeID(1), NodeID(2))
             return ForwardedMessage(from: from, to: to, incarnation: 1, number: 1, content: content, trace: trace).trace
@@ -126,8 +119,7 @@ struct StoreMessageTests {
         expectNil(trace(.response([]), "a"))
     }
 
-    @Test("Kinds of a newer version are skipped and counted")
-    func laterKinds() throws {
+    @Test func kindsOfANewerVersionAreSkippedAndCounted() throws {
         var messages = RandomMessages(using: SplitMix(seed: 6))
         let sent = [messages.next(), messages.next()]
         let later: [[UInt8]] = [[1, 27], [3, 0, 9, 9], [5, 0xFF, 0xFF, 0x03, 1, 2]]
@@ -138,8 +130,7 @@ struct StoreMessageTests {
         expectEqual(read.skipped, 4)
     }
 
-    @Test("An error ends a batch, and earlier messages are intact")
-    func errors() throws {
+    @Test func anErrorEndsABatchAndEarlierMessagesAreIntact() throws {
         var messages = RandomMessages(using: SplitMix(seed: 7))
         let sent = messages.next()
         let wrong: [UInt8] = [2, MessageKind.heartbeats.rawValue, 1]

@@ -98,7 +98,7 @@ final class TestCluster {
             let refusal = try await nodes[id]?.asking { loop, reply in
                 loop.create(Self.partition, initial: configuration, reply: reply)
             }
-            #expect(refusal == .some(nil))
+            expect(refusal == .some(nil), "\(String(describing: refusal))")
         }
     }
 

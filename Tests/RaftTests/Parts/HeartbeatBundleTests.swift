@@ -3,8 +3,7 @@ import TestAssertions
 import Testing
 
 /// The heartbeats of many groups in one message.
-@Suite("Heartbeat bundles")
-struct HeartbeatBundleTests {
+@Suite struct HeartbeatBundleTests {
     private func envelope(_ partition: UInt64, _ message: Message, to: UInt64 = 2) -> Envelope {
         Envelope(
             partition: PartitionID(partition),
@@ -15,8 +14,7 @@ struct HeartbeatBundleTests {
         )
     }
 
-    @Test("Each group's heartbeat round-trips")
-    func roundTrip() {
+    @Test func eachGroupsHeartbeatRoundTrips() {
         var bundle = HeartbeatBundle(from: NodeID(1), to: NodeID(2))
         let heartbeats = (1...3).map { envelope($0, .heartbeat(commit: $0, round: $0)) }
         let reply = envelope(9, .heartbeatReply(HeartbeatReply(readRound: ReadRound(4))))
@@ -28,13 +26,12 @@ struct HeartbeatBundleTests {
         expect(!bundle.isEmpty)
     }
 
-    @Test("Other message kinds and other recipients are not bundled")
-    func others() {
+    @Test func otherMessageKindsAndOtherRecipientsAreNotBundled() {
         var bundle = HeartbeatBundle(from: NodeID(1), to: NodeID(2))
         let areTaken = [
             bundle.add(envelope(1, .append(after: .origin))), bundle.add(envelope(1, .heartbeat(), to: 3)),
         ]
         expectEqual(areTaken, [false, false])
-        #expect(bundle.isEmpty)
+        expect(bundle.isEmpty)
     }
 }

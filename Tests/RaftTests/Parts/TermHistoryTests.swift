@@ -4,8 +4,7 @@ import Testing
 @testable import Raft
 
 /// The terms of a log without its entries, against a list of all of them.
-@Suite("Term history")
-struct TermHistoryTests {
+@Suite struct TermHistoryTests {
     /// The uncompressed form of `TermHistory`: one term per index, starting with the base.
     private struct Model {
         var base: UInt64 = 0
@@ -21,8 +20,8 @@ struct TermHistoryTests {
         }
     }
 
-    @Test("Appending, truncating and compacting agree with a plain list", arguments: UInt64(1)...50)
-    func model(seed: UInt64) {
+    @Test(arguments: UInt64(1)...50)
+    func appendingTruncatingAndCompactingAgreeWithAPlainList(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         var history = TermHistory()
         var model = Model()
@@ -56,7 +55,7 @@ struct TermHistoryTests {
             let index = UInt64(random.number(below: Int(model.last) + 3))
             let found = history.lastPosition(ofTermAtMost: Term(term), upTo: LogIndex(index))
             expectEqual(found, model.lastPosition(ofTermAtMost: term, upTo: index))
-            #expect(zip(history.runs, history.runs.dropFirst()).allSatisfy { $0.term < $1.term && $0.first < $1.first })
+            expectAll(zip(history.runs, history.runs.dropFirst())) { $0.term < $1.term && $0.first < $1.first }
         }
     }
 }

@@ -3,10 +3,8 @@ import TestAssertions
 import Testing
 
 /// Traps of commitment and of the log. Each is a mistake that real implementations have made.
-@Suite("Traps: commitment and log")
-struct CommitTraps {
-    @Test("1. An entry of an earlier term is never committed by counting copies")
-    func oldTermIsNotCounted() {
+@Suite struct CommitTraps {
+    @Test func anEntryOfAnEarlierTermIsNeverCommittedByCountingCopies() {
         var leader = Replica(1, restoring: restored([1, 2], term: 2))
         leader.lead(votes: [2])
         // Both others store the old entry at 2, but not yet this leader's own at 3.
@@ -18,8 +16,7 @@ struct CommitTraps {
         expectEqual(leader.core.status.committed, LogIndex(3), "its own entry commits, and the old ones with it")
     }
 
-    @Test("2. A new leader writes an entry of its own, and reads wait until it commits")
-    func readsWaitForOwnEntry() throws {
+    @Test func aNewLeaderWritesAnEntryOfItsOwnAndReadsWaitUntilItCommits() throws {
         var leader = Replica(1, restoring: restored([1], term: 1, commit: 1, applied: 1))
         leader.lead(votes: [2])
         expectEqual(leader.core.status.last, at(2, 2))
@@ -34,8 +31,7 @@ struct CommitTraps {
         expectEqual(leader.reads, [.ready(ReadToken(1), index: LogIndex(2))])
     }
 
-    @Test("Entries stay in memory for a member that lacks them, and for no other")
-    func entriesWaitForTheSlowest() throws {
+    @Test func entriesStayInMemoryForAMemberThatLacksThemAndForNoOther() throws {
         var options = RaftOptions.test
         options.spreadEntryBytes = 0
         var leader = Replica(1, options: options)
@@ -56,8 +52,7 @@ struct CommitTraps {
         expectEqual(leader.core.cachedBytes, size)
     }
 
-    @Test("4. A vote is not sent before it is durable")
-    func votesAreDurableFirst() {
+    @Test func aVoteIsNotSentBeforeItIsDurable() {
         var voter = Replica(2)
         voter.receive(
             .voteRequest(VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin)),
@@ -70,8 +65,7 @@ struct CommitTraps {
         expectEqual(voter.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
     }
 
-    @Test("4. A term is written no later than its entries")
-    func termIsWrittenWithEntries() {
+    @Test func aTermIsWrittenNoLaterThanItsEntries() {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(3, 1)]), from: 1, term: 3)
         follower.take()
@@ -81,8 +75,7 @@ struct CommitTraps {
         expectEmpty(follower.sent, "the acknowledgement waits")
     }
 
-    @Test("4. A candidate requests votes only once its own is durable")
-    func candidateIsDurableFirst() {
+    @Test func aCandidateRequestsVotesOnlyOnceItsOwnIsDurable() {
         var candidate = Replica(1)
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 1), from: 2, term: 0)
@@ -92,8 +85,7 @@ struct CommitTraps {
         expectEqual(candidate.sent.count, 2)
     }
 
-    @Test("5. A late append that ends before the log does truncates nothing")
-    func onlyConflictsTruncate() {
+    @Test func aLateAppendThatEndsBeforeTheLogDoesTruncatesNothing() {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1), entry(1, 2), entry(1, 3)]), from: 1, term: 1)
         follower.receive(.append(after: .origin, [entry(1, 1)]), from: 1, term: 1)
@@ -102,8 +94,7 @@ struct CommitTraps {
         expectEqual(follower.core.status.last, at(2, 2), "a conflict does")
     }
 
-    @Test("5. No message replaces an entry at or below the commit index")
-    func committedIsNeverTruncated() {
+    @Test func noMessageReplacesAnEntryAtOrBelowTheCommitIndex() {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1), entry(1, 2)], commit: 2), from: 1, term: 1)
         follower.receive(.append(after: at(1, 1), [entry(2, 2)]), from: 3, term: 2)
@@ -111,8 +102,7 @@ struct CommitTraps {
         expectEqual(follower.core.rejections[.contradictsCommitted], 1)
     }
 
-    @Test("6. A heartbeat's commit index does not exceed the follower's acknowledged index")
-    func heartbeatCommitIsBounded() {
+    @Test func aHeartbeatsCommitIndexDoesNotExceedTheFollowersAcknowledgedIndex() {
         var leader = Replica(1)
         leader.lead(votes: [2])
         leader.acknowledge(2)
@@ -126,8 +116,7 @@ struct CommitTraps {
         expectEqual(commits, ["2 1", "3 0"])
     }
 
-    @Test("7. A write that ends late does not vouch for entries that have been replaced")
-    func staleCompletionVouchesForNothing() {
+    @Test func aWriteThatEndsLateDoesNotVouchForEntriesThatHaveBeenReplaced() {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1), entry(1, 2), entry(1, 3)]), from: 1, term: 1)
         follower.take()
@@ -143,8 +132,7 @@ struct CommitTraps {
         expectEqual(follower.takeSent().map(\.message), [.appended(AppendAcknowledgement(match: LogIndex(3)))])
     }
 
-    @Test("7. Completions out of order and doubled strand nothing")
-    func completionsInAnyOrder() {
+    @Test func completionsOutOfOrderAndDoubledStrandNothing() {
         var follower = Replica(2)
         follower.receive(.append(after: .origin, [entry(1, 1)]), from: 1, term: 1)
         follower.take()
@@ -158,8 +146,7 @@ struct CommitTraps {
         expectEqual(follower.takeSent().count, 2, "each append is acknowledged, once")
     }
 
-    @Test("11. A window whose messages were all lost still makes progress")
-    func lostWindowRecovers() throws {
+    @Test func aWindowWhoseMessagesWereAllLostStillMakesProgress() throws {
         var options = RaftOptions.test
         options.maxInflightMessages = 2
         options.maxMessageEntries = 1
@@ -185,8 +172,7 @@ struct CommitTraps {
         expectEqual(again.entries.map(\.index), [LogIndex(2)])
     }
 
-    @Test("13. The cap on uncommitted bytes outlives a change of term")
-    func capOutlivesTerms() {
+    @Test func theCapOnUncommittedBytesOutlivesAChangeOfTerm() {
         var options = RaftOptions.test
         options.maxUncommittedBytes = 100 + EntryPayload.overheadBytes
         var leader = Replica(1, options: options)
@@ -202,11 +188,10 @@ struct CommitTraps {
             try leader.core.propose([[UInt8](repeating: 0, count: 20)])
         }
         leader.acknowledge(2)
-        #expect(throws: Never.self) { try leader.core.propose([[UInt8](repeating: 0, count: 20)]) }
+        expectNoThrow { try leader.core.propose([[UInt8](repeating: 0, count: 20)]) }
     }
 
-    @Test("13. Uncommitted entries found at restart count against the cap")
-    func capOutlivesRestarts() {
+    @Test func uncommittedEntriesFoundAtRestartCountAgainstTheCap() {
         var options = RaftOptions.test
         options.maxUncommittedBytes = 100 + EntryPayload.overheadBytes
         var leader = Replica(1, options: options, restoring: restored([1, 1], uncommittedBytes: 95))

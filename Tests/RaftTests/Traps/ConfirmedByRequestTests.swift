@@ -3,51 +3,46 @@ import TestAssertions
 import Testing
 
 /// A request that carries its sender's term replaces a heartbeat round: the sender has not voted in a later term.
-@Suite("Leadership confirmed by a request")
-struct ConfirmedByRequestTests {
+@Suite struct ConfirmedByRequestTests {
     private static func leader(of configuration: Configuration = .voters(1, 2, 3), votes: [UInt64] = [2]) -> Replica {
         var replica = Replica(1, configuration)
         replica.lead(votes: votes)
         return replica
     }
 
-    @Test("Leader and sender must be a quorum, and the sender a voter")
-    func needsQuorum() {
+    @Test func leaderAndSenderMustBeAQuorumAndTheSenderAVoter() {
         var ofThree = Self.leader()
         ofThree.acknowledge(2)
         let term = ofThree.core.term
-        #expect(ofThree.core.isConfirmed(by: NodeID(2), in: term))
-        #expect(ofThree.core.isConfirmed(by: NodeID(3), in: term))
-        #expect(!ofThree.core.isConfirmed(by: NodeID(4), in: term), "a stranger's word counts for nothing")
-        #expect(!ofThree.core.isConfirmed(by: NodeID(1), in: term), "nor does its own, twice")
+        expect(ofThree.core.isConfirmed(by: NodeID(2), in: term))
+        expect(ofThree.core.isConfirmed(by: NodeID(3), in: term))
+        expect(!ofThree.core.isConfirmed(by: NodeID(4), in: term), "a stranger's word counts for nothing")
+        expect(!ofThree.core.isConfirmed(by: NodeID(1), in: term), "nor does its own, twice")
         var ofFive = Self.leader(of: .voters(1, 2, 3, 4, 5), votes: [2, 3])
         ofFive.acknowledge(2, 3)
-        #expect(!ofFive.core.isConfirmed(by: NodeID(2), in: ofFive.core.term))
+        expect(!ofFive.core.isConfirmed(by: NodeID(2), in: ofFive.core.term))
     }
 
-    @Test("The sender must be in the leader's term: an earlier term does not rule out a later leader")
-    func needsTerm() {
+    @Test func theSenderMustBeInTheLeadersTermBecauseAnEarlierOneAllowsALaterLeader() {
         var leader = Self.leader()
         leader.acknowledge(2)
         let term = leader.core.term
-        #expect(!leader.core.isConfirmed(by: NodeID(2), in: Term(term.rawValue - 1)))
-        #expect(!leader.core.isConfirmed(by: NodeID(2), in: Term(term.rawValue + 1)))
+        expect(!leader.core.isConfirmed(by: NodeID(2), in: Term(term.rawValue - 1)))
+        expect(!leader.core.isConfirmed(by: NodeID(2), in: Term(term.rawValue + 1)))
         leader.receive(.heartbeat(), from: 3, term: term.rawValue + 1)
-        #expect(!leader.core.isConfirmed(by: NodeID(2), in: term), "it leads no longer")
+        expect(!leader.core.isConfirmed(by: NodeID(2), in: term), "it leads no longer")
     }
 
-    @Test("A leader that does not know the commit index yet is not confirmed")
-    func needsCommittedEntry() {
+    @Test func aLeaderThatDoesNotKnowTheCommitIndexYetIsNotConfirmed() {
         var leader = Self.leader()
-        #expect(!leader.core.isConfirmed(by: NodeID(2), in: leader.core.term))
+        expect(!leader.core.isConfirmed(by: NodeID(2), in: leader.core.term))
         leader.acknowledge(2)
-        #expect(leader.core.isConfirmed(by: NodeID(2), in: leader.core.term))
+        expect(leader.core.isConfirmed(by: NodeID(2), in: leader.core.term))
     }
 }
 
 /// Reads that take fewer messages than a heartbeat to every follower.
-@Suite("Read rounds")
-struct ReadRoundTests {
+@Suite struct ReadRoundTests {
     private static var leader: Replica {
         var options = RaftOptions.test
         options.sendsReadRoundsToQuorum = true
@@ -65,8 +60,7 @@ struct ReadRoundTests {
         return leader.takeSent().compactMap { if case .heartbeat = $0.message { $0.to.rawValue } else { nil } }
     }
 
-    @Test("A witness in the leader's term replaces the round, and any other does not")
-    func witness() throws {
+    @Test func aWitnessInTheLeadersTermReplacesTheRoundAndAnyOtherDoesNot() throws {
         var leader = Self.leader
         try leader.core.requestRead(ReadToken(1), witness: NodeID(2), in: Term(1))
         expectEmpty(Self.heartbeats(&leader))
@@ -76,8 +70,7 @@ struct ReadRoundTests {
         expectEqual(leader.reads, [.ready(ReadToken(1), index: LogIndex(1))])
     }
 
-    @Test("A round goes to the follower that answered first, and to all once it is late")
-    func quorumFirst() throws {
+    @Test func aRoundGoesToTheFollowerThatAnsweredFirstAndToAllOnceItIsLate() throws {
         var leader = Self.leader
         func reply(_ round: UInt64, from follower: UInt64) {
             leader.receive(.heartbeatReply(HeartbeatReply(readRound: ReadRound(round))), from: follower, term: 1)

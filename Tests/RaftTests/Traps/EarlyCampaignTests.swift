@@ -4,8 +4,7 @@ import Testing
 
 /// A replica that sees the leader's process die campaigns immediately. This must not disrupt other replicas or its own
 /// campaign.
-@Suite("Early campaigns")
-struct EarlyCampaignTests {
+@Suite struct EarlyCampaignTests {
     /// Voter 2 of five, which has just lost its connection to leader 1 and requests pre-votes for term 2.
     private static var preCandidate: Replica {
         var options = RaftOptions.test
@@ -28,8 +27,7 @@ struct EarlyCampaignTests {
         return replica
     }
 
-    @Test("A pre-vote that is granted late does not shorten the campaign that it was for")
-    func lateGrantLeavesTheCampaignAlone() {
+    @Test func aPreVoteThatIsGrantedLateDoesNotShortenTheCampaignThatItWasFor() {
         var candidate = Self.candidate
         candidate.receive(.granted(preVote: 2), from: 5, term: 1)
         // The votes are on their way: they need a round trip and a write on every voter's disk.
@@ -37,8 +35,7 @@ struct EarlyCampaignTests {
         expectEqual(candidate.core.role, .candidate, "an early campaign lasts half an election time-out at least")
     }
 
-    @Test("A replica that has voted does not campaign on a response to its earlier pre-vote")
-    func lateRefusalAfterVote() {
+    @Test func aReplicaThatHasVotedDoesNotCampaignOnAResponseToItsEarlierPreVote() {
         var voter = Self.preCandidate
         let request = VoteRequest(lastEntry: .origin, isTransfer: false, committed: .origin)
         voter.receive(.voteRequest(request), from: 3, term: 2)
@@ -50,8 +47,7 @@ struct EarlyCampaignTests {
         expectEqual(voter.core.role, .follower, "it has just voted for 3")
     }
 
-    @Test("An early campaign that a later term ends is tried again early, as an early pre-vote is")
-    func refusedByLaterTerm() {
+    @Test func anEarlyCampaignThatALaterTermEndsIsTriedAgainEarlyAsAnEarlyPreVoteIs() {
         var candidate = Self.candidate
         candidate.receive(.voteReply(VoteReply(isGranted: false, committed: .origin)), from: 5, term: 7)
         expectEqual(candidate.core.term, Term(7))
@@ -60,11 +56,10 @@ struct EarlyCampaignTests {
     }
 
     @Test(
-        "An early failover takes a few round trips, even with slow disks and high latency",
         arguments: [3, 5, 7],
         [1, 2]
     )
-    func failoverTakesAFewRoundTrips(voters: UInt64, latencyTicks: Int) {
+    func anEarlyFailoverTakesAFewRoundTripsEvenWithSlowDisksAndHighLatency(voters: UInt64, latencyTicks: Int) {
         let ticks = (1...40).map { seed in
             DeadLeader(voters: voters, latencyTicks: latencyTicks, seed: seed).ticksUntilSucceeded(limit: 400)
         }

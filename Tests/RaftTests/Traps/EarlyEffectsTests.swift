@@ -3,8 +3,7 @@ import TestAssertions
 import Testing
 
 /// Effects that a runtime takes ahead of the others.
-@Suite("Messages, committed entries and reads, taken early")
-struct EarlyEffectsTests {
+@Suite struct EarlyEffectsTests {
     /// A leader of three, whose first entry is applied.
     private static var leader: Replica {
         var leader = Replica(1)
@@ -14,13 +13,12 @@ struct EarlyEffectsTests {
         return leader
     }
 
-    @Test("A leader's entries leave once, ahead of their write, and do not count as stored here")
-    func messages() throws {
+    @Test func aLeadersEntriesLeaveOnceAheadOfTheirWriteAndDoNotCountAsStoredHere() throws {
         var leader = Self.leader
         _ = leader.takeSent()
         _ = try leader.core.propose([1])
         let early = leader.core.takeMessages()
-        #expect(early.contains { $0.to == NodeID(2) })
+        expect(early.contains { $0.to == NodeID(2) }, "\(early)")
         leader.receive(.appended(AppendAcknowledgement(match: LogIndex(2))), from: 2, term: 1)
         expectEqual(leader.core.committedIndex, LogIndex(1))
         let effects = leader.core.takeEffects()
@@ -31,19 +29,17 @@ struct EarlyEffectsTests {
         expectEqual(leader.core.committedIndex, LogIndex(2))
     }
 
-    @Test("Messages do not overtake the notice that a replica leads no longer")
-    func messagesBehindNotices() throws {
+    @Test func messagesDoNotOvertakeTheNoticeThatAReplicaLeadsNoLonger() throws {
         var leader = Self.leader
         leader.receive(.heartbeat(), from: 3, term: 2)
         try leader.core.requestRead(ReadToken(1))
         let early = leader.core.takeMessages()
         expectEmpty(early)
         let late = leader.takeSent()
-        #expect(late.contains { if case .readRequest = $0.message { true } else { false } })
+        expect(late.contains { if case .readRequest = $0.message { true } else { false } }, "\(late)")
     }
 
-    @Test("Committed entries are handed out once, and the next ones when they are applied")
-    func committed() throws {
+    @Test func committedEntriesAreHandedOutOnceAndTheNextOnesWhenTheyAreApplied() throws {
         var leader = Self.leader
         _ = try leader.core.propose([1])
         leader.sync()
@@ -61,8 +57,7 @@ struct EarlyEffectsTests {
         expectEqual(leader.core.appliedIndex, LogIndex(2))
     }
 
-    @Test("A leader's reads are handed out once, and do not overtake the notice that it leads no longer")
-    func reads() throws {
+    @Test func aLeadersReadsAreHandedOutOnceAndDoNotOvertakeTheNoticeThatItLeadsNoLonger() throws {
         var leader = Self.leader
         try leader.core.requestRead(ReadToken(1))
         leader.settle()

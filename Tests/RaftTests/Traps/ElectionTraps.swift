@@ -3,14 +3,12 @@ import TestAssertions
 import Testing
 
 /// Traps of elections, reads and transfers.
-@Suite("Traps: elections, reads, transfers")
-struct ElectionTraps {
+@Suite struct ElectionTraps {
     private func preVote(_ term: UInt64, last: LogPosition = .origin) -> Message {
         .preVoteRequest(PreVoteRequest(prospectiveTerm: Term(term), lastEntry: last, committed: .origin))
     }
 
-    @Test("3. A response to a round of an earlier leadership confirms nothing in this one")
-    func roundsBelongToOneLeadership() throws {
+    @Test func aResponseToARoundOfAnEarlierLeadershipConfirmsNothingInThisOne() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])
         leader.acknowledge(2)
@@ -31,8 +29,7 @@ struct ElectionTraps {
         expectEqual(leader.reads, [.ready(ReadToken(2), index: LogIndex(2))])
     }
 
-    @Test("3. A follower ignores read responses from before its restart")
-    func readsBelongToOneStart() throws {
+    @Test func aFollowerIgnoresReadResponsesFromBeforeItsRestart() throws {
         func name(seed: UInt64) throws -> ReadID {
             var follower = Replica(2, seed: seed)
             follower.receive(.heartbeat(), from: 1, term: 1)
@@ -45,8 +42,7 @@ struct ElectionTraps {
         try expectComparison(name(seed: 1), !=, name(seed: 2))
     }
 
-    @Test("8. A pre-vote changes no replica's term")
-    func preVoteBumpsNoTerm() {
+    @Test func aPreVoteChangesNoReplicasTerm() {
         var voter = Replica(2)
         voter.receive(preVote(8), from: 3, term: 7)
         voter.take()
@@ -55,8 +51,7 @@ struct ElectionTraps {
         expectEqual(voter.sent.map(\.message), [.granted(preVote: 8)])
     }
 
-    @Test("8. A pre-vote of an earlier term is refused, not dropped, and so carries the term back")
-    func latePreVoteIsAnswered() {
+    @Test func aPreVoteOfAnEarlierTermIsRefusedNotDroppedAndSoCarriesTheTermBack() {
         var voter = Replica(2, restoring: restored([], term: 9))
         voter.receive(preVote(4), from: 3, term: 3)
         let reply = voter.takeSent()
@@ -69,16 +64,14 @@ struct ElectionTraps {
         expectEqual(candidate.core.term, Term(9), "the next attempt can succeed")
     }
 
-    @Test("8. A voter whose term is behind can grant a pre-vote")
-    func grantFromEarlierTerm() {
+    @Test func aVoterWhoseTermIsBehindCanGrantAPreVote() {
         var candidate = Replica(1, restoring: restored([2], term: 6))
         candidate.core.campaign()
         candidate.receive(.granted(preVote: 7), from: 2, term: 2)
         expectEqual(candidate.core.role, .candidate)
     }
 
-    @Test("8. A voter that considers itself a learner in an old term can still grant a vote")
-    func grantFromUnawareVoter() {
+    @Test func aVoterThatConsidersItselfALearnerInAnOldTermCanStillGrantAVote() {
         let joining = Configuration(
             voters: [NodeID(2)],
             learners: [Configuration.Learner(id: NodeID(1), promotion: .manual)]
@@ -92,8 +85,7 @@ struct ElectionTraps {
         expectEqual(candidate.core.role, .candidate)
     }
 
-    @Test("9. An isolated replica that has reached a later term can come back")
-    func laterTermRejoins() {
+    @Test func anIsolatedReplicaThatHasReachedALaterTermCanComeBack() {
         var leader = Replica(1)
         leader.lead(votes: [2])
         var isolated = Replica(3, restoring: restored([], term: 5))
@@ -104,8 +96,7 @@ struct ElectionTraps {
         expectEqual(leader.core.term, Term(5), "its next leadership is of a term that the other accepts")
     }
 
-    @Test("9. A leader that is heard is protected: no vote, no term")
-    func heardLeaderIsProtected() {
+    @Test func aLeaderThatIsHeardIsProtectedFromVotesAndLaterTerms() {
         var follower = Replica(2)
         follower.receive(.heartbeat(), from: 1, term: 1)
         follower.take()
@@ -117,8 +108,7 @@ struct ElectionTraps {
         expectEqual(follower.takeSent().last?.message, .preVoteReply(refusal))
     }
 
-    @Test("28. With leases, a replica that has just started does not vote: it may have granted one")
-    func leaseOutlivesRestart() {
+    @Test func withLeasesAReplicaThatHasJustStartedDoesNotVoteBecauseItMayHaveGrantedOne() {
         var options = RaftOptions.test
         options.usesLeases = true
         var voter = Replica(3, options: options)
@@ -132,8 +122,7 @@ struct ElectionTraps {
         expectEqual(voter.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
     }
 
-    @Test("28. A lease that was granted outlives the entry into a later term")
-    func leaseOutlivesTerms() {
+    @Test func aLeaseThatWasGrantedOutlivesTheEntryIntoALaterTerm() {
         var options = RaftOptions.test
         options.usesLeases = true
         var voter = Replica(2, options: options)
@@ -150,8 +139,7 @@ struct ElectionTraps {
         expectEqual(voter.core.vote, NodeID(3))
     }
 
-    @Test("12. A deferred order to take over is dropped on quiescence")
-    func ordersDoNotOutliveSleep() {
+    @Test func aDeferredOrderToTakeOverIsDroppedOnQuiescence() {
         let change = RestoredState.ConfigurationEntry(index: LogIndex(2), configuration: .voters(1, 2))
         var target = Replica(2, restoring: restored([6, 6], commit: 2, applied: 1, configurations: [change]))
         target.receive(.heartbeat(commit: 2), from: 1, term: 6)
@@ -163,8 +151,7 @@ struct ElectionTraps {
         expectEqual(target.core.appliedIndex, LogIndex(2))
     }
 
-    @Test("A learner that was left awake contacts its group")
-    func learnersLookForTheirLeader() {
+    @Test func aLearnerThatWasLeftAwakeContactsItsGroup() {
         let configuration = Configuration(
             voters: [NodeID(1), NodeID(2)],
             learners: [Configuration.Learner(id: NodeID(3), promotion: .manual)]
@@ -176,11 +163,10 @@ struct ElectionTraps {
         learner.tick(20)
         let messages = learner.takeSent()
         expectEqual(messages.map(\.to), [NodeID(1), NodeID(2)])
-        #expect(messages.allSatisfy { $0.message == .wakeRequest(WakeRequest()) })
+        expectAll(messages) { $0.message == .wakeRequest(WakeRequest()) }
     }
 
-    @Test("10. A joint quorum is a majority of each half, without exception")
-    func jointQuorumsHaveNoShortcut() {
+    @Test func aJointQuorumIsAMajorityOfEachHalfWithoutException() {
         let joint = Configuration(
             voters: [NodeID(1)],
             outgoingVoters: [NodeID(1), NodeID(2), NodeID(3)],
@@ -203,8 +189,7 @@ struct ElectionTraps {
         expectEqual(candidate.core.status.committed, LogIndex(1))
     }
 
-    @Test("12. A transfer waits until the target has everything, and holds proposals")
-    func transferWaitsForTarget() throws {
+    @Test func aTransferWaitsUntilTheTargetHasEverythingAndHoldsProposals() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])
         leader.acknowledge(2)
@@ -213,14 +198,13 @@ struct ElectionTraps {
         leader.sync()
         leader.sent.removeAll()
         try leader.core.transferLeadership(to: NodeID(2))
-        #expect(!leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) })
+        expect(!leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) })
         expectThrows(RaftCore.ProposalRefusal.transferring(to: NodeID(2))) { try leader.core.propose([[2]]) }
         leader.acknowledge(2)
-        #expect(leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) && $0.to == NodeID(2) })
+        expect(leader.takeSent().contains { $0.message == .campaignNow(CampaignNow()) && $0.to == NodeID(2) })
     }
 
-    @Test("12. A stalled transfer is aborted after an election timeout")
-    func transferIsAborted() throws {
+    @Test func aStalledTransferIsAbortedAfterAnElectionTimeout() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])
         leader.acknowledge(2)
@@ -231,11 +215,10 @@ struct ElectionTraps {
         }
         leader.take()
         expectContains(leader.notices, .transferAborted(NodeID(3)))
-        #expect(throws: Never.self) { try leader.core.propose([[2]]) }
+        expectNoThrow { try leader.core.propose([[2]]) }
     }
 
-    @Test("12. The target campaigns without a pre-vote, and its request passes the others' protection")
-    func transferPassesProtection() {
+    @Test func theTargetCampaignsWithoutAPreVoteAndItsRequestPassesTheOthersProtection() {
         var target = Replica(2)
         target.receive(.heartbeat(), from: 1, term: 1)
         target.receive(.campaignNow(CampaignNow()), from: 1, term: 1)

@@ -3,8 +3,7 @@ import TestAssertions
 import Testing
 
 /// Traps of changing members.
-@Suite("Traps: members")
-struct MembershipTraps {
+@Suite struct MembershipTraps {
     private let joint = Configuration(
         voters: [NodeID(1), NodeID(2), NodeID(4)],
         outgoingVoters: [NodeID(1), NodeID(2), NodeID(3)],
@@ -21,15 +20,14 @@ struct MembershipTraps {
         return leader
     }
 
-    @Test("14. No replica campaigns with a committed configuration that is not applied")
-    func noCampaignBeforeApplying() {
+    @Test func noReplicaCampaignsWithACommittedConfigurationThatIsNotApplied() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(1), configuration: joint)
         var replica = Replica(1, restoring: restored([1, 1], commit: 2, configurations: [entry]))
         replica.tick(100)
         replica.core.campaign()
         replica.take()
         expectEqual(replica.core.role, .follower)
-        #expect(replica.sent.allSatisfy { $0.message == .wakeRequest(WakeRequest()) })
+        expectAll(replica.sent) { $0.message == .wakeRequest(WakeRequest()) }
         replica.sent.removeAll()
         replica.core.applied(through: LogIndex(1))
         replica.core.campaign()
@@ -37,8 +35,7 @@ struct MembershipTraps {
         expectEqual(Set(replica.takeSent().map(\.to)), [NodeID(2), NodeID(3), NodeID(4)], "both halves get a request")
     }
 
-    @Test("14. A candidate learns the others' commit index and applies up to it first")
-    func campaignsSpreadCommit() {
+    @Test func aCandidateLearnsTheOthersCommitIndexAndAppliesUpToItFirst() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(2), configuration: .voters(1))
         let half = Configuration(
             voters: [NodeID(1)],
@@ -59,8 +56,7 @@ struct MembershipTraps {
         expectEqual(survivor.core.role, .leader, "the removed voter, whose log is longer, is not needed any more")
     }
 
-    @Test("15. Any leader leaves a joint configuration, however often leadership changes")
-    func jointIsLeftInTheEnd() {
+    @Test func anyLeaderLeavesAJointConfigurationHoweverOftenLeadershipChanges() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(1), configuration: joint)
         var leader = Replica(1, restoring: restored([1], commit: 1, configurations: [entry]))
         leader.settle()
@@ -79,8 +75,7 @@ struct MembershipTraps {
         expectEqual(leader.core.configuration.retired, [NodeID(3)])
     }
 
-    @Test("15. A transfer only delays leaving")
-    func leavingWaitsForTransfer() throws {
+    @Test func aTransferOnlyDelaysLeaving() throws {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(1), configuration: joint)
         var leader = Replica(1, restoring: restored([1], commit: 1, configurations: [entry]))
         leader.settle()
@@ -97,8 +92,7 @@ struct MembershipTraps {
         expectEqual(leader.core.status.last.index, LogIndex(3), "it was aborted, and the leader tries again")
     }
 
-    @Test("16. A learner votes on request: it may already be a voter without knowing")
-    func learnersVote() {
+    @Test func aLearnerVotesOnRequestBecauseItMayAlreadyBeAVoterWithoutKnowing() {
         let configuration = Configuration(
             voters: [NodeID(1), NodeID(2)],
             learners: [Configuration.Learner(id: NodeID(3), promotion: .automatic)]
@@ -110,11 +104,10 @@ struct MembershipTraps {
         expectEqual(learner.sent.map(\.message), [.voteReply(VoteReply(isGranted: true, committed: .origin))])
     }
 
-    @Test("17. A snapshot brings its configuration")
-    func snapshotCarriesConfiguration() {
+    @Test func aSnapshotBringsItsConfiguration() {
         var newcomer = Replica(4, Configuration(voters: []))
         let metadata = SnapshotMetadata(position: at(2, 9), configuration: joint)
-        #expect(newcomer.core.wantsSnapshot(metadata))
+        expect(newcomer.core.wantsSnapshot(metadata))
         newcomer.receive(.installSnapshot(InstallSnapshot(metadata: metadata)), from: 1, term: 2)
         newcomer.take()
         expectEqual(newcomer.writes.first?.snapshot, metadata)
@@ -126,8 +119,7 @@ struct MembershipTraps {
         expectEqual(newcomer.core.role, .preCandidate)
     }
 
-    @Test("18. A leader that was removed hands over once its removal is committed, and not before")
-    func removedLeaderStepsDown() throws {
+    @Test func aLeaderThatWasRemovedHandsOverOnceItsRemovalIsCommittedAndNotBefore() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])
         leader.acknowledge(2, 3)
@@ -149,17 +141,15 @@ struct MembershipTraps {
         expectEqual(leader.core.role, .follower, "and it never campaigns again")
     }
 
-    @Test("19. The id of a member that was removed is never admitted again")
-    func retiredIDsStayOut() throws {
+    @Test func theIdOfAMemberThatWasRemovedIsNeverAdmittedAgain() throws {
         let changed = try Configuration.voters(1, 2, 3).applying(MembershipChange([.remove(NodeID(3))])).leavingJoint()
         expectThrows(MembershipError.retired(NodeID(3))) {
             try changed.applying(MembershipChange([.add(NodeID(3))]))
         }
-        #expect(throws: Never.self) { try changed.applying(MembershipChange([.add(NodeID(4))])) }
+        expectNoThrow { try changed.applying(MembershipChange([.add(NodeID(4))])) }
     }
 
-    @Test("20. A group of one grows to three without depending on members that have not caught up")
-    func growingKeepsQuorum() throws {
+    @Test func aGroupOfOneGrowsToThreeWithoutDependingOnMembersThatHaveNotCaughtUp() throws {
         var leader = loneLeader()
         _ = try leader.core.proposeMembership(MembershipChange([.add(NodeID(2)), .add(NodeID(3))]))
         leader.settle()
@@ -183,8 +173,7 @@ struct MembershipTraps {
         expectContains(leader.notices, .configurationSettled(.voters(1, 2, 3)), "a quorum could go on without it")
     }
 
-    @Test("20. A newcomer that is alive and lags is waited for, even right after a quorum check")
-    func laggingNewcomerIsWaitedFor() throws {
+    @Test func aNewcomerThatIsAliveAndLagsIsWaitedForEvenRightAfterAQuorumCheck() throws {
         var leader = loneLeader()
         _ = try leader.core.proposeMembership(MembershipChange([.add(NodeID(2)), .add(NodeID(3))]))
         leader.settle()
@@ -198,8 +187,7 @@ struct MembershipTraps {
         }
     }
 
-    @Test("A configuration in force is on disk as committed, whatever else happens")
-    func adoptedConfigurationsAreDurable() {
+    @Test func aConfigurationInForceIsOnDiskAsCommittedWhateverElseHappens() {
         let entry = RestoredState.ConfigurationEntry(index: LogIndex(2), configuration: .voters(1, 2))
         var follower = Replica(2, restoring: restored([1, 1], commit: 1, applied: 1, configurations: [entry]))
         follower.receive(.heartbeat(commit: 2), from: 1, term: 1)
@@ -210,8 +198,7 @@ struct MembershipTraps {
         expectEqual(follower.writes.last?.hardState.commit, LogIndex(2))
     }
 
-    @Test("One change at a time, and none before the leader's own first entry is applied")
-    func oneChangeAtATime() throws {
+    @Test func oneChangeAtATimeAndNoneBeforeTheLeadersOwnFirstEntryIsApplied() throws {
         var leader = Replica(1)
         leader.lead(votes: [2])
         let change = MembershipChange([.add(NodeID(4))])

@@ -3,8 +3,7 @@ import TestAssertions
 import Testing
 
 /// Traps of reads that clients cancel.
-@Suite("Traps: cancelled reads")
-struct ReadTraps {
+@Suite struct ReadTraps {
     /// A leader of three, whose first entry is applied.
     private static var leader: Replica {
         var leader = Replica(1)
@@ -14,8 +13,7 @@ struct ReadTraps {
         return leader
     }
 
-    @Test("Reads continue after all reads of two rounds were cancelled before the responses arrived")
-    func cancelledRoundsDoNotBlockReads() throws {
+    @Test func readsContinueAfterAllReadsOfTwoRoundsWereCancelledBeforeTheResponsesArrived() throws {
         var leader = Self.leader
         try leader.core.requestRead(ReadToken(1))
         leader.settle()

@@ -3,8 +3,7 @@ import TestAssertions
 import Testing
 
 /// Quiesced groups are as available as active ones.
-@Suite("Sleep")
-struct SleepTests {
+@Suite struct SleepTests {
     private static let group = """
         # A leader's process dies and starts anew at once; the others are told that its node is back.
 
@@ -34,19 +33,15 @@ struct SleepTests {
         }
     }
 
-    @Test("With leases, quiescence does not slow failover when the leader restarts")
-    func restartedLeader() throws {
+    @Test func withLeasesQuiescenceDoesNotSlowFailoverWhenTheLeaderRestarts() throws {
         let asleep = try require(try ticksUntilSucceeded("quiesce 4"))
         let awake = try require(try ticksUntilSucceeded(""))
         expectComparison(awake, <=, 2 * 10)
         expectComparison(asleep, <=, 2 * 10, "an awake group needs two election time-outs at most")
     }
 
-    @Test(
-        "With leases, a group does not wait for a leader that keeps restarting",
-        arguments: ["", "quiesce 4"]
-    )
-    func leaderThatNeverStays(options: String) throws {
+    @Test(arguments: ["", "quiesce 4"])
+    func withLeasesAGroupDoesNotWaitForALeaderThatKeepsRestarting(options: String) throws {
         let events = String(repeating: Self.restart + "> quietly run 8\n", count: 20)
         expect(try outcome(options, events).contains("leader term"), "the others elect")
     }

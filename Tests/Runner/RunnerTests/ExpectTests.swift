@@ -64,7 +64,22 @@ import Testing
             expectEmpty([1, 2])
         }
         expectEqual(failures.count, 5)
-        expect(failures.allSatisfy { $0.contains("left:  \"gala\"") || $0.contains(" [1, 2]") }, "\(failures)")
+        expectAll(failures, "\(failures)") { $0.contains("left:  \"gala\"") || $0.contains(" [1, 2]") }
+    }
+
+    @Test func aWrongPrefixSuffixOrElementIsShown() {
+        expectPrefix("gala", "ga")
+        expectSuffix("gala", "la")
+        expectAll([1, 2]) { $0 < 3 }
+        let failures = issues {
+            expectPrefix("gala", "la")
+            expectSuffix("gala", "ga")
+            expectAll([1, 2, 3]) { $0 < 2 }
+        }
+        expectEqual(
+            failures.map { $0.split(separator: "\n").last },
+            ["right: \"la\"", "right: \"ga\"", "element: 2"]
+        )
     }
 
     @Test func onlyTheExpectedErrorPasses() async {
@@ -76,6 +91,10 @@ import Testing
         expectEqual(expectThrows(Failure.first) { try fail() }, .first)
         expectEqual(await expectThrows(Failure.self) { try await failLater() }, .first)
         expectEqual(await expectThrows(Failure.first) { try await failLater() }, .first)
+        expectNoThrow {}
+        await expectNoThrow { await Task.yield() }
+        withKnownIssue { expectNoThrow { try fail() } }
+        await withKnownIssue { await expectNoThrow { try await failLater() } }
         withKnownIssue { expectThrows(Failure.self) {} }
         withKnownIssue { expectThrows(Failure.first) {} }
         withKnownIssue { expectThrows(Failure.second) { try fail() } }

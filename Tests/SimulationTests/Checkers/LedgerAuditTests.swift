@@ -2,8 +2,7 @@ import Simulation
 import TestAssertions
 import Testing
 
-@Suite("The audit of a ledger")
-struct LedgerAuditTests {
+@Suite struct LedgerAuditTests {
     private func moved(
         _ callNs: Int64,
         _ returnNs: Int64?,
@@ -40,8 +39,7 @@ struct LedgerAuditTests {
 
     private var opening: Ledger.Entry { moved(0, 1, .committed(at: 10), .init("a", 100), .init("b", 50)) }
 
-    @Test("accepts a consistent history with unknown, rejected and late transactions")
-    func right() {
+    @Test func acceptsAConsistentHistoryWithUnknownRejectedAndLateTransactions() {
         let found = rules(
             [
                 opening,
@@ -59,16 +57,14 @@ struct LedgerAuditTests {
         expectEqual(found, [])
     }
 
-    @Test("finds an amount that is not the sum of the commits")
-    func sum() {
+    @Test func findsAnAmountThatIsNotTheSumOfTheCommits() {
         expectEqual(rules([opening], [snapshotRead(5, at: 20, .init("a", 99))]), ["sum"])
         let doubtful = moved(2, nil, .unknown, .init("a", 7))
         expectEqual(rules([opening, doubtful], [snapshotRead(5, at: 20, .init("a", 107))]), [])
         expectEqual(rules([opening, doubtful], [snapshotRead(5, at: 20, .init("a", 103))]), ["sum"])
     }
 
-    @Test("finds a snapshot with one half of a transfer")
-    func conservation() {
+    @Test func findsASnapshotWithOneHalfOfATransfer() {
         let transfer = moved(2, nil, .unknown, .init("a", -20), .init("b", 20))
         expectEqual(
             rules([opening, transfer], [snapshotRead(5, at: 20, .init("a", 80), .init("b", 50))]),
@@ -76,32 +72,28 @@ struct LedgerAuditTests {
         )
     }
 
-    @Test("finds amounts out of bounds, seen or not")
-    func bounds() {
+    @Test func findsAmountsOutOfBoundsSeenOrNot() {
         let taken = moved(2, 3, .committed(at: 20), .init("a", -130, floor: 0))
         expectEqual(rules([opening, taken]), ["bounds"])
         expectEqual(rules([opening, taken], [snapshotRead(5, at: 21, .init("a", -30))]), ["bounds", "bounds"])
         expectEqual(rules([opening, moved(2, 3, .committed(at: 20), .init("a", 5, ceiling: 104))]), ["bounds"])
     }
 
-    @Test("finds timestamps that contradict real time")
-    func realTime() {
+    @Test func findsTimestampsThatContradictRealTime() {
         expectEqual(rules([opening, moved(2, 3, .committed(at: 9), .init("c", 1))]), ["real time"])
         expectEqual(rules([opening], [snapshotRead(2, at: 9, .init("a", 0))]), ["real time"])
         expectEqual(rules([opening], [snapshotRead(2, at: 9, isFresh: false, .init("a", 0))]), [])
         expectEqual(rules([opening, moved(0, 3, .committed(at: 9), .init("c", 1))]), [])
     }
 
-    @Test("finds a change based on a stale value")
-    func seen() {
+    @Test func findsAChangeBasedOnAStaleValue() {
         let first = moved(2, 9, .committed(at: 20), .init("a", 1, seen: 100))
         let second = moved(2, 9, .committed(at: 21), .init("a", 1, seen: 100))
         expectEqual(rules([opening, first]), [])
         expectEqual(rules([opening, first, second]), ["read"])
     }
 
-    @Test("finds a false sold-out rejection")
-    func falseRefusal() {
+    @Test func findsAFalseSoldOutRejection() {
         let refused = moved(5, 6, .refused(key: "a"), .init("a", -100, floor: 0))
         expectEqual(rules([opening, refused]), ["false refusal"])
         let concurrent = moved(4, 9, .committed(at: 20), .init("a", -1))

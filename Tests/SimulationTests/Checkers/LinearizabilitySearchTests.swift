@@ -24,8 +24,8 @@ private struct QueueModel: SequentialModel {
     func isReadOnly(_ step: Step) -> Bool { step == .dequeue(nil) }
 }
 
-@Suite("The search for an order")
-struct LinearizabilitySearchTests {
+/// The search for an order.
+@Suite struct LinearizabilitySearchTests {
     private func search(_ steps: TimedStep<QueueModel.Step>...) -> SearchOutcome {
         var search = LinearizabilitySearch(model: QueueModel(), steps: steps, limits: SearchLimits())
         return search.run()
@@ -35,8 +35,7 @@ struct LinearizabilitySearchTests {
         TimedStep(step: step, callNs: callNs, returnNs: returnNs)
     }
 
-    @Test("finds the only valid order, as indexes into the input")
-    func found() {
+    @Test func findsTheOnlyValidOrderAsIndexesIntoTheInput() {
         let outcome = search(
             step(.dequeue(2), 30, 40),
             step(.enqueue(1), 0, 20),
@@ -50,8 +49,7 @@ struct LinearizabilitySearchTests {
         expectEqual(order, [2, 1, 0, 3])
     }
 
-    @Test("omits optional operations and includes required ones")
-    func optional() {
+    @Test func omitsOptionalOperationsAndIncludesRequiredOnes() {
         let outcome = search(step(.enqueue(1), 0, nil), step(.enqueue(2), 5, nil), step(.dequeue(2), 50, 60))
         guard case .found(let order) = outcome else {
             Issue.record("\(outcome)")
@@ -60,8 +58,7 @@ struct LinearizabilitySearchTests {
         expectEqual(order, [1, 2])
     }
 
-    @Test("shows a longest prefix and the operations that could not follow")
-    func impossible() {
+    @Test func showsALongestPrefixAndTheOperationsThatCouldNotFollow() {
         let outcome = search(
             step(.enqueue(1), 0, 10),
             step(.enqueue(2), 20, 30),
@@ -78,8 +75,8 @@ struct LinearizabilitySearchTests {
     }
 }
 
-@Suite("Conflicts that are seen without a search")
-struct RegisterConflictTests {
+/// Conflicts that are seen without a search.
+@Suite struct RegisterConflictTests {
     /// The search alone, without the preliminary checks.
     private func isOrderable(_ steps: RegisterSteps) -> Bool? {
         var search = LinearizabilitySearch(model: steps.model, steps: steps.steps, limits: SearchLimits(steps: 100_000))
@@ -90,8 +87,7 @@ struct RegisterConflictTests {
         }
     }
 
-    @Test("are confirmed by the search, and occur in most invalid histories")
-    func agreesWithSearch() {
+    @Test func areConfirmedByTheSearchAndOccurInMostInvalidHistories() {
         var random = SplitMix(seed: 3)
         var counts = (broken: 0, conflicts: 0)
         for round in 0..<2000 {
@@ -104,7 +100,7 @@ struct RegisterConflictTests {
             let steps = RegisterSteps(history.entries)
             let conflict = RegisterConflict(steps.steps, model: steps.model)
             let orderable = isOrderable(steps)
-            #expect(conflict == nil || orderable != true, "round \(round): \(history.entries)")
+            expect(conflict == nil || orderable != true, "round \(round): \(history.entries)")
             if orderable == false { counts.broken += 1 }
             if conflict != nil { counts.conflicts += 1 }
         }

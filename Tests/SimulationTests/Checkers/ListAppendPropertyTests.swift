@@ -5,10 +5,9 @@ import Testing
 @testable import KVStoreHarness
 
 /// Histories that are valid by construction must pass, and those with one significant change must fail.
-@Suite("List-append histories at random")
-struct ListAppendPropertyTests {
-    @Test("pass if every transaction takes effect atomically", arguments: 0..<60)
-    func right(seed: Int) {
+@Suite struct ListAppendPropertyTests {
+    @Test(arguments: 0..<60)
+    func passIfEveryTransactionTakesEffectAtomically(seed: Int) {
         var random = SplitMix(seed: UInt64(seed))
         let lists = SimulatedLists(
             transactionCount: 300,
@@ -20,8 +19,8 @@ struct ListAppendPropertyTests {
         expect(judgement.isSerializable, "\(judgement.anomalies.map(\.description).joined(separator: "\n"))")
     }
 
-    @Test("fail if one of them does not", arguments: 0..<60)
-    func corrupted(seed: Int) throws {
+    @Test(arguments: 0..<60)
+    func failIfOneOfThemDoesNot(seed: Int) throws {
         var random = SplitMix(seed: UInt64(seed) + 1000)
         let lists = SimulatedLists(
             transactionCount: 300,
@@ -32,8 +31,7 @@ struct ListAppendPropertyTests {
         expect(!ListAppendSerializability(of: lists.history(using: &random)).isSerializable)
     }
 
-    @Test("round-trip through JSON Lines")
-    func jsonLines() throws {
+    @Test func roundTripThroughJSONLines() throws {
         var random = SplitMix(seed: 5)
         let history = SimulatedLists(transactionCount: 100, keyCount: 3, clientCount: 5, unknownPercent: 10)
             .history(using: &random)
@@ -43,8 +41,7 @@ struct ListAppendPropertyTests {
         expect(ListAppendSerializability(of: read).isSerializable)
     }
 
-    @Test("are checked at any length, including cycles")
-    func long() {
+    @Test func areCheckedAtAnyLengthIncludingCycles() {
         var random = SplitMix(seed: 6)
         let right = SimulatedLists(transactionCount: 10_000, keyCount: 200, clientCount: 20).history(using: &random)
         expect(ListAppendSerializability(of: right).isSerializable)

@@ -2,8 +2,8 @@ import Simulation
 import TestAssertions
 import Testing
 
-@Suite("Strict serializability of list-append transactions")
-struct ListAppendSerializabilityTests {
+/// Strict serializability of list-append transactions.
+@Suite struct ListAppendSerializabilityTests {
     /// A transaction with its request and response times; the latter is nil without a response.
     private struct Done {
         let call: Int
@@ -55,8 +55,7 @@ struct ListAppendSerializabilityTests {
 
     // MARK: Valid histories
 
-    @Test("holds for serial transactions")
-    func serial() {
+    @Test func holdsForSerialTransactions() {
         let judgement = check(
             txn(0, 1, append("x", 1), append("y", 10)),
             txn(2, 3, read("x", [1]), append("x", 2)),
@@ -67,8 +66,7 @@ struct ListAppendSerializabilityTests {
         expectEqual(judgement.keyCount, 2)
     }
 
-    @Test("holds for concurrent transactions in any order")
-    func concurrent() {
+    @Test func holdsForConcurrentTransactionsInAnyOrder() {
         expect(
             check(
                 txn(0, 10, append("x", 1)),
@@ -79,8 +77,7 @@ struct ListAppendSerializabilityTests {
         )
     }
 
-    @Test("holds if a transaction reads its own appends")
-    func ownAppends() {
+    @Test func holdsIfATransactionReadsItsOwnAppends() {
         expect(
             check(
                 txn(0, 1, append("x", 1)),
@@ -90,15 +87,13 @@ struct ListAppendSerializabilityTests {
         )
     }
 
-    @Test("holds whether an unknown transaction took effect, did not, or did so late")
-    func unknownOutcomes() {
+    @Test func holdsWhetherAnUnknownTransactionTookEffectDidNotOrDidSoLate() {
         expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", []))).isSerializable)
         expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", [1]))).isSerializable)
         expect(check(unknown(0, append("x", 1)), txn(1, 2, read("x", [])), txn(3, 4, read("x", [1]))).isSerializable)
     }
 
-    @Test("holds for unread appends in any order")
-    func unread() {
+    @Test func holdsForUnreadAppendsInAnyOrder() {
         expect(
             check(
                 txn(0, 1, append("x", 1)),
@@ -111,8 +106,7 @@ struct ListAppendSerializabilityTests {
 
     // MARK: Anomalies
 
-    @Test("is broken by a write cycle")
-    func writeCycle() {
+    @Test func isBrokenByAWriteCycle() {
         let judgement = check(
             txn(0, 9, append("x", 1), append("y", 1)),
             txn(0, 9, append("x", 2), append("y", 2)),
@@ -121,13 +115,11 @@ struct ListAppendSerializabilityTests {
         expectEqual(names(judgement), ["G0"])
     }
 
-    @Test("is broken by an aborted read")
-    func abortedRead() {
+    @Test func isBrokenByAnAbortedRead() {
         expectContains(names(check(failed(0, 1, append("x", 1)), txn(2, 3, read("x", [1])))), "G1a")
     }
 
-    @Test("is broken by an intermediate read")
-    func intermediateRead() {
+    @Test func isBrokenByAnIntermediateRead() {
         let judgement = check(
             txn(0, 9, append("x", 1), append("x", 2)),
             txn(0, 9, read("x", [1])),
@@ -136,8 +128,7 @@ struct ListAppendSerializabilityTests {
         expectContains(names(judgement), "G1b")
     }
 
-    @Test("is broken by circular information flow")
-    func informationCycle() {
+    @Test func isBrokenByCircularInformationFlow() {
         let judgement = check(
             txn(0, 9, append("x", 1), read("y", [2])),
             txn(0, 9, append("y", 2), read("x", [1]))
@@ -145,8 +136,7 @@ struct ListAppendSerializabilityTests {
         expectEqual(names(judgement), ["G1c"])
     }
 
-    @Test("is broken by read skew")
-    func readSkew() {
+    @Test func isBrokenByReadSkew() {
         let judgement = check(
             txn(0, 9, append("x", 1), append("y", 1)),
             txn(0, 9, read("x", [1]), read("y", [])),
@@ -155,8 +145,7 @@ struct ListAppendSerializabilityTests {
         expectEqual(names(judgement), ["G-single"])
     }
 
-    @Test("is broken by a lost update, even if the list is never read again")
-    func lostUpdate() {
+    @Test func isBrokenByALostUpdateEvenIfTheListIsNeverReadAgain() {
         let seen = check(
             txn(0, 1, append("x", 1)),
             txn(2, 9, read("x", [1]), append("x", 2)),
@@ -172,8 +161,7 @@ struct ListAppendSerializabilityTests {
         expect(!unseen.isSerializable)
     }
 
-    @Test("is broken by write skew")
-    func writeSkew() {
+    @Test func isBrokenByWriteSkew() {
         let judgement = check(
             txn(0, 9, read("x", []), append("y", 1)),
             txn(0, 9, read("y", []), append("x", 1)),
@@ -182,8 +170,7 @@ struct ListAppendSerializabilityTests {
         expectEqual(names(judgement), ["G2"])
     }
 
-    @Test("is broken by a stale read")
-    func staleRead() {
+    @Test func isBrokenByAStaleRead() {
         let judgement = check(
             txn(0, 1, append("x", 1)),
             txn(2, 3, read("x", [])),
@@ -192,14 +179,12 @@ struct ListAppendSerializabilityTests {
         expectEqual(names(judgement), ["G-single-realtime"])
     }
 
-    @Test("is broken by a write order that contradicts real time")
-    func writesAgainstTime() {
+    @Test func isBrokenByAWriteOrderThatContradictsRealTime() {
         let judgement = check(txn(0, 1, append("x", 1)), txn(2, 3, append("x", 2)), txn(4, 5, read("x", [2, 1])))
         expectEqual(names(judgement), ["G0-realtime"])
     }
 
-    @Test("is broken by a read ordered before an acknowledged write through a third transaction")
-    func causalTime() {
+    @Test func isBrokenByAReadOrderedBeforeAnAcknowledgedWriteThroughAThirdTransaction() {
         let judgement = check(
             txn(0, 20, append("x", 1)),
             txn(1, 2, read("x", [1]), append("y", 1)),
@@ -208,8 +193,7 @@ struct ListAppendSerializabilityTests {
         expect(!judgement.isSerializable)
     }
 
-    @Test("is broken by two lists of which neither is a prefix of the other")
-    func incompatible() {
+    @Test func isBrokenByTwoListsOfWhichNeitherIsAPrefixOfTheOther() {
         let judgement = check(
             txn(0, 9, append("x", 1)),
             txn(0, 9, append("x", 2)),
@@ -219,18 +203,15 @@ struct ListAppendSerializabilityTests {
         expectContains(names(judgement), "incompatible-order")
     }
 
-    @Test("is broken by a duplicate append")
-    func duplicate() {
+    @Test func isBrokenByADuplicateAppend() {
         expectContains(names(check(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [1, 1])))), "duplicate")
     }
 
-    @Test("is broken by an element that was never appended")
-    func unwritten() {
+    @Test func isBrokenByAnElementThatWasNeverAppended() {
         expectEqual(names(check(txn(2, 3, read("x", [7])))), ["unwritten"])
     }
 
-    @Test("is broken by a lost committed append")
-    func lostAppend() {
+    @Test func isBrokenByALostCommittedAppend() {
         let judgement = check(
             txn(0, 1, append("x", 1)),
             txn(2, 3, append("x", 2)),
@@ -240,8 +221,7 @@ struct ListAppendSerializabilityTests {
         expectContains(names(judgement), "lost-append")
     }
 
-    @Test("is broken by half of an unknown transaction")
-    func halfUnknown() {
+    @Test func isBrokenByHalfOfAnUnknownTransaction() {
         let judgement = check(
             unknown(0, append("x", 1), append("y", 1)),
             txn(1, 2, read("x", [1]), read("y", [])),
@@ -250,15 +230,13 @@ struct ListAppendSerializabilityTests {
         expect(!judgement.isSerializable)
     }
 
-    @Test("is broken by a transaction that misses its own append")
-    func inconsistentWithin() {
+    @Test func isBrokenByATransactionThatMissesItsOwnAppend() {
         expectEqual(names(check(txn(0, 1, append("x", 1), read("x", [])))), ["internal"])
         let twice = check(txn(0, 1, append("x", 1)), txn(0, 9, read("x", []), read("x", [1])))
         expectContains(names(twice), "internal")
     }
 
-    @Test("explains the order of the transactions")
-    func explains() {
+    @Test func explainsTheOrderOfTheTransactions() {
         let judgement = check(txn(0, 1, append("x", 1)), txn(2, 3, read("x", [])), txn(4, 5, read("x", [1])))
         let expected = """
             G-single-realtime: each of these comes before the next, and the last before the first:

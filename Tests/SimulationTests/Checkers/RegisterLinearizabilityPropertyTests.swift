@@ -4,10 +4,9 @@ import Testing
 
 @testable import KVStoreHarness
 
-@Suite("Linearizability of random register histories")
-struct RegisterLinearizabilityPropertyTests {
-    @Test("matches brute force on thousands of small histories")
-    func agreesWithBruteForce() {
+/// Linearizability of random register histories.
+@Suite struct RegisterLinearizabilityPropertyTests {
+    @Test func matchesBruteForceOnThousandsOfSmallHistories() {
         var random = SplitMix(seed: 1)
         var counts = (linearizable: 0, broken: 0)
         for round in 0..<20_000 {
@@ -22,21 +21,20 @@ struct RegisterLinearizabilityPropertyTests {
             for _ in 0..<(round % 6) where history.entries.count > 1 { history = history.mutated(using: &random) }
             let expected = hasOrder(history.entries)
             let found = verdict(history.entries)
-            #expect(found == (expected ? .linearizable : .notLinearizable), "round \(round): \(history.entries)")
+            expectEqual(found, expected ? .linearizable : .notLinearizable, "round \(round): \(history.entries)")
             if expected { counts.linearizable += 1 } else { counts.broken += 1 }
         }
         expectComparison(counts.linearizable, >, 5000, "the histories are one-sided: \(counts)")
         expectComparison(counts.broken, >, 2500, "the histories are one-sided: \(counts)")
     }
 
-    @Test("matches brute force on random steps")
-    func agreesOnNoise() {
+    @Test func matchesBruteForceOnRandomSteps() {
         var random = SplitMix(seed: 2)
         var counts = (linearizable: 0, broken: 0)
         for round in 0..<20_000 {
             let entries = (0..<Int.random(in: 2...6, using: &random)).map { _ in noise(using: &random) }
             let expected = hasOrder(entries)
-            #expect(verdict(entries) == (expected ? .linearizable : .notLinearizable), "round \(round): \(entries)")
+            expectEqual(verdict(entries), expected ? .linearizable : .notLinearizable, "round \(round): \(entries)")
             if expected { counts.linearizable += 1 } else { counts.broken += 1 }
         }
         expectComparison(counts.linearizable, >, 2000, "the histories are one-sided: \(counts)")
@@ -57,8 +55,8 @@ struct RegisterLinearizabilityPropertyTests {
         }
     }
 
-    @Test("holds for every atomic register", arguments: [0, 2, 20])
-    func holdsForRegisters(unknownPercent: Int) {
+    @Test(arguments: [0, 2, 20])
+    func holdsForEveryAtomicRegister(unknownPercent: Int) {
         var random = SplitMix(seed: UInt64(unknownPercent))
         for round in 0..<100 {
             let registers = SimulatedRegisters(
@@ -71,8 +69,7 @@ struct RegisterLinearizabilityPropertyTests {
         }
     }
 
-    @Test("is decided for a busy key of fifty clients")
-    func busyKey() {
+    @Test func isDecidedForABusyKeyOfFiftyClients() {
         var random = SplitMix(seed: 7)
         for unknownPercent in [0, 1, 5] {
             let registers = SimulatedRegisters(operationCount: 1000, clientCount: 50, unknownPercent: unknownPercent)
@@ -82,8 +79,7 @@ struct RegisterLinearizabilityPropertyTests {
         }
     }
 
-    @Test("is decided for a hundred thousand operations on a hundred keys")
-    func manyKeys() {
+    @Test func isDecidedForAHundredThousandOperationsOnAHundredKeys() {
         var random = SplitMix(seed: 8)
         let registers = SimulatedRegisters(
             operationCount: 100_000,

@@ -2,8 +2,8 @@ import Simulation
 import TestAssertions
 import Testing
 
-@Suite("Strict serializability of transactions over numbers")
-struct TransactionSerializabilityTests {
+/// Strict serializability of transactions over numbers.
+@Suite struct TransactionSerializabilityTests {
     private typealias Action = TransactionOperation.Action
 
     private func entry(
@@ -26,8 +26,7 @@ struct TransactionSerializabilityTests {
 
     private func sees(_ reads: [String: Int64?]) -> TransactionOperation.Response { .committed(reads: reads) }
 
-    @Test("holds for reads that return the written values")
-    func reads() {
+    @Test func holdsForReadsThatReturnTheWrittenValues() {
         expectEqual(
             verdict(
                 entry(0, 1, [.write(key: "a", 5), .write(key: "b", 6)]),
@@ -38,8 +37,7 @@ struct TransactionSerializabilityTests {
         )
     }
 
-    @Test("is broken by a read of half a transaction")
-    func halves() {
+    @Test func isBrokenByAReadOfHalfATransaction() {
         expectEqual(
             verdict(
                 entry(0, 9, [.write(key: "a", 5), .write(key: "b", 6)]),
@@ -49,8 +47,7 @@ struct TransactionSerializabilityTests {
         )
     }
 
-    @Test("is broken by a sum below its floor, and holds of a floor that another's outcome kept")
-    func floors() {
+    @Test func isBrokenByASumBelowItsFloorAndHoldsOfAFloorThatAnothersOutcomeKept() {
         let open = entry(0, 1, [.write(key: "a", 100)])
         let takes = { (callNs: Int64, returnNs: Int64) in
             self.entry(callNs, returnNs, [.add(key: "a", delta: -80, floor: 0), .add(key: "e", delta: 80, floor: nil)])
@@ -60,8 +57,7 @@ struct TransactionSerializabilityTests {
         expectEqual(verdict(open, takes(2, 6), takes(2, 6), entry(3, nil, [.write(key: "a", 100)])), .serializable)
     }
 
-    @Test("is broken by an unjustified rejection")
-    func refusals() {
+    @Test func isBrokenByAnUnjustifiedRejection() {
         let open = entry(0, 1, [.write(key: "a", 100)])
         let refused = { (bound: Bool, delta: Int64) in
             self.entry(2, 3, [.add(key: "a", delta: delta, floor: 0)], .refused(isBound: bound))
@@ -71,16 +67,14 @@ struct TransactionSerializabilityTests {
         expectEqual(verdict(open, refused(false, -100)), .serializable)
     }
 
-    @Test("is broken by a stale read")
-    func stale() {
+    @Test func isBrokenByAStaleRead() {
         expectEqual(
             verdict(entry(0, 1, [.write(key: "a", 5)]), entry(2, 3, [.read(key: "a")], sees(["a": nil]))),
             .notSerializable
         )
     }
 
-    @Test("holds whether or not an unknown transaction took effect, if it was atomic")
-    func unknown() {
+    @Test func holdsWhetherOrNotAnUnknownTransactionTookEffectIfItWasAtomic() {
         let moved = entry(0, nil, [.write(key: "a", 5), .write(key: "b", 6)])
         expectEqual(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": nil]))), .serializable)
         expectEqual(verdict(moved, entry(1, 2, [.read(key: "a")], sees(["a": 5]))), .serializable)
@@ -94,8 +88,7 @@ struct TransactionSerializabilityTests {
         )
     }
 
-    @Test("is checked separately for independent keys, and undecided past its limits")
-    func groups() {
+    @Test func isCheckedSeparatelyForIndependentKeysAndUndecidedPastItsLimits() {
         let many = (0..<24).map { entry(0, 100, [.write(key: "a", Int64($0))]) }
         let reads = (0..<12).map { entry(0, 100, [.read(key: "a")], sees(["a": Int64($0)])) }
         let history = TransactionHistory(entries: many + reads + [entry(0, 1, [.write(key: "z", 1)])])
@@ -105,8 +98,7 @@ struct TransactionSerializabilityTests {
         expectEqual(judgement.undecided, [["a"]])
     }
 
-    @Test("round-trips the shared format and rejects the known bad history")
-    func sharedForm() throws {
+    @Test func roundTripsTheSharedFormatAndRejectsTheKnownBadHistory() throws {
         let text = #"""
             {"p":0,"call":0,"ret":10,"op":{"t":[["w","a",100]]},"out":{"ok":true}}
             {"p":0,"call":20,"ret":60,"op":{"t":[["add","a",-80,0],["add","e",80]]},"out":{"ok":true}}
@@ -128,8 +120,7 @@ struct TransactionSerializabilityTests {
         expectEqual(judgement.failures.map(\.description), [expected])
     }
 
-    @Test("parses read results and rejection reasons")
-    func results() throws {
+    @Test func parsesReadResultsAndRejectionReasons() throws {
         let text = #"""
             {"p":0,"call":0,"ret":10,"op":{"t":[["r","a"],["r","b"],["w","b",2]]},"out":{"ok":true,"r":{"a":1,"b":null}}}
             {"p":1,"call":5,"ret":null,"op":{"t":[["add","a",-80,null]]},"out":{}}

@@ -25,9 +25,9 @@ import Testing
             let size = try await snapshot.size(of: Self.range)
             expectEqual([size.keys, size.keyBytes, size.valueBytes], [7, 14, 7 * value.count])
             let page = try await snapshot.scan(Self.range, ScanLimit(entries: 9, valueBytes: 2, isReversed: true))
-            #expect(entries.reversed().starts(with: page.entries.map(\.entry)))
-            #expect((page.entries.count == keys.count) == (level == 6))
-            #expect((cluster.responseBytes - before < 2_000) == (level == 6))
+            expect(entries.reversed().starts(with: page.entries.map(\.entry)))
+            expectEqual(page.entries.count == keys.count, level == 6)
+            expectEqual(cluster.responseBytes - before < 2_000, level == 6)
         }
     }
 

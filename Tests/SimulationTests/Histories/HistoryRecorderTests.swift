@@ -2,13 +2,11 @@ import Simulation
 import TestAssertions
 import Testing
 
-@Suite("A history recorder")
-struct HistoryRecorderTests {
+@Suite struct HistoryRecorderTests {
     private let get = RegisterOperation(key: "x", action: .get)
     private let put = RegisterOperation(key: "x", action: .put("1"))
 
-    @Test("keeps operations in call order, with their results")
-    func records() {
+    @Test func keepsOperationsInCallOrderWithTheirResults() {
         var recorder = HistoryRecorder<RegisterOperation>()
         let first = recorder.begin(client: 1, operation: put, at: 10)
         let second = recorder.begin(client: 2, operation: get, at: 20)
@@ -23,16 +21,14 @@ struct HistoryRecorderTests {
         )
     }
 
-    @Test("leaves the outcome of an unfinished operation unknown")
-    func unknown() {
+    @Test func leavesTheOutcomeOfAnUnfinishedOperationUnknown() {
         var recorder = HistoryRecorder<RegisterOperation>()
         _ = recorder.begin(client: 1, operation: put, at: 10)
         expectEqual(recorder.history.entries.map(\.completion), [nil])
         expectEqual(recorder.history.unknownCount, 1)
     }
 
-    @Test("keeps the order of simultaneous events")
-    func oneInstant() {
+    @Test func keepsTheOrderOfSimultaneousEvents() {
         var recorder = HistoryRecorder<RegisterOperation>()
         let write = recorder.begin(client: 1, operation: put, at: 5)
         recorder.finish(write, response: .done, at: 5)
@@ -43,8 +39,7 @@ struct HistoryRecorderTests {
         expectEqual(RegisterLinearizability(of: recorder.history).verdict, .notLinearizable)
     }
 
-    @Test("rejects a client with a pending operation")
-    func busyClient() async {
+    @Test func rejectsAClientWithAPendingOperation() async {
         await #expect(processExitsWith: .failure) {
             var recorder = HistoryRecorder<RegisterOperation>()
             _ = recorder.begin(client: 1, operation: .init(key: "x", action: .get), at: 1)
@@ -52,8 +47,7 @@ struct HistoryRecorderTests {
         }
     }
 
-    @Test("rejects a result of another kind")
-    func wrongResult() async {
+    @Test func rejectsAResultOfAnotherKind() async {
         await #expect(processExitsWith: .failure) {
             var recorder = HistoryRecorder<RegisterOperation>()
             let handle = recorder.begin(client: 1, operation: .init(key: "x", action: .get), at: 1)
@@ -61,8 +55,7 @@ struct HistoryRecorderTests {
         }
     }
 
-    @Test("rejects a second result")
-    func twice() async {
+    @Test func rejectsASecondResult() async {
         await #expect(processExitsWith: .failure) {
             var recorder = HistoryRecorder<RegisterOperation>()
             let handle = recorder.begin(client: 1, operation: .init(key: "x", action: .get), at: 1)

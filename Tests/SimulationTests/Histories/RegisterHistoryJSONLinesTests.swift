@@ -2,8 +2,8 @@ import Simulation
 import TestAssertions
 import Testing
 
-@Suite("JSON lines of a register history")
-struct RegisterHistoryJSONLinesTests {
+/// JSON lines of a register history.
+@Suite struct RegisterHistoryJSONLinesTests {
     private static let everyKind = #"""
         {"p":0,"call":-5,"ret":10,"op":{"f":"put","k":"x","v":"1"},"out":{}}
         {"p":1,"call":5,"ret":null,"op":{"f":"cas","k":"x","e":"1","v":"2"},"out":{}}
@@ -19,8 +19,7 @@ struct RegisterHistoryJSONLinesTests {
         try RegisterHistory(jsonLines: Array(text.utf8))
     }
 
-    @Test("are parsed correctly")
-    func reads() throws {
+    @Test func areParsedCorrectly() throws {
         let entries = try read(Self.everyKind).entries
         expectEqual(entries.count, 7)
         expectEqual(entries[0].operation, .init(key: "x", action: .put("1")))
@@ -34,13 +33,11 @@ struct RegisterHistoryJSONLinesTests {
         expectEqual(entries[6].operation, .init(key: "y", action: .del))
     }
 
-    @Test("are written as they were read")
-    func writesBack() throws {
+    @Test func areWrittenAsTheyWereRead() throws {
         expectEqual(String(decoding: try read(Self.everyKind).jsonLines, as: UTF8.self), Self.everyKind)
     }
 
-    @Test("may have spaces, empty lines, other line ends, other fields and no last line end")
-    func tolerates() throws {
+    @Test func toleratesSpacesEmptyLinesOtherLineEndsOtherFieldsAndNoLastLineEnd() throws {
         let text =
             "\r\n { \"node\" : [1, {\"a\": true}], \"p\": 1, \"call\": 1, \"ret\": 2, "
             + "\"op\": {\"f\": \"get\", \"k\": \"x\"}, \"out\": {\"v\": null}}\r\n\n"
@@ -50,11 +47,8 @@ struct RegisterHistoryJSONLinesTests {
         expectNil(entries[1].completion)
     }
 
-    @Test(
-        "keep every text",
-        arguments: ["", "\"", "\\", "a/b", "\u{0}\u{1F}\n\t", "é", "e\u{301}", "\u{1F600}", "\u{7F}", "{\"a\":[1]}"]
-    )
-    func texts(text: String) throws {
+    @Test(arguments: ["", "\"", "\\", "a/b", "\u{0}\u{1F}\n\t", "é", "e\u{301}", "\u{1F600}", "\u{7F}", "{\"a\":[1]}"])
+    func keepEveryText(text: String) throws {
         let entry = RegisterHistory.Entry(
             client: 1,
             operation: .init(key: text, action: .cas(expected: text, new: text)),
@@ -66,34 +60,30 @@ struct RegisterHistoryJSONLinesTests {
         expectEqual(entries.first.map { Array($0.operation.key.utf8) }, Array(text.utf8))
     }
 
-    @Test("may escape any character")
-    func escapes() throws {
+    @Test func mayEscapeAnyCharacter() throws {
         let text = #"{"p":1,"call":1,"ret":null,"op":{"f":"get","k":"\u0041\/\b\f\n\r\t\"\\\ud83d\ude00"}}"#
         try expectEqual(read(text).entries.first?.operation.key, "A/\u{8}\u{C}\n\r\t\"\\\u{1F600}")
     }
 
-    @Test(
-        "are refused with line and field",
-        arguments: [
-            (#"{"call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "p"),
-            (#"{"p":"1","call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "p"),
-            (#"{"p":1,"call":null,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "call"),
-            (#"{"p":1,"call":1,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "ret"),
-            (#"{"p":1,"call":3,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "ret"),
-            (#"{"p":1,"call":1,"ret":2,"out":{"v":null}}"#, "op"),
-            (#"{"p":1,"call":1,"ret":2,"op":"get","out":{"v":null}}"#, "op"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"k":"x"},"out":{"v":null}}"#, "op.f"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"inc","k":"x"},"out":{"v":null}}"#, "op.f"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":7},"out":{"v":null}}"#, "op.k"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"put","k":"x","v":null},"out":{}}"#, "op.v"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"cas","k":"x","v":"1"},"out":{"ok":true}}"#, "op.e"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":"x"}}"#, "out"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{}}"#, "out.v"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":1}}"#, "out.v"),
-            (#"{"p":1,"call":1,"ret":2,"op":{"f":"cas","k":"x","e":null,"v":"1"},"out":{"ok":1}}"#, "out.ok"),
-        ]
-    )
-    func malformedFields(line: String, field: String) throws {
+    @Test(arguments: [
+        (#"{"call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "p"),
+        (#"{"p":"1","call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "p"),
+        (#"{"p":1,"call":null,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "call"),
+        (#"{"p":1,"call":1,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "ret"),
+        (#"{"p":1,"call":3,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":null}}"#, "ret"),
+        (#"{"p":1,"call":1,"ret":2,"out":{"v":null}}"#, "op"),
+        (#"{"p":1,"call":1,"ret":2,"op":"get","out":{"v":null}}"#, "op"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"k":"x"},"out":{"v":null}}"#, "op.f"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"inc","k":"x"},"out":{"v":null}}"#, "op.f"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":7},"out":{"v":null}}"#, "op.k"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"put","k":"x","v":null},"out":{}}"#, "op.v"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"cas","k":"x","v":"1"},"out":{"ok":true}}"#, "op.e"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":"x"}}"#, "out"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{}}"#, "out.v"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"get","k":"x"},"out":{"v":1}}"#, "out.v"),
+        (#"{"p":1,"call":1,"ret":2,"op":{"f":"cas","k":"x","e":null,"v":"1"},"out":{"ok":1}}"#, "out.ok"),
+    ])
+    func areRefusedWithLineAndField(line: String, field: String) throws {
         let good = #"{"p":9,"call":1,"ret":null,"op":{"f":"get","k":"x"}}"#
         let error = expectThrows(HistoryFormatError.self) { try read("\(good)\n\n\(line)\n\(good)\n") }
         expectEqual(error?.line, 3)
@@ -101,23 +91,19 @@ struct RegisterHistoryJSONLinesTests {
         expectEqual(error?.description.hasPrefix("line 3, field \(field): "), true)
     }
 
-    @Test(
-        "are rejected with line and column if they are not JSON",
-        arguments: [
-            ("{", 2), ("{}}", 3), ("[1,]", 4), ("nul", 4), ("01", 3), ("-", 2), ("1.5", 2), ("1e3", 2),
-            ("9223372036854775808", 20), (#"{"a":1,"a":2}"#, 11), (#"{"a" 1}"#, 6), (#"{1:2}"#, 2), ("\"a", 3),
-            ("\"\t\"", 2), (#""\x""#, 4), (#""\u12g4""#, 6), (#""\ud800""#, 8), (#""\ud800\u0041""#, 14),
-            (#""\udc00""#, 8), ("true false", 6), ("7", 1), (String(repeating: "[", count: 100), 33),
-        ]
-    )
-    func malformedJSON(line: String, column: Int) throws {
+    @Test(arguments: [
+        ("{", 2), ("{}}", 3), ("[1,]", 4), ("nul", 4), ("01", 3), ("-", 2), ("1.5", 2), ("1e3", 2),
+        ("9223372036854775808", 20), (#"{"a":1,"a":2}"#, 11), (#"{"a" 1}"#, 6), (#"{1:2}"#, 2), ("\"a", 3),
+        ("\"\t\"", 2), (#""\x""#, 4), (#""\u12g4""#, 6), (#""\ud800""#, 8), (#""\ud800\u0041""#, 14),
+        (#""\udc00""#, 8), ("true false", 6), ("7", 1), (String(repeating: "[", count: 100), 33),
+    ])
+    func areRejectedWithLineAndColumnIfTheyAreNotJSON(line: String, column: Int) throws {
         let error = expectThrows(HistoryFormatError.self) { try read("\n\(line)") }
         expectEqual(error?.line, 2)
         expectEqual(error?.location, .column(column), "\(String(describing: error))")
     }
 
-    @Test("are refused where a string is not UTF-8")
-    func notUTF8() throws {
+    @Test func areRefusedWhereAStringIsNotUTF8() throws {
         let error = expectThrows(HistoryFormatError.self) { try RegisterHistory(jsonLines: [0x22, 0xC3, 0x22]) }
         expectEqual(error?.reason, "invalid UTF-8 in a string")
     }

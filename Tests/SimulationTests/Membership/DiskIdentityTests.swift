@@ -30,15 +30,13 @@ import Testing
         for node: UInt64 in [1, 3, 4] { try expectEqual(cluster.value(at: node), 7) }
     }
 
-    @Test("An entry is on 1 and 2; 2 returns wiped, and does not elect 3")
-    func wiped() throws {
+    @Test func aWipedNodeDoesNotElectANodeThatLacksACommittedEntry() throws {
         try writeWithoutNode3()
         cluster.lose(2, .wiped) { $0.wipe() }
         try expectRefusalOfNode2(.otherDisk)
     }
 
-    @Test("An entry is on 1 and 2; 2 returns from a copy, and does not elect 3")
-    func olderCopy() throws {
+    @Test func aNodeFromAnOlderCopyDoesNotElectANodeThatLacksACommittedEntry() throws {
         try cluster.copy(2)
         cluster.start(2)
         cluster.run(seconds: 2)
@@ -47,8 +45,7 @@ import Testing
         try expectRefusalOfNode2(.olderCopy)
     }
 
-    @Test("A copy that was taken while the node ran is recognized by its batch number")
-    func copyOfTheSameRun() throws {
+    @Test func aCopyThatWasTakenWhileTheNodeRanIsRecognizedByItsBatchNumber() throws {
         cluster[2].takeCopy(at: try require(try cluster.loop(2).watermark))
         expect(try cluster.write(6, at: 1))
         cluster.run(seconds: 2)
@@ -57,8 +54,7 @@ import Testing
         try expectRefusalOfNode2(.olderCopy)
     }
 
-    @Test("A copy that has outrun the original is refused by the first peer that knew the original")
-    func copyThatKeptRunning() throws {
+    @Test func aCopyThatHasOutrunTheOriginalIsRefusedByTheFirstPeerThatKnewTheOriginal() throws {
         try cluster.copy(2)
         cluster.kill(3)
         cluster.start(2)
@@ -81,8 +77,7 @@ import Testing
         expectEqual(cluster[2].refusal, .olderCopy)
     }
 
-    @Test("A node whose acknowledged entries are contradicted stops")
-    func contradiction() throws {
+    @Test func aNodeWhoseAcknowledgedEntriesAreContradictedStops() throws {
         let (process, status) = try require(cluster.world.leader(of: cluster.partition))
         let follower: UInt64 = process.node == NodeID(1) ? 2 : 1
         cluster[follower].losses.append(.olderCopy)
@@ -100,8 +95,7 @@ import Testing
         expectEqual(cluster[follower].refusal, .contradiction(cluster.partition))
     }
 
-    @Test("A node does not start on another node's directory")
-    func foreignDirectory() throws {
+    @Test func aNodeDoesNotStartOnAnotherNodesDirectory() throws {
         try cluster.copy(3)
         cluster.kill(2)
         cluster.lose(2, .foreignDisk) { $0.restore(cluster[3].copy) }
@@ -109,8 +103,7 @@ import Testing
         expectEqual(cluster[2].refusal, .otherNode(NodeID(3)))
     }
 
-    @Test("The directory of another cluster's node is refused, and stops none of the nodes that it objects to")
-    func directoryOfAnotherCluster() throws {
+    @Test func theDirectoryOfAnotherClustersNodeIsRefusedAndStopsNoneOfTheNodesThatItObjectsTo() throws {
         let other = ScriptedCluster(nodes: 3, seed: 2)
         try other.copy(2)
         cluster.kill(2)
@@ -121,8 +114,8 @@ import Testing
         expect(try cluster.write(7, at: 1))
     }
 
-    @Test("A full set of copies from different times starts only if it is declared a copy", arguments: [true, false])
-    func fullSetOfCopies(isDeclared: Bool) throws {
+    @Test(arguments: [true, false])
+    func aFullSetOfCopiesFromDifferentTimesStartsOnlyIfItIsDeclaredACopy(isDeclared: Bool) throws {
         cluster[1].takeCopy(at: try require(try cluster.loop(1).watermark))
         expect(try cluster.write(7, at: 2))
         cluster.run(seconds: 2)

@@ -31,7 +31,7 @@ import Testing
                     [.put(key: [0xEE], value: value[...])]
                 }
             }
-            try #require(result == .decided(.applied))
+            try requireComparison(result, ==, .decided(.applied))
         }
         return try require(cluster.world.leader(of: cluster.partition)).1.committed
     }

@@ -7,8 +7,7 @@ import Testing
 
 /// Joining, replacing and decommissioning nodes.
 @Suite struct MembershipTests {
-    @Test("An upgrade that is finalized before the first partitions exist does not prevent them")
-    func upgradeBeforePlacement() {
+    @Test func anUpgradeThatIsFinalizedBeforeTheFirstPartitionsExistDoesNotPreventThem() {
         let cluster = ScriptedCluster(nodes: 1, program: .first, waitsForStart: false)
         cluster.run { cluster[1].process?.loop?.store.leader(of: StoreLoop.metaPartition) != nil }
         cluster.kill(1)
@@ -20,8 +19,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("A single node grows into three, and never depends on the second one alone")
-    func growth() throws {
+    @Test func aSingleNodeGrowsIntoThreeAndNeverDependsOnTheSecondOneAlone() throws {
         let cluster = ScriptedCluster(nodes: 1)
         expect(try cluster.write(7, at: 1))
         expectEqual(cluster.join(1), .success(NodeID(2)))
@@ -36,8 +34,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("A fourth and a fifth node join and take votes, and two of the first leave")
-    func joinAndLeave() throws {
+    @Test func aFourthAndAFifthNodeJoinAndTakeVotesAndTwoOfTheFirstLeave() throws {
         let cluster = ScriptedCluster(nodes: 3)
         expect(try cluster.write(7, at: 1))
         cluster.join(1)
@@ -53,8 +50,7 @@ import Testing
         try expectEqual(cluster.value(at: 5), 7)
     }
 
-    @Test("Two decommissions do not count on each other's node")
-    func twoDecommissions() throws {
+    @Test func twoDecommissionsDoNotCountOnEachOthersNode() throws {
         let cluster = ScriptedCluster(nodes: 4)
         var results: [Result<NodeID, OrderFailure>?] = []
         for node: UInt64 in [1, 2] {
@@ -66,8 +62,7 @@ import Testing
         try expectEqual(cluster.topology.nodes.count, 4)
     }
 
-    @Test("A learner is not destroyed while a leader with an earlier record can promote it")
-    func destroyedLearner() throws {
+    @Test func aLearnerIsNotDestroyedWhileALeaderWithAnEarlierRecordCanPromoteIt() throws {
         let cluster = ScriptedCluster(nodes: 3)
         let (_, status) = try require(cluster.world.leader(of: cluster.partition))
         var earlier = try require(try cluster.topology.group(cluster.partition))
@@ -76,9 +71,9 @@ import Testing
         var later = earlier
         later.setGoal(.absent, of: learner)
         // The id is not in the group, yet it stays in the record, and so its node keeps the replica.
-        #expect(!later.observing(status).hasRemoved(learner))
+        expect(!later.observing(status).hasRemoved(learner))
         let added = try status.configuration.applying(try require(later.nextChange(status, silent: [])))
-        #expect(added.isLearner(learner))
+        expect(added.isLearner(learner))
         // Once the group has retired it, no leader can bring it back.
         let retired = try added.applying(MembershipChange([.remove(learner)]))
         expectThrows(MembershipError.retired(learner)) {
@@ -86,8 +81,7 @@ import Testing
         }
     }
 
-    @Test("A late order to destroy generation 0 does not hit its successor")
-    func lateDestruction() throws {
+    @Test func aLateOrderToDestroyGeneration0DoesNotHitItsSuccessor() throws {
         let cluster = ScriptedCluster(nodes: 3)
         expect(try cluster.write(7, at: 1))
         let earlier = try cluster.topology
@@ -105,8 +99,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("Repeating an order changes nothing, and a refusal says why")
-    func orders() throws {
+    @Test func repeatingAnOrderChangesNothingAndARefusalSaysWhy() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.world.startsNewNodes = false
         expectEqual(cluster.order(.decommission(NodeID(3))).refusal?.contains("needs 3 replicas"), true)
@@ -128,8 +121,7 @@ import Testing
         expectEqual(cluster[4].refusal, .gone)
     }
 
-    @Test("A decommissioning that is cancelled halfway gives the node its replicas again")
-    func cancellation() throws {
+    @Test func aDecommissioningThatIsCancelledHalfwayGivesTheNodeItsReplicasAgain() throws {
         let cluster = ScriptedCluster(nodes: 4)
         cluster.isolate(4)
         cluster.run(seconds: 1)
@@ -143,8 +135,7 @@ import Testing
         expect(try cluster.topology.groups.contains { $0.member(on: NodeID(4))?.id.generation == 1 })
     }
 
-    @Test("A node that returns after all its peers have left learns of the new ones from them")
-    func returnAmongStrangers() throws {
+    @Test func aNodeThatReturnsAfterAllItsPeersHaveLeftLearnsOfTheNewOnesFromThem() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.kill(3)
         cluster.join(1)
@@ -158,8 +149,7 @@ import Testing
         try expectEqual(cluster.value(at: 3), 7)
     }
 
-    @Test("The votes of a node that stays silent go to another one")
-    func deadNode() throws {
+    @Test func theVotesOfANodeThatStaysSilentGoToAnotherOne() throws {
         let cluster = ScriptedCluster(nodes: 3) { $0.loop.membership?.deadTicks = 200 }
         cluster.join(1)
         cluster.settle()
@@ -171,8 +161,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("An upgrade is finalized without a node that is lost, and a new node takes its place")
-    func upgradeWithLostNode() throws {
+    @Test func anUpgradeIsFinalizedWithoutANodeThatIsLostAndANewNodeTakesItsPlace() throws {
         let cluster = ScriptedCluster(nodes: 3, program: .first)
         expect(try cluster.write(7, at: 1))
         cluster.world.retire(cluster[3])
@@ -195,7 +184,7 @@ import Testing
         )
         try expectEqual(finalize(lost: [2]), .refused("Node 2 is running, so it is not lost."))
         try expectEqual(cluster.loop(1).level, .first)
-        #expect(cluster[1].disk.fileNames("log").allSatisfy { $0 != "members" })
+        expectAll(cluster[1].disk.fileNames("log")) { $0 != "members" }
         try expectEqual(finalize(lost: [3]), .done)
         try expectEqual(finalize(lost: [3]), .done)
         cluster.finish()

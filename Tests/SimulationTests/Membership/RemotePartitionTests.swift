@@ -22,8 +22,7 @@ import Testing
         return try require((1...5).first { group.member(on: NodeID($0)) == nil })
     }
 
-    @Test("A node without a replica commits after the partition has forgotten its first commands")
-    func mintingIndex() throws {
+    @Test func aNodeWithoutAReplicaCommitsAfterThePartitionHasForgottenItsFirstCommands() throws {
         let cluster = grown { $0.loop.placement?.stateTicks = 190 }
         let (node, range) = (
             try outsider(cluster), try cluster.loop(1).routing.descriptor(ofPartition: cluster.partition)
@@ -48,11 +47,10 @@ import Testing
         loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(5)) { result = $0 }
         expect(try cluster.write(7, at: node))
         cluster.run { result != nil }
-        #expect(throws: Never.self) { try result?.get() }
+        expectNoThrow { try result?.get() }
     }
 
-    @Test("A node without a replica learns of a new leader without waiting for a poll")
-    func failover() throws {
+    @Test func aNodeWithoutAReplicaLearnsOfANewLeaderWithoutWaitingForAPoll() throws {
         let cluster = grown()
         let node = try outsider(cluster)
         for _ in 0..<3 {
@@ -69,8 +67,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("A leader's replica moves by order, and its node destroys it")
-    func move() throws {
+    @Test func aLeadersReplicaMovesByOrderAndItsNodeDestroysIt() throws {
         let cluster = grown()
         expect(try cluster.write(7, at: 1))
         let (source, target) = (try require(cluster.world.leader(of: cluster.partition)).0.node, try outsider(cluster))
@@ -82,8 +79,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("The replicas of two nodes that die one after the other come back elsewhere")
-    func deadNodes() throws {
+    @Test func theReplicasOfTwoNodesThatDieOneAfterTheOtherComeBackElsewhere() throws {
         let cluster = grown { $0.loop.membership?.deadTicks = 200 }
         expect(try cluster.write(7, at: 1))
         for node: UInt64 in [1, 2] {
@@ -95,8 +91,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("Snapshots are sent no faster than the limit")
-    func rateLimit() throws {
+    @Test func snapshotsAreSentNoFasterThanTheLimit() throws {
         let (rate, bytes) = (1 << 10, 300 << 10)
         let cluster = ScriptedCluster(nodes: 1) {
             $0.loop.store.snapshotBytesPerTick = rate

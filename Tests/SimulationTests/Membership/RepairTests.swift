@@ -25,8 +25,7 @@ import Testing
         try expectEqual(cluster.topology.nodes.count, 3)
     }
 
-    @Test("A hole in the log")
-    func hole() throws {
+    @Test func aHoleInTheLog() throws {
         let needle = Array("a needle in the log".utf8)
         var isWritten = false
         try cluster.loop(1).execute(on: cluster.partition, patience: .seconds(5)) { _ in
@@ -47,24 +46,21 @@ import Testing
         try expectRepairOfNode3()
     }
 
-    @Test("A log whose old end is unknown")
-    func lostSegment() throws {
+    @Test func aLogWhoseOldEndIsUnknown() throws {
         cluster.kill(3)
         let name = try require(segments(of: cluster[3]).last)
         cluster.lose(3, .lostFile) { $0.disk.delete("log", name) }
         try expectRepairOfNode3()
     }
 
-    @Test("Data that is gone while the log is whole")
-    func lostData() throws {
+    @Test func dataThatIsGoneWhileTheLogIsWhole() throws {
         cluster.compactLog(of: 3)
         cluster.kill(3)
         cluster.lose(3, .lostData) { $0.engineDisk = MemoryDisk() }
         try expectRepairOfNode3()
     }
 
-    @Test("A damaged replica is kept while its group has no majority without it")
-    func noMajority() throws {
+    @Test func aDamagedReplicaIsKeptWhileItsGroupHasNoMajorityWithoutIt() throws {
         cluster.compactLog(of: 3)
         cluster.kill(2)
         cluster.kill(3)
@@ -76,8 +72,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("A lost member file costs nothing")
-    func lostMemberFile() throws {
+    @Test func aLostMemberFileCostsNothing() throws {
         cluster.kill(3)
         cluster.lose(3, .lostFile) { $0.disk.delete("log", "members") }
         cluster.finish()

@@ -29,7 +29,7 @@ import Testing
     @Test func twoNodesAreRebuiltInTurn() throws {
         expect(try cluster.write(8, at: 1))
         let retired = try retire([1, 2])
-        try #require(retired.count == 1)
+        try requireComparison(retired.count, ==, 1)
         let second: UInt64 = retired == [1] ? 2 : 1
         var isRetiredEarly: Bool?
         try cluster.loop(second).retireReplicas { isRetiredEarly = $0 }

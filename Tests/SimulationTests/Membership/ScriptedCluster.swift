@@ -71,7 +71,7 @@ final class ScriptedCluster {
     func run(until isDone: () -> Bool, sourceLocation: SourceLocation = #_sourceLocation) {
         world.scheduler.run(until: world.scheduler.now + .seconds(30)) { world.violation != nil || isDone() }
         expectNil(world.violation, "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
-        #expect(isDone(), "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
+        expect(isDone(), "\(world.violation ?? world.statusReport)", sourceLocation: sourceLocation)
     }
 
     /// Runs until nothing has been in progress for a second, so that every node has persisted its state.

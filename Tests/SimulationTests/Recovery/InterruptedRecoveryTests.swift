@@ -7,20 +7,17 @@ import Testing
 
 /// A recovery continues when it is repeated, whatever happened to the survivors meanwhile.
 @Suite struct InterruptedRecoveryTests {
-    @Test(
-        "One of three survives a loss at a random time, and crashes during the recovery",
-        arguments: 1...6 as ClosedRange<UInt64>
-    )
-    func oneOfThree(seed: UInt64) throws { try RandomRecovery(founders: 3, seed: seed).run() }
+    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    func oneOfThreeSurvivesALossAtARandomTimeAndCrashesDuringTheRecovery(seed: UInt64) throws {
+        try RandomRecovery(founders: 3, seed: seed).run()
+    }
 
-    @Test(
-        "Two of five survive a loss at a random time, crash, and both conduct the recovery",
-        arguments: 1...6 as ClosedRange<UInt64>
-    )
-    func twoOfFive(seed: UInt64) throws { try RandomRecovery(founders: 5, seed: seed).run() }
+    @Test(arguments: 1...6 as ClosedRange<UInt64>)
+    func twoOfFiveSurviveALossAtARandomTimeCrashAndBothConductTheRecovery(seed: UInt64) throws {
+        try RandomRecovery(founders: 5, seed: seed).run()
+    }
 
-    @Test("The best survivor is lost too after it has taken over")
-    func secondLoss() throws {
+    @Test func theBestSurvivorIsLostTooAfterItHasTakenOver() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 5)
         try cluster.commit(1, at: 1)
         cluster.run(seconds: 0.5)
@@ -68,12 +65,12 @@ private final class RandomRecovery {
         for (partition, entry) in committed {
             cluster.run { world.leader(of: partition) != nil }
             let log = try require(world.leader(of: partition)?.0.loop?.store.replicas[partition]?.core.termHistory)
-            #expect(entry.index < log.base.index || log.term(at: entry.index) == entry.term)
+            expect(entry.index < log.base.index || log.term(at: entry.index) == entry.term)
         }
         expect(try cluster.readPair(at: survivor).allSatisfy { $0 != nil })
         try expectComparison(cluster.commit(255, at: survivor), >, newestCommit)
         cluster.finish()
-        #expect(lost.allSatisfy { cluster.state(of: $0) == .gone })
+        expectAll(lost) { cluster.state(of: $0) == .gone }
     }
 
     private func workUntilLoss() {

@@ -7,8 +7,7 @@ import Testing
 
 /// `partition recover`: the survivors go on after a majority of the nodes is lost for good.
 @Suite struct MajorityLossTests {
-    @Test("One of three survives with every write, the lost nodes are refused, and the cluster grows again")
-    func oneOfThree() throws {
+    @Test func oneOfThreeSurvivesWithEveryWriteTheLostNodesAreRefusedAndTheClusterGrowsAgain() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.concentrateLeaders(at: 1)
         expect(try cluster.write(7, at: 1))
@@ -30,8 +29,7 @@ import Testing
         expectEqual(cluster.voters, [[1, 4, 5], [1, 4, 5], [1, 4, 5]])
     }
 
-    @Test("Two of five survive, and continue from the one that is further")
-    func twoOfFive() throws {
+    @Test func twoOfFiveSurviveAndContinueFromTheOneThatIsFurther() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 5)
         cluster.concentrateLeaders(at: 5)
         try cluster.commit(1, at: 5)
@@ -47,8 +45,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("A survivor that was down loses the later writes, but no timestamp or id lease is used again")
-    func laggingSurvivor() throws {
+    @Test func aSurvivorThatWasDownLosesTheLaterWritesButNoTimestampOrIdLeaseIsUsedAgain() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         let kept = try cluster.commit(1, at: 2)
         cluster.run(seconds: 0.5)
@@ -66,22 +63,19 @@ import Testing
         cluster.finish()
     }
 
-    @Test("Time steps to the survivor's clock, unless that needs a confirmation", arguments: [5, 48] as [UInt64])
-    func clock(hoursAhead: UInt64) throws {
+    @Test(arguments: [5, 48] as [UInt64])
+    func timeStepsToTheSurvivorsClockUnlessThatNeedsAConfirmation(hoursAhead: UInt64) throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         let before = try cluster.commit(1, at: 1)
         cluster.loseForGood([2, 3])
         cluster[1].calendarStart = before.milliseconds + hoursAhead * 3_600_000
         try cluster.recoverFully([2, 3])
         let hours = (try cluster.commit(2, at: 1).milliseconds - before.milliseconds) / 3_600_000
-        #expect(hours == (hoursAhead < 24 ? hoursAhead : 0))
+        expectEqual(hours, hoursAhead < 24 ? hoursAhead : 0)
     }
 
-    @Test(
-        "A transaction of which one partition has no trace stays half committed, and blocks nothing",
-        arguments: [0, 1]
-    )
-    func halfCommitted(lostHalf: Int) throws {
+    @Test(arguments: [0, 1])
+    func aTransactionOfWhichOnePartitionHasNoTraceStaysHalfCommittedAndBlocksNothing(lostHalf: Int) throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.commit(1, at: 2)
         cluster.run(seconds: 0.5)
@@ -101,8 +95,7 @@ import Testing
         cluster.finish()
     }
 
-    @Test("Only the partitions without a majority are taken over, and a running oracle steps too")
-    func somePartitions() throws {
+    @Test func onlyThePartitionsWithoutAMajorityAreTakenOverAndARunningOracleStepsToo() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         cluster.join(1)
         cluster.join(2)
@@ -129,8 +122,7 @@ import Testing
 
     // MARK: Refusals
 
-    @Test("A report and a wrong code change nothing, so the nodes can still return")
-    func reportChangesNothing() throws {
+    @Test func aReportAndAWrongCodeChangeNothingSoTheNodesCanStillReturn() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.kill(2)
         cluster.kill(3)
@@ -142,8 +134,7 @@ import Testing
         expectEqual(cluster.voters, [[1, 2, 3], [1, 2, 3], [1, 2, 3]])
     }
 
-    @Test("A code no longer holds once the survivor's log has changed")
-    func outdatedCode() throws {
+    @Test func aCodeNoLongerHoldsOnceTheSurvivorsLogHasChanged() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         cluster.kill(2)
         cluster.kill(3)
@@ -154,8 +145,7 @@ import Testing
         expect(try cluster.recover([2, 3], code: report.code).reason.contains("not that of the present report"))
     }
 
-    @Test("It is refused while any survivor hears a lost node")
-    func lostNodeIsHeard() throws {
+    @Test func itIsRefusedWhileAnySurvivorHearsALostNode() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 5)
         cluster.loseForGood([4, 5])
         cluster.world.network.cut(NodeID(3), NodeID(1))
@@ -164,8 +154,7 @@ import Testing
         expect(try cluster.loop(1).goneNodes.isEmpty)
     }
 
-    @Test("It is refused if no majority is lost, and if a node is down but not named")
-    func wrongNodes() throws {
+    @Test func itIsRefusedIfNoMajorityIsLostAndIfANodeIsDownButNotNamed() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         cluster.kill(3)
         expect(try cluster.recover([3]).reason.contains("galactl node replace"))
@@ -174,8 +163,7 @@ import Testing
         try expectEqual(cluster.recover([2, 9]), .failure(OrderFailure(outcome: .notFound("Node 1 knows no node 9."))))
     }
 
-    @Test("It is refused if a partition has no survivor")
-    func noSurvivor() throws {
+    @Test func itIsRefusedIfAPartitionHasNoSurvivor() throws {
         let cluster = ScriptedCluster(nodes: 3)
         cluster.compactLog(of: 1)
         cluster.kill(1)

@@ -7,8 +7,7 @@ import Testing
 
 /// The loss of a majority in a cluster whose partitions change.
 @Suite struct RecoveryAfterSplitTests {
-    @Test("The survivor goes on with both halves of a split")
-    func finishedSplit() throws {
+    @Test func theSurvivorGoesOnWithBothHalvesOfASplit() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.put(1, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
         try cluster.split()
@@ -19,8 +18,7 @@ import Testing
         try cluster.put(2, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
     }
 
-    @Test("The survivor abandons a split that was only ordered")
-    func orderedSplit() throws {
+    @Test func theSurvivorAbandonsASplitThatWasOnlyOrdered() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.put(1, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
         // A leader would finish so small a copy, and append the split, before it notices the loss.
@@ -37,8 +35,7 @@ import Testing
         try cluster.put(2, at: [ScriptedCluster.leftKey, ScriptedCluster.rightKey])
     }
 
-    @Test("A partition without a majority takes no order")
-    func orderWithoutMajority() throws {
+    @Test func aPartitionWithoutAMajorityTakesNoOrder() throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         for node in [4, 5] as [UInt64] { cluster.join(node) }
         cluster.settle()
@@ -55,8 +52,8 @@ import Testing
         try expectNil(cluster.loop(voters[2]).topology?.change)
     }
 
-    @Test("A recovery succeeds at every moment of a split or merge", arguments: [false, true], [1, 2] as [UInt64])
-    func lossDuringChange(isMerge: Bool, leader: UInt64) throws {
+    @Test(arguments: [false, true], [1, 2] as [UInt64])
+    func aRecoverySucceedsAtEveryMomentOfASplitOrMerge(isMerge: Bool, leader: UInt64) throws {
         let keys = [ScriptedCluster.leftKey, ScriptedCluster.rightKey]
         var outcomes: Set<Int> = []
         for stage in 0... {
@@ -81,7 +78,7 @@ import Testing
             cluster.run { loop.topology?.change == nil && loop.store.ownerships.allSatisfy { !$0.keepsRows } }
             for key in keys { try expectEqual(cluster.get(key), .bytes([1]), "stage \(stage)") }
             try cluster.put(2, at: keys)
-            for own in loop.routing.descriptors { #expect(!loop.store.hasRows(outside: own), "stage \(stage)") }
+            for own in loop.routing.descriptors { expect(!loop.store.hasRows(outside: own), "stage \(stage)") }
             outcomes.insert(loop.routing.descriptors.count)
         }
         expectEqual(outcomes, [2, 3], "an early change is abandoned, and a late one is finished")
@@ -94,8 +91,8 @@ import Testing
         } + [loop.revision]
     }
 
-    @Test("A recovery relies on an unapplied fence only if no lock can make it void", arguments: [false, true])
-    func unappliedFence(isLocked: Bool) throws {
+    @Test(arguments: [false, true])
+    func aRecoveryReliesOnAnUnappliedFenceOnlyIfNoLockCanMakeItVoid(isLocked: Bool) throws {
         let (child, key) = (ScriptedCluster.child, ScriptedCluster.rightKey)
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.split()
@@ -105,7 +102,7 @@ import Testing
         let (ranges, survivor, leader) = (try cluster.ranges, try cluster.loop(1), try cluster.loop(2))
         var topology = try cluster.topology
         let change = try topology.order(merging: ranges[1], ranges[2])
-        try #require(change.right.id == child)
+        try requireComparison(change.right.id, ==, child)
         try require(survivor.store.replicas[child]).nextApplication = .max
         if isLocked { try cluster.prepare([key], of: survivor.transactionAttempt(age: nil), primary: key) }
         leader.propose(.fence(change.right), try require(leader.transactions.served[child]))
@@ -121,8 +118,8 @@ import Testing
         case fence, pages, reopening
     }
 
-    @Test("A recovery is refused if the survivors have missed a step of a merge", arguments: MissedStep.allCases)
-    func missedStep(_ step: MissedStep) throws {
+    @Test(arguments: MissedStep.allCases)
+    func aRecoveryIsRefusedIfTheSurvivorsHaveMissedAStepOfAMerge(_ step: MissedStep) throws {
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.split()
         cluster.settle()

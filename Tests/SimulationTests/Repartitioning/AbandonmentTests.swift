@@ -127,7 +127,7 @@ extension ScriptedCluster {
         try require(try cluster.loop(3).store.replicas[child]).nextApplication = .max
         try cluster.abandon()
         try cluster.put(2, at: [right])
-        try #require(cluster.facts(of: child, at: 3)?.isFenced == true)
+        try require(cluster.facts(of: child, at: 3)?.isFenced == true)
         try cluster.merge(parent)
         try expectEqual(cluster.get(right), .bytes([2]))
     }

@@ -58,8 +58,8 @@ import Testing
         cluster.run(seconds: 2)
         let starts = try cluster.loop(1).routing.descriptors.map(\.range.lower)
         let cuts = starts.filter { $0.count == 2 && $0[0] == KeySpace.operators }
-        #expect(cuts.count == (isAscending ? 1 : 0))
-        #expect(cuts.allSatisfy { $0[1] >= 69 })
+        expectEqual(cuts.count, isAscending ? 1 : 0)
+        expectAll(cuts) { $0[1] >= 69 }
     }
 
     @Test func aLargeNamespaceGetsItsOwnPartitionAndKeepsIt() throws {

@@ -17,10 +17,10 @@ import Testing
         cluster.run(seconds: 8)
         let loop = try cluster.loop(1)
         let busy = loop.routing.descriptors.filter { loop.leader(of: $0.id) == loop.node }.suffix(2)
-        try #require(busy.count == 2)
+        try requireComparison(busy.count, ==, 2)
         let keys = busy.map { $0.range.lower + [1, 1, 1] }
         try cluster.load(keys, seconds: 14)
-        #expect(Set(busy.map { loop.leader(of: $0.id) }).count == (program == 4 ? 2 : 1))
+        expectEqual(Set(busy.map { loop.leader(of: $0.id) }).count, program == 4 ? 2 : 1)
         let terms = loop.store.partitions.map(loop.store.term)
         try cluster.load(keys, seconds: 8)
         expectEqual(loop.store.partitions.map(loop.store.term), terms)

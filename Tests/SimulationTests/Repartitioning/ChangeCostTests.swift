@@ -57,6 +57,6 @@ import Testing
         let page = try require(result).get()
         expectEqual(page.entries.map(\.key), [right] + keys)
         expectNil(page.next)
-        #expect(page.entries.allSatisfy { $0.entry.content == .bytes([1]) })
+        expectAll(page.entries) { $0.entry.content == .bytes([1]) }
     }
 }

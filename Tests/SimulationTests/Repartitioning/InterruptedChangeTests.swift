@@ -1,5 +1,6 @@
 import Simulation
 import SimulationTestSupport
+import TestAssertions
 import Testing
 
 /// Seeds of `galasim run --workload repartitioning --seconds 5`.
@@ -8,6 +9,6 @@ import Testing
     @Test(arguments: [34, 35] as [UInt64])
     func aReadDuringAnAbandonedSplitSeesWholeTransactions(seed: UInt64) {
         let run = SeedRunner("repartitioning", simulate: SimulationRun.repartitioning).run(seed, seconds: 5)
-        #expect(run.coverage.figures.contains { $0.name == "partitions: applied split to be abandoned" })
+        expect(run.coverage.figures.contains { $0.name == "partitions: applied split to be abandoned" })
     }
 }

@@ -89,7 +89,7 @@ extension ScriptedCluster {
         expectNil(result)
         cluster.world.network.healAll()
         cluster.run { result != nil }
-        #expect(throws: Never.self) { try result?.get() }
+        expectNoThrow { try result?.get() }
         try expectEqual(cluster.get(counter), .counter(5))
         cluster.finish()
     }

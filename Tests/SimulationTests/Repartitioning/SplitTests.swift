@@ -111,7 +111,7 @@ import Testing
         cluster.run { cluster.world.nodes.topology?.group(child) != nil }
         cluster.kill(1)
         cluster.run(seconds: 5)
-        #expect(slow.allSatisfy { $0.topology?.group(child) != nil })
+        expectAll(slow) { $0.topology?.group(child) != nil }
         expectNil(cluster.world.leader(of: child))
         for loop in slow { loop.repartitioning.copying?.isWorking = false }
         try expectEqual(cluster.get(right, through: 2), .bytes([1]))

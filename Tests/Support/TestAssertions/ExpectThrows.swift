@@ -91,3 +91,37 @@ package func expectThrows<Failure: Error & Equatable, Value>(
     }
     return nil
 }
+
+/// Expects `body` to return. Unlike a plain `try`, an error does not end the test.
+package func expectNoThrow<Value>(
+    _ comment: @autoclosure () -> Comment? = nil,
+    sourceLocation: SourceLocation? = nil,
+    fileID: StaticString = #fileID,
+    filePath: StaticString = #filePath,
+    line: Int = #line,
+    performing body: () throws -> Value
+) {
+    let site = CallSite(fileID: fileID, filePath: filePath, line: line)
+    do {
+        _ = try body()
+    } catch {
+        site.fail(["thrown: \(error)"], comment(), at: sourceLocation)
+    }
+}
+
+/// The same, for a `body` that suspends.
+package func expectNoThrow<Value>(
+    _ comment: @autoclosure () -> Comment? = nil,
+    sourceLocation: SourceLocation? = nil,
+    fileID: StaticString = #fileID,
+    filePath: StaticString = #filePath,
+    line: Int = #line,
+    performing body: () async throws -> Value
+) async {
+    let site = CallSite(fileID: fileID, filePath: filePath, line: line)
+    do {
+        _ = try await body()
+    } catch {
+        site.fail(["thrown: \(error)"], comment(), at: sourceLocation)
+    }
+}

@@ -57,11 +57,9 @@ import Testing
         var resources: RouteAccessTests.Resources
 
         static func run(isEventPersonal: Bool = false, _ script: @Sendable (Scene) async throws -> Void) async throws {
-            var options = HTTPOptions(host: "127.0.0.1", port: 0)
-            options.userRequestsPerSecond = 1_000_000
             var policy = SecurityPolicy()
             policy.metricsRequireToken = true
-            let server = try await TestServer(options, sandbox: SandboxWorld(), policy: policy)
+            let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), policy: policy)
             try await server.test { client async throws in
                 let owner = try await client.user("amelie")
                 var resources = try await RouteAccessTests.resources(
@@ -94,7 +92,7 @@ import Testing
                 try await expectEqual(send(route, key).code, "forbidden", "\(route)")
             }
             expectEqual(server.backend.contents, before)
-            #expect(server.store.state.withLockedValue { $0.values.isEmpty })
+            expect(server.store.state.withLockedValue { $0.values.isEmpty })
         }
     }
 

@@ -27,12 +27,12 @@ import Testing
                 let method = try require(HTTPRequest.Method(method))
                 let answer = try await client.send(method, uri, [.authorization: authorization], body: "")
                 expectEqual(answer.status, credential.status, "\(method) \(uri)")
-                #expect((answer.headers[.wwwAuthenticate] != nil) == (credential.status == 401))
+                expectEqual(answer.headers[.wwwAuthenticate] != nil, credential.status == 401)
                 guard method != .head else { continue }
-                #expect(answer.code == (credential.status == 401 ? "unauthenticated" : "forbidden"))
+                expectEqual(answer.code, credential.status == 401 ? "unauthenticated" : "forbidden")
             }
             expectEqual(server.store.bytes("a"), [1])
-            #expect(server.cluster.state.withLockedValue { $0.orders.isEmpty })
+            expect(server.cluster.state.withLockedValue { $0.orders.isEmpty })
         }
     }
 

@@ -30,7 +30,7 @@ import Testing
             try await expectEqual(world.mails("message-to-donors", to: "grace").count, (ending == nil ? 1 : 0))
             try await expectEqual(world.mails("team-invitation", to: "berta").count, (ending == nil ? 1 : 0))
             let status = try await world.get(world.uri + "/messages/\(message)").json["status"].string
-            #expect(status == (ending == nil ? "sent" : "stopped"))
+            expectEqual(status, ending == nil ? "sent" : "stopped")
             try await expectEqual(world.accept(token, as: world.client.user("berta")), (ending == nil ? 200 : 410))
         }
     }
@@ -102,7 +102,7 @@ import Testing
             for notice in ["new-gifts", "bank-account-changed"] {
                 try await expectEqual(world.mails(notice, to: "carl").count, (ending == nil ? 1 : 0), "\(notice)")
             }
-            #expect((world.webhookRequests > 0) == (ending == nil))
+            expectEqual(world.webhookRequests > 0, ending == nil)
         }
     }
 
@@ -162,7 +162,7 @@ import Testing
             try await world.end(ending, for: world.owner)
             for address in ["/o/river", "/o/river/terms", world.uri + "/profile"] {
                 let status = try await Browser(world.client.client).open(address).status
-                #expect(status == (ending == nil ? 200 : 404), "\(address)")
+                expectEqual(status, ending == nil ? 200 : 404, "\(address)")
             }
         }
     }
@@ -256,7 +256,7 @@ import Testing
             )
             let export = try await world.get("/v1/users/me/export", as: carl).text
             expectContains(export, id)
-            #expect(export.contains("Merger") == (ending == nil))
+            expectEqual(export.contains("Merger"), ending == nil)
         }
     }
 

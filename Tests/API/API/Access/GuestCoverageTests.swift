@@ -27,15 +27,12 @@ import Testing
             var client = scene.client
             client.contract = nil
             let rows = RouteAccess.table.keys.filter { $0.contains(":user") || $0.contains("/users/:") }
-            #expect(Set(Self.forAccounts.keys).isSubset(of: rows))
+            expect(Set(Self.forAccounts.keys).isSubset(of: rows))
             for row in rows.sorted() {
                 let (parts, body) = (row.split(separator: " "), Self.forAccounts[row])
                 let method = try require(HTTPRequest.Method(String(parts[0])))
                 let isForAdmins = if case .admins = RouteAccess.table[row] { true } else { false }
-                #expect(
-                    body != nil || isForAdmins || [.get, .delete].contains(method),
-                    "list \(row) with a valid body"
-                )
+                expect(body != nil || isForAdmins || [.get, .delete].contains(method), "list \(row) with a valid body")
                 func send(_ user: String) async throws -> APIResponse {
                     var headers: HTTPFields = [.idempotencyKey: user]
                     if !isForAdmins || body == nil { headers[.authorization] = scene.organizer.authorization }

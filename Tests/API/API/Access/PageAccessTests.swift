@@ -9,9 +9,7 @@ import Testing
 /// Opens every page and sends every form as people who have no right to it. See ``PageMatrix``.
 @Suite(.timeLimit(.minutes(30))) struct PageAccessTests {
     private static func server() async throws -> TestServer {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        return try await TestServer(options, sandbox: SandboxWorld(), hasMail: true)
+        try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
     }
 
     /// Returns the pages and forms that only the routes have, or only the matrix.

@@ -64,7 +64,7 @@ struct PageMatrix {
 
     static func request(_ line: Substring) throws -> Request {
         let words = line.split(separator: " ", maxSplits: 5).map(String.init)
-        try #require(words.count >= 5, "\(line)")
+        try requireComparison(words.count, >=, 5, "\(line)")
         let name = words[1].components(separatedBy: "=")
         let member = (name.dropFirst().first ?? "id").components(separatedBy: ".")
         return Request(

@@ -27,9 +27,7 @@ import Testing
 
     /// A server with all routes, and rate limits that the tests do not reach.
     private static func server() async throws -> TestServer {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        return try await TestServer(options, sandbox: SandboxWorld())
+        try await TestServer(.unthrottled, sandbox: SandboxWorld())
     }
 
     /// All routes, except methods that return 405.
@@ -300,7 +298,7 @@ import Testing
     }
 
     private static func expectUntouched(_ server: TestServer) {
-        #expect(server.store.state.withLockedValue { $0.values.isEmpty })
-        #expect(server.cluster.state.withLockedValue { $0.orders.isEmpty })
+        expect(server.store.state.withLockedValue { $0.values.isEmpty })
+        expect(server.cluster.state.withLockedValue { $0.orders.isEmpty })
     }
 }

@@ -35,7 +35,7 @@ struct ConsentCrawl {
         for table in QueryTable.allCases {
             let query = "select \(table.columns.map(\.name).joined(separator: ", ")) from \(table.rawValue)"
             let response = try await api.post("/v1/queries", as: api.mia, #"{"query": "\#(query)", \#(scene.owner)}"#)
-            try #require(response.status == 200, "\(response.text)")
+            try requireComparison(response.status, ==, 200, "\(response.text)")
             try inspect(response.bytes, from: "query \(table.rawValue)")
         }
         for report in DefaultReport.allCases {
@@ -44,7 +44,7 @@ struct ConsentCrawl {
                 try await scene.create("report", "/v1/reports", body)
                 try await api.client.runReportJobs()
                 let file = try await api.get("/v1/reports/\(scene.ids["report"]?.last ?? "")/file", as: api.mia)
-                try #require(file.status == 200, "\(file.text)")
+                try requireComparison(file.status, ==, 200, "\(file.text)")
                 try inspect(file.bytes, from: "report \(format)")
             }
         }

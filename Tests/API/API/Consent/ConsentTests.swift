@@ -66,7 +66,7 @@ import Testing
             expectContains(page.text, "Helping Hands You were added to this team.")
             expect(try await browser.send(page.form(), ["step": step]).text.contains("You have no open invitations."))
             let left = try await scene.api.list("consent", "/v1/organizations", as: scene.zelda)
-            #expect(left == (step == "accept" ? ["accepted"] : []))
+            expectEqual(left, step == "accept" ? ["accepted"] : [])
         }
     }
 

@@ -36,7 +36,7 @@ import Testing
                 var seen: Set<[UInt8]> = []
                 for trip in try await scene.server.backend.trips({ _ = try await browser.open(address) }) {
                     guard case .read(let keys) = trip else { continue }
-                    #expect(keys.allSatisfy { seen.insert($0).inserted }, "\(address)")
+                    expectAll(keys, "\(address)") { seen.insert($0).inserted }
                 }
                 expect(!seen.isEmpty)
             }
@@ -185,7 +185,7 @@ import Testing
         _ world: DonorWorld
     ) async throws -> String {
         let response = try await world.post(path, body, key: String(repeating: "\(number)", count: 36), as: user)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response.json["id"].string ?? ""
     }
 }

@@ -53,10 +53,8 @@ struct CostScene {
         _ script: @Sendable (inout CostScene) async throws -> Void
     ) async throws -> [String] {
         let (outside, sandbox) = (SimulatedOutbound(seed: 1), SandboxWorld())
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(
-            options,
+            .unthrottled,
             sandbox: hasCards ? sandbox : nil,
             hasCardPage: false,
             hasMail: true,
@@ -84,11 +82,11 @@ struct CostScene {
 
     /// Runs requests and then their jobs, and records the cost of each part unless `name` is nil.
     mutating func measure(_ name: String?, _ requests: () async throws -> Void) async throws {
-        try await runJobs()
+        try await runCommitsThenCalls()
         let before = model.contents
         let ofRequests = try await model.trips(requests)
         let between = model.contents
-        let ofJobs = try await model.trips { [self] in try await runJobs() }.filter { trip in
+        let ofJobs = try await model.trips { [self] in try await runCommitsThenCalls() }.filter { trip in
             guard case .scan(let ranges, _) = trip else { return true }
             return !Self.polledTables.contains(Self.catalog.name(of: ranges[0].lower))
         }
@@ -99,7 +97,7 @@ struct CostScene {
 
     /// Opens a page, which must show `text`, and records the cost of that request.
     mutating func measurePage(_ name: String, at path: String, in browser: Browser, showing text: String) async throws {
-        try await runJobs()
+        try await runCommitsThenCalls()
         let before = model.contents
         let trips = try await model.trips {
             let page = try await browser.open(path)
@@ -123,12 +121,9 @@ struct CostScene {
     }
 
     /// Runs the jobs that only commit, and a minute later all.
-    private func runJobs() async throws {
-        let platform = world.server.platform
-        let all = await platform.work.workers.handlers
-        let commits = JobHandlers(all.kinds.map(\.rawValue).filter { !all.isCall($0) }.compactMap { all[$0] })
-        for handlers in [commits, all] {
-            let workers = JobWorkers(platform.services, handlers, .init(sleep: { _ in }))
+    private func runCommitsThenCalls() async throws {
+        for includesCalls in [false, true] {
+            let workers = await world.server.workers { _, isCall in includesCalls || !isCall }
             try await workers.drain()
             await expectEqual(workers.counts.dead, 0)
             model.advance(by: .seconds(61))

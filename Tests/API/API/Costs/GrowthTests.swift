@@ -18,9 +18,7 @@ import Testing
 /// has that history, and the exceptions with their reasons.
 @Suite(.timeLimit(.minutes(30))) struct GrowthTests {
     @Test func noPageReadsMoreRowsWithTenTimesTheHistory() async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options, sandbox: SandboxWorld(), hasMail: true)
+        let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
         try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
         try await server.test { client async throws in
             var site = try await GrowingSite(server, client)
@@ -28,7 +26,7 @@ import Testing
             for pattern in script.patterns.flatMap(\.value) + Array(script.addresses.keys)
                 + script.bounds.map(\.pattern)
             {
-                #expect(site.routes.contains { GrowthScript.matches($0, pattern) }, "\(pattern) names no route")
+                expect(site.routes.contains { GrowthScript.matches($0, pattern) }, "\(pattern) names no route")
             }
             try await site.grow(by: 1)
             var small: [(GrowingSite.Probe, GrowingSite.Cost)] = []
@@ -111,7 +109,10 @@ private struct GrowingSite {
                 try await scene.run(request)
             case .user(let role): try await scene.addUser(numbered("{name}"), as: role)
             case .upload(let rows, let template): try await upload(rows * factor, template)
-            case .jobs(let commitsOnly): try await runJobs(commitsOnly: commitsOnly)
+            case .jobs(let commitsOnly):
+                // Sending email would take most of the test's time.
+                try await server.workers { kind, isCall in !commitsOnly || !isCall || kind.rawValue == Self.importJob }
+                    .drain()
             case .wait(let seconds): server.backend.advance(by: .seconds(seconds))
             case .visit(let address):
                 let page = try await scene.person("owner").browser.open(scene.filled(address))
@@ -140,14 +141,6 @@ private struct GrowingSite {
         let uri = "/v1/organizations/{organization}/imports?eventId={event}"
         try await scene.run(.init(name: "upload", member: ["id"], user: "owner", method: "POST", uri: uri, body: file))
         try await scene.run(PageMatrix.request("let - owner POST /v1/imports/{id:upload}/confirm"))
-    }
-
-    /// Mail would take most of the test's time.
-    private func runJobs(commitsOnly: Bool) async throws {
-        let all = await server.platform.work.workers.handlers
-        let kinds = all.kinds.map(\.rawValue).filter { !commitsOnly || !all.isCall($0) || $0 == Self.importJob }
-        let handlers = JobHandlers(kinds.compactMap { all[$0] })
-        try await JobWorkers(server.platform.services, handlers, .init(sleep: { _ in })).drain()
     }
 
     // MARK: Measuring

@@ -112,9 +112,6 @@ import Testing
     }
 
     private static func organizer(of world: DonorWorld, using client: any TestClientProtocol) async throws -> Browser {
-        let browser = Browser(client)
-        let form = try await browser.open("/sign-in").form()
-        _ = try await browser.send(form, ["username": world.tess.username, "password": world.tess.password])
-        return browser
+        try await Browser(client, as: world.tess)
     }
 }

@@ -20,9 +20,7 @@ import Testing
     }
 
     @Test func everyDocumentedRuleIsEnforced() async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options)
+        let server = try await TestServer(.unthrottled)
         let contract = Contract.of(server.service)
         let tried = try await server.test { client async throws in
             var count = 0

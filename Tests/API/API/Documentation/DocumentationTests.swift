@@ -9,9 +9,7 @@ import Testing
 
 @Suite struct DocumentationTests {
     @Test func everyMethodOfEveryResourceIsDescribed() async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options)
+        let server = try await TestServer(.unthrottled)
         let document = OpenAPIDocument(chapters: server.service.chapters)
         let paths = try require(ReadJSON(Array(document.json.text.readableBytesView))["paths"].object)
         try await server.test { client async throws in
@@ -27,7 +25,7 @@ import Testing
                 guard answer.status != 405, !(path == "/v1/kv" && method != .get) else { continue }
                 guard !(path == "/v1/kv/transactions" && method != .post) else { continue }
                 let operation = paths[described]?[method.rawValue.lowercased()] ?? .null
-                #expect(operation != .null, "\(method) \(path)")
+                expectComparison(operation, !=, .null, "\(method) \(path)")
             }
         }
     }
@@ -38,7 +36,7 @@ import Testing
         try await TestServer().test { client async throws in
             for path in ["/v1/notifications/feed", "/v1/events/5/feed"] {
                 let answer = try await client.send(.get, path, [.lastEventID: "no id"])
-                #expect(answer.status == (path.contains("events") ? 404 : 422))
+                expectEqual(answer.status, path.contains("events") ? 404 : 422)
             }
             try await expectEqual(client.send(.delete, "/v1/kv/%zz").status, 400)
             try await expectEqual(client.send(.get, "/readyz?%zz").status, 400)

@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 /// The parsed `Tests/Support/PageAccess/forms.txt`, whose head explains the format.
@@ -17,9 +18,9 @@ struct FormList {
         init(_ line: Substring) throws {
             let parts = line.components(separatedBy: " | ")
             let words = parts[0].components(separatedBy: " ")
-            try #require(parts.count == 4, "\(line)")
-            try #require(words.count >= 4, "\(line)")
-            try #require(words[0] == "edit", "\(line)")
+            try requireComparison(parts.count, ==, 4, "\(line)")
+            try requireComparison(words.count, >=, 4, "\(line)")
+            try requireComparison(words[0], ==, "edit", "\(line)")
             (template, user, address, otherAddress) = (words[1], words[2], words[3], words.dropFirst(4).first)
             field = String(parts[1].prefix { $0 != "=" })
             theirs = String(parts[1].dropFirst(field.count + 1))

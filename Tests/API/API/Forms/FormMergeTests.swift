@@ -16,7 +16,7 @@ import Testing
     }
 
     private static func conflict(_ form: Form, _ values: [String: String]) throws -> Form {
-        try #require(throws: FormRejection.self) { try form.merged(with: stored(values)) }.form
+        try require(expectThrows(FormRejection.self) { try form.merged(with: stored(values)) }).form
     }
 
     @Test func filesAndOtherBoxesMergeOneByOne() throws {

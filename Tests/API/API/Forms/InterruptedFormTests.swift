@@ -38,9 +38,7 @@ import Testing
 
     @Test(arguments: [("/books/codes", "gifts", "tickets"), ("/profile", "terms", "legalName")])
     func aChangeAtAnyPointOfTheRequestIsKept(page: String, theirs: String, mine: String) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        try await TestServer(options).test { client async throws in
+        try await TestServer(.unthrottled).test { client async throws in
             let browser = Browser(client.client)
             let address = try await Self.organization(browser) + page
             var point = 0

@@ -20,9 +20,7 @@ import Testing
     }
 
     @Test func everyFormKeepsAChangeThatWasMadeElsewhere() async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options, sandbox: SandboxWorld(), hasMail: true)
+        let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
         try await server.test { client async throws in
             var scene = try await PageAccessScene(server, client)
             for step in try FormList().steps {

@@ -1,4 +1,5 @@
 import Foundation
+import TestAssertions
 import Testing
 
 /// The exceptions of one file in `Tests/Support/Markers`. Each line is `SUBJECT[,SUBJECT…] [ITEM…] | REASON`.
@@ -21,7 +22,7 @@ struct MarkerRules {
         let text = try String(contentsOfFile: "\(Self.folder)/\(file)", encoding: .utf8)
         for line in text.split(separator: "\n") where !line.hasPrefix("#") {
             let sides = line.components(separatedBy: " | ")
-            try #require(sides.count == 2, "\(file): give a reason for \(line)")
+            try requireComparison(sides.count, ==, 2, "\(file): give a reason for \(line)")
             let words = sides[0].components(separatedBy: " ")
             let items = words.count > 1 ? Array(words.dropFirst()) : ["*"]
             rules.append(Rule(subjects: words[0].components(separatedBy: ","), items: items))

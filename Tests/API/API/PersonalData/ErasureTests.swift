@@ -29,7 +29,7 @@ import Testing
             try await expectComparison(Self.markedPages(world).count, >, 2)
 
             let answer = try await world.deleteAccount()
-            try #require(answer.status == 204, "\(answer.text)")
+            try requireComparison(answer.status, ==, 204, "\(answer.text)")
 
             expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
             try await world.expectValid()
@@ -79,7 +79,7 @@ import Testing
                     var headers = HTTPFields()
                     headers[.authorization] = authorization
                     let answer = try await world.client.send(.get, uri, headers)
-                    #expect(answer.status != 500, "\(uri)")
+                    expectComparison(answer.status, !=, 500, "\(uri)")
                     if !World.marks(in: answer.text).isEmpty { marked.append("\(uri): \(answer.text.prefix(300))") }
                 }
             }
@@ -96,7 +96,7 @@ import Testing
             var seen = Set(pending)
             while let address = pending.popLast() {
                 let page = try await browser.open(address)
-                #expect(page.status != 404, "\(address) for \(username)")
+                expectComparison(page.status, !=, 404, "\(address) for \(username)")
                 expectComparison(page.status, <, 500, "\(address) for \(username)")
                 if !World.marks(in: page.html).isEmpty { marked.append(address) }
                 for link in page.html.split(separator: "<a ").dropFirst() {
@@ -139,7 +139,7 @@ import Testing
             let own = try await world.create("/v1/events", #"{"name": "A well", "currency": "USD"}"#, as: world.zelda)
             let gift = world.gift(500, to: own, card: "tok_late")
             let slow = try await World.post(world.client, "/v1/donations", gift, as: world.organizer)
-            try #require(slow.status == 202, "\(slow.text)")
+            try requireComparison(slow.status, ==, 202, "\(slow.text)")
             try await expectEqual(world.deleteAccount().code, "open-payment")
         }
     }
@@ -171,7 +171,7 @@ import Testing
             _ = try await client.send(.put, member, as: zelda, body: #"{"role": "owner"}"#)
 
             let slow = try await World.post(client, "/v1/donations", world.gift(500, card: "tok_late"), as: zelda)
-            try #require(slow.status == 202, "\(slow.text)")
+            try requireComparison(slow.status, ==, 202, "\(slow.text)")
             try await expectRefusal("open-payment")
             try await world.runJobs(after: .seconds(120))
 

@@ -13,7 +13,7 @@ import Testing
         try await World.run { world in
             let history = try await world.useEveryFeature()
             let answer = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda)
-            try #require(answer.status == 200)
+            try requireComparison(answer.status, ==, 200)
             expectEqual(answer.headers[.cacheControl], "no-store")
             let export = answer.json
 

@@ -74,7 +74,7 @@ import Testing
             for uri in named { try await expectEqual(client.send(.get, uri, as: world.organizer).status, 404) }
             try await world.runJobs()
             let original = try await client.send(.get, named[0], as: world.zelda).bytes
-            #expect(original.contains(Array("Test: no real money was paid".utf8)))
+            expect(original.contains(Array("Test: no real money was paid".utf8)), "\(original)")
 
             try await expectEqual(world.deleteAccount().status, 204)
             for uri in named {

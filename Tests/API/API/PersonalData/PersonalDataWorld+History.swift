@@ -121,7 +121,7 @@ extension PersonalDataWorld {
         history.ids["payouts"] = [payout]
         for (step, body) in [("approve", "{}"), ("pay", #"{"bankReference": "B1"}"#)] {
             let answer = try await client.send(.post, "/v1/payouts/\(payout)/\(step)", body: body)
-            try #require(answer.status == 200, "\(answer.text)")
+            try requireComparison(answer.status, ==, 200, "\(answer.text)")
         }
     }
 

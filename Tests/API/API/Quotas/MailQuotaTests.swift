@@ -45,8 +45,8 @@ extension DonorWorld {
             try await world.giveTickets(to: vera.id)
             // The welcome mail is one of an unconfirmed address's ten.
             let mails = world.mails("tickets")
-            #expect(mails.count == (isConfirmed ? 20 : 9))
-            #expect(mails.allSatisfy { $0.text.contains("List-Unsubscribe:") })
+            expectEqual(mails.count, isConfirmed ? 20 : 9)
+            expectAll(mails) { $0.text.contains("List-Unsubscribe:") }
             try await expectEqual(world.quotas()["delayedMails"].int, isConfirmed ? 10 : 21)
         }
     }
@@ -72,7 +72,7 @@ extension DonorWorld {
                 try await expectComparison(world.client.send(.post, "/v1/users/\(world.tess.id)/block").status, <, 300)
             }
             try await world.runJobs(after: .seconds(86_401))
-            #expect(world.mails("tickets").count == (isBlocked ? 20 : 30))
+            expectEqual(world.mails("tickets").count, isBlocked ? 20 : 30)
         }
     }
 
@@ -97,7 +97,7 @@ extension DonorWorld {
             try await world.runJobs()
             expectEqual(world.mails("offline-gift-receipt").count, 20)
             expectEqual(refusals.count, 10)
-            #expect(refusals.allSatisfy { $0.code == "daily-limit-reached" && $0.text.contains("confirm your e-mail") })
+            expectAll(refusals) { $0.code == "daily-limit-reached" && $0.text.contains("confirm your e-mail") }
             try await expectEqual(world.quotas()["usedMails"].int, 20)
         }
     }

@@ -28,7 +28,7 @@ import Testing
             return
         }
         for (number, lines) in zip(1..., zip(actual.split(separator: "\n"), expected.split(separator: "\n"))) {
-            try #require(lines.0 == lines.1, "\(name), line \(number) without the empty ones")
+            try requireComparison(lines.0, ==, lines.1, "\(name), line \(number) without the empty ones")
         }
         expectEqual(actual, expected)
     }

@@ -27,7 +27,7 @@ import Testing
                 let path = operation.path.dropFirst("/v1".count).replacing(#/\{\w+\}/#, with: "5")
                 let response = try await scene.send("\(operation.method) \(path)", as: old.user)
                 let isRefused = response.status == 403 && response.code == "recent-login-needed"
-                #expect(isRefused == (operation.exception != .exempt), "\(operation.methodAndPath)")
+                expectEqual(isRefused, operation.exception != .exempt, "\(operation.methodAndPath)")
             }
         }
     }
@@ -106,7 +106,7 @@ extension WriteScene {
         } catch let refusal as Refusal {
             // The scripts' users have no second factor, and do not log in again after a wait.
             let codes = ["second-factor-needed", "recent-login-needed", "waiting-period"]
-            #expect(step.isOptional || codes.contains { refusal.text.contains($0) }, "\(step.origin): \(refusal.text)")
+            expect(step.isOptional || codes.contains { refusal.text.contains($0) }, "\(step.origin): \(refusal.text)")
             return
         }
         if step.verb != "GET" { try await site.advance(seconds: 0) }
@@ -143,7 +143,7 @@ extension PageAccessScene {
             let (refusal, hasWritten) = try await undoing { try await old.post(typed, to: address) }
             expect(!hasWritten, "\(row.path) is not guarded")
             let isAsked = refusal.html.contains("/sign-in/confirm")
-            #expect(isAsked ? refusal.html.contains("typed-text") : row.access != .admins, "\(row.path)")
+            expect(isAsked ? refusal.html.contains("typed-text") : row.access != .admins, "\(row.path)")
             guard isAsked, exception == nil else { continue }
 
             let start = try await server.platform.services.database.snapshot().timestamp
@@ -151,7 +151,7 @@ extension PageAccessScene {
             let isLogged = try await server.logsFirstCommit {
                 status = try await recent.post(fields, to: address).status
             }
-            #expect(isLogged || status >= 400, "\(row.path) is not logged")
+            expect(isLogged || status >= 400, "\(row.path) is not logged")
             server.backend.revert(to: start)
         }
     }

@@ -28,7 +28,7 @@ import Testing
             _ = try await scene.site.mails(to: "theadmin@example.org")
             try await scene.promote(scene.client.user("accomplice"), by: thief)
             let jobs = try require(try await scene.send("GET /jobs").json["items"].array)
-            #expect(jobs.contains { $0["kind"].string == "security-change" })
+            expect(jobs.contains { $0["kind"].string == "security-change" }, "\(jobs)")
             for job in jobs {
                 try await expectEqual(scene.send("DELETE /jobs/\(job["id"].string ?? "")", as: thief).code, "forbidden")
             }
@@ -94,7 +94,7 @@ import Testing
             scene.wait(minutes: 15)
             for request in requests {
                 let response = try await scene.send(request.text, as: admin)
-                #expect(request.isOwn ? response.status < 300 : response.code == "recent-login-needed", "\(request)")
+                expect(request.isOwn ? response.status < 300 : response.code == "recent-login-needed", "\(request)")
             }
         }
     }

@@ -30,8 +30,8 @@ import Testing
             expectEqual(repeated.fields["text"], text)
             expectEqual(repeated.fields["attempt"], letter.fields["attempt"])
             let sent = try await browser.send(repeated)
-            #expect(sent.status != 403)
-            #expect(sent.address.hasPrefix(path))
+            expectComparison(sent.status, !=, 403)
+            expectPrefix(sent.address, path)
             expectContains(sent.html, "Thanks")
         }
     }

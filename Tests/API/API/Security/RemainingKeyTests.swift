@@ -58,8 +58,7 @@ import Testing
         try await StaffScene.run(isStrict: false) { scene in
             let (ada, keys) = try await Self.admin(&scene)
             expect(try await ada.browser.open("/me/data/delete").html.contains("/\(ada.user.id)/api-keys"))
-            let browser = Browser(scene.client.client)
-            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let browser = try await Browser(scene.client.client, username: "admin", password: "secret")
             let form = try await browser.open("/console/\(section)/\(ada.user.id)").form()
             let page = try await browser.send(form, ["step": step, "confirm": "on"])
             expectContains(page.text, "deploy")

@@ -70,8 +70,7 @@ import Testing
             let own = try await Self.log("list=refusals&userId=\(ada.id)", client)
             expectEqual(own.map { $0["count"].int }, [5])
             expectEqual(own.first?["username"].string, "ada")
-            let browser = Browser(client.client)
-            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let browser = try await Browser(client.client, username: "admin", password: "secret")
             expect(
                 try await browser.open("/console/security-log/refusals").text.contains(
                     "ada was refused: wrong password"
@@ -98,7 +97,7 @@ import Testing
                 try await SecurityLog(server.platform.services).removeExpired()
                 let left = try await Self.log("", client) + Self.log("list=refusals", client)
                 expectEqual(left.count, count)
-                #expect(left.allSatisfy { $0["client"].string == nil && $0["username"].string == nil })
+                expectAll(left) { $0["client"].string == nil && $0["username"].string == nil }
             }
             expect(try await Verification(server.platform.services.database).run().breaches.isEmpty)
         }

@@ -66,7 +66,7 @@ import Testing
             scene.wait(minutes: 15)
             try await scene.must(#"PUT \#(path) {"bankDetails": "Ours\n1", "signatory": "Cem"}"#, as: established)
             let mails = try await scene.site.mails(to: "olga@example.org", "organization-security-change")
-            try #require(mails.count == 1)
+            try requireComparison(mails.count, ==, 1)
             expectContains(mails[0].text, "The bank details on invoices were changed")
         }
     }
@@ -80,7 +80,7 @@ import Testing
             expect(try await scene.site.mails(to: "berta@example.org", "site-security-change").isEmpty)
             try await scene.must("POST /users/\(berta.id)/unblock")
             let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
-            try #require(mails.count == 1)
+            try requireComparison(mails.count, ==, 1)
             expectContains(mails[0].text, "An admin was unblocked")
         }
     }
@@ -117,7 +117,7 @@ import Testing
             try await scene.promote(second, by: ada)
             second = try await scene.signIn(second).user
             let mails = try await scene.site.mails(to: "berta@example.org", "site-security-change")
-            try #require(mails.count == 1)
+            try requireComparison(mails.count, ==, 1)
             expectContains(mails[0].text, "The site has a new admin (Name of second)")
 
             var approvals: [(request: String, approver: TestUser)] = []
@@ -163,7 +163,7 @@ import Testing
             try await scene.fund(event, as: olga)
             let ours = try await scene.payout(from: event, as: olga)
             let warnings = try await scene.send("GET /payouts/\(ours)").json["warnings"].array ?? []
-            #expect(warnings.map { $0["reason"].string } == (isStrict ? ["other-bank-account"] : []))
+            expectEqual(warnings.map { $0["reason"].string }, isStrict ? ["other-bank-account"] : [])
             try await expectEqual(scene.send("POST /payouts/\(ours)/approve").status, isStrict ? 409 : 200)
 
             let paid = try await scene.payout(from: event, to: "Theirs", as: olga)
@@ -175,7 +175,7 @@ import Testing
             try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Ours"}"#)
             try await scene.must("POST /payouts/\(ours)/approve")
             let payment = try await scene.send(#"POST /payouts/\#(late)/pay {"bankReference": "B"}"#)
-            #expect(payment.status == (isStrict ? 409 : 200))
+            expectEqual(payment.status, isStrict ? 409 : 200)
         }
     }
 

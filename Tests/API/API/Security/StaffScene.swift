@@ -30,9 +30,7 @@ struct StaffScene {
         var policy = SecurityPolicy()
         policy.hasStrictStaffLogins = isStrict
         policy.unconfirmedPerDay = 1_000
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let site = try await MailedSite(policy, options: options, sandbox: SandboxWorld())
+        let site = try await MailedSite(policy, options: .unthrottled, sandbox: SandboxWorld())
         try await site.test { client async throws in
             var scene = StaffScene(site: site, client: client)
             try await script(&scene)
@@ -105,7 +103,7 @@ struct StaffScene {
     @discardableResult
     func must(_ request: String, as user: TestUser? = nil) async throws -> String {
         let response = try await send(request, as: user)
-        try #require(response.status < 300, "\(request): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(request): \(response.text)")
         return response.json["id"].string ?? ""
     }
 

@@ -38,11 +38,9 @@ struct WriteScene: Sendable {
         _ policy: SecurityPolicy = SecurityPolicy(),
         _ script: @Sendable (WriteScene) async throws -> Void
     ) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let sandbox = SandboxWorld()
         sandbox.mode = .live
-        let site = try await MailedSite(policy, options: options, sandbox: sandbox)
+        let site = try await MailedSite(policy, options: .unthrottled, sandbox: sandbox)
         try await site.server.test { client async throws in
             let scene = WriteScene(site: site, client: client, sandbox: sandbox, writes: WriteOperations(site.server))
             try await Backfills(scene.database, capabilities: Capabilities.all).complete()

@@ -68,7 +68,7 @@ import Testing
                 BodySignature.holds(known, over: Array("hello".utf8), secrets: ["a", "secret"], at: now),
                 holds
             )
-            #expect(!BodySignature.holds(known, over: Array("hello".utf8), secrets: [], at: now))
+            expect(!BodySignature.holds(known, over: Array("hello".utf8), secrets: [], at: now))
         }
     }
 }

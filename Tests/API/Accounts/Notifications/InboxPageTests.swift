@@ -15,7 +15,7 @@ import Testing
         try await server.browse { browser async throws in
             try await browser.signUp("ada")
             expect(try await browser.open("/me/inbox").text.contains("No messages yet"))
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             expect(try await browser.open("/me/wallet").html.contains("(1<span class=\"hidden\"> unread"))
             let inbox = try await browser.open("/me/inbox")
             expectContains(inbox.html, "<a href=\"/me/settings\">Welcome")
@@ -24,7 +24,7 @@ import Testing
             // Notifications that arrive after the page was shown stay unread.
             let change = ["current": "password of ada", "new": "a new password"]
             _ = try await browser.send(browser.open("/me/password").form(), change)
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             let marked = try await browser.send(inbox.form())
             expectEqual(marked.html.ranges(of: ">New<").count, 1)
             expectContains(marked.html, "(1<span")

@@ -27,7 +27,7 @@ import Testing
                 client.send(.patch, Self.settings, as: user, ifMatch: version, body: german).status,
                 412
             )
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             let list = try await client.send(.get, "/v1/notifications?unread=true", as: user).json["items"]
             expectEqual(list[0]["kind"].string, "welcome")
             expectEqual(list[0]["title"].string, "Willkommen, Name of amelie")

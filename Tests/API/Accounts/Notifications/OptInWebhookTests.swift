@@ -31,7 +31,7 @@ import Testing
                 _ = try await site.make(path, #"{"url": "https://example.org/defaults"}"#, as: site.olga)
                 try await script(scene)
                 let others = try await scene.received(at: "defaults", "id")
-                #expect(others.allSatisfy { $0.hasPrefix("donation.received") || $0.hasPrefix("event.") })
+                expectAll(others) { $0.hasPrefix("donation.received") || $0.hasPrefix("event.") }
             }
         }
 
@@ -40,18 +40,23 @@ import Testing
             _ = try await site.make("/v1/organizations/\(user.id)/webhooks", body, as: user)
         }
 
-        /// Runs the jobs, and returns the type and some members of each new request. It must match its documentation.
+        /// Runs the jobs, and returns the type and some members of each new request.
         func received(at name: String = "named", _ members: String...) async throws -> [String] {
+            try await bodies(at: name).map { body in
+                let values = members.map { body["data"][$0].string ?? "\(body["data"][$0].int ?? -1)" }
+                return ([body["type"].string ?? ""] + values).joined(separator: " ")
+            }
+        }
+
+        /// Runs the jobs, and returns the body of each new request. It must match its documentation.
+        func bodies(at name: String = "named") async throws -> [ReadJSON] {
             try await site.runJobs()
             let bodies = outside.posts.withLockedValue { posts in
                 defer { posts.removeAll { $0.url.hasSuffix(name) } }
                 return posts.filter { $0.url.hasSuffix(name) }.map { ReadJSON($0.body) }
             }
-            return bodies.map { body in
-                Contract.of(site.server.service).check(webhook: body)
-                let values = members.map { body["data"][$0].string ?? "\(body["data"][$0].int ?? -1)" }
-                return ([body["type"].string ?? ""] + values).joined(separator: " ")
-            }
+            for body in bodies { Contract.of(site.server.service).check(webhook: body) }
+            return bodies
         }
 
         func patch(_ path: String, _ body: String) async throws {
@@ -60,22 +65,48 @@ import Testing
         }
     }
 
+    private struct GiftSums: Equatable {
+        let type: String?
+        let refunded: Int?
+        let chargedBack: Int?
+        let lost: Int?
+        let net: Int?
+    }
+
     @Test(arguments: [true, false]) func refundsAndDisputesCarryTheGiftsSums(isWon: Bool) async throws {
         try await Scene.run { scene in
             let (site, disputes) = (scene.site, scene.site.server.platform.disputes)
-            func sums() async throws -> [String] { try await scene.received("refunded", "chargedBack", "lost", "net") }
+            func sums() async throws -> [GiftSums] {
+                try await scene.bodies().map {
+                    GiftSums(
+                        type: $0["type"].string,
+                        refunded: $0["data"]["refunded"].int,
+                        chargedBack: $0["data"]["chargedBack"].int,
+                        lost: $0["data"]["lost"].int,
+                        net: $0["data"]["net"].int
+                    )
+                }
+            }
             let transaction = try require(try await site.give(source: Self.card).json["transactions"][0]["id"].string)
             _ = try await site.make("/v1/transactions/\(transaction)/refunds", #"{"amount": 100}"#, as: site.olga)
-            try await expectEqual(sums(), ["donation.refunded 100 0 0 400"])
+            try await expectEqual(
+                sums(),
+                [GiftSums(type: "donation.refunded", refunded: 100, chargedBack: 0, lost: 0, net: 400)]
+            )
 
             let now = Int64(site.server.backend.estimatedNow.milliseconds)
             let charge = try require(scene.sandbox.charges(at: now).first { $0.amount == 500 }).id
             let dispute = try require(scene.sandbox.dispute(charge, amount: 300, at: now))
             try await disputes.heard(ofDispute: dispute)
-            try await expectEqual(sums(), ["donation.disputed 100 300 0 100"])
+            try await expectEqual(
+                sums(),
+                [GiftSums(type: "donation.disputed", refunded: 100, chargedBack: 300, lost: 0, net: 100)]
+            )
             scene.sandbox.perform(.closeDispute(dispute, isWon: isWon, returned: 0), at: now)
             try await disputes.heard(ofDispute: dispute)
-            try await expectEqual(sums(), ["donation.disputed 100 " + (isWon ? "0 0 400" : "300 300 100")])
+            let won = GiftSums(type: "donation.disputed", refunded: 100, chargedBack: 0, lost: 0, net: 400)
+            let lost = GiftSums(type: "donation.disputed", refunded: 100, chargedBack: 300, lost: 300, net: 100)
+            try await expectEqual(sums(), [isWon ? won : lost])
         }
     }
 

@@ -73,7 +73,7 @@ import Testing
             let action = try require(on.html.firstMatch(of: #/action="(/me/push/[0-9]+)"/#)?.1)
             expect(try await !browser.send(on.form(String(action))).text.contains("On in this browser"))
 
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             let welcome = try require(try await browser.open("/me/inbox").form().fields["upTo"])
             try await expectEqual(browser.open("/me/inbox/\(welcome)").address, "/me/settings")
             expect(try await browser.open("/push-worker.js").html.contains("showNotification"))

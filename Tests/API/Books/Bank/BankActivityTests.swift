@@ -12,7 +12,7 @@ import Testing
                 "2031-03-04,Ada Alder,,40.00,,", "2031-03-05,Tom Shaw,,85.00,,", "2031-03-06,Mia Roy,,97.50,,",
                 "2031-03-07,County Council,,5000.00,,", "2031-03-08,Ben Birch,,7.00,,",
             ])
-            try #require(table.rows.count == 5)
+            try requireComparison(table.rows.count, ==, 5)
             let recorded = try require(table.rows[1].options.first { $0.text.contains("Tom Shaw") })
             table.split(table.rows[1], into: [recorded.value])
             table.set("rest", of: table.rows[1], to: "gift")
@@ -45,10 +45,9 @@ import Testing
 extension TreasurerScene {
     /// Returns the figures that the page Activity shows beside a phrase, sorted.
     fileprivate func activityFigures(of phrase: String) async throws -> [String] {
-        let browser = Browser(client.client)
-        _ = try await browser.send(browser.open("/sign-in").form(), ["username": "olga", "password": owner.password])
+        let browser = try await Browser(client.client, username: "olga", password: owner.password)
         let page = try await browser.open("/organizations/\(organization)/activity")
-        try #require(page.status == 200)
+        try requireComparison(page.status, ==, 200)
         return page.html.split(separator: "<li>").filter { $0.contains(phrase) }
             .map { String($0.firstMatch(of: #/"end num">([^<]*)/#)?.1 ?? "") }.sorted()
     }

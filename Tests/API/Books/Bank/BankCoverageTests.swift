@@ -146,7 +146,7 @@ import Testing
             try await scene.json(.patch, list, #"{"acceptProposals": true}"#)
             try await scene.create(list + "/confirm")
             let table = try await scene.bankTable(with: ["2031-03-06,Ada Alder,ROOF,40.00,,"])
-            expect(table.rows[0].decisionText.hasPrefix("Recorded"))
+            expectPrefix(table.rows[0].decisionText, "Recorded")
         }
     }
 
@@ -155,7 +155,7 @@ import Testing
             let gifts = ["2031-02-01,Ada Alder,40,RF771234"]
             try await scene.create(scene.previewStatement(gifts, header: "Date,Name,Amount,Reference") + "/confirm")
             var table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,RF771234,40.00,,"])
-            expect(table.rows[0].decisionText.hasPrefix("Recorded"))
+            expectPrefix(table.rows[0].decisionText, "Recorded")
             scene.server.backend.level = .bankLines
             try await table.reload()
             expectEqual(table.rows.map(\.decision), [""])

@@ -65,7 +65,7 @@ import Testing
                 204
             )
             let issued = try await scene.items("/receipts").count
-            try #require(issued > 0)
+            try requireComparison(issued, >, 0)
             let id = try require(try await scene.items("/imports").first?["id"].string)
             try await scene.undoStatement("/v1/imports/\(id)")
             try await expectEqual(scene.items("/receipts").count, issued)

@@ -12,7 +12,7 @@ import Testing
     /// Books the gift, and leaves the grant out.
     private static func reconcileFebruary(_ scene: TreasurerScene) async throws -> BankTable {
         var table = try await scene.bankTable(with: february)
-        try #require(table.rows.map(\.decision) == ["", ""])
+        try requireComparison(table.rows.map(\.decision), ==, ["", ""])
         table.set("decision", of: table.rows[0], to: "gift")
         table.set("remember", of: table.rows[0], to: "on")
         table.set("decision", of: table.rows[1], to: "ignored")
@@ -25,7 +25,7 @@ import Testing
             _ = try await Self.reconcileFebruary(scene)
             let march = ["2031-03-03,Ada Alder,ROOF,50.00,,5100.00", "2031-03-04,Tom Shaw,,60.00,,5160.00"]
             var table = try await scene.bankTable(with: Self.february + march)
-            try #require(table.rows.map(\.text) == ["Ada Alder · ROOF", "Tom Shaw"])
+            try requireComparison(table.rows.map(\.text), ==, ["Ada Alder · ROOF", "Tom Shaw"])
             expectEqual(table.rows[1].options.map(\.text), ["Decide later", "A new gift", "Not for these books"])
             table.page.text.expect(has: "New gifts $50.00", "Decide later $60.00", "you asked to remember this payer")
             try await table.confirm()

@@ -20,7 +20,7 @@ import Testing
             expectEqual(table.preselectedDays, ["3 February 2031"])
 
             try await table.skip()
-            try #require(table.rows.map(\.text) == ["Tom Shaw", "Mia Roy", "Ben Birch"])
+            try requireComparison(table.rows.map(\.text), ==, ["Tom Shaw", "Mia Roy", "Ben Birch"])
             expectEqual(table.preselectedDays, ["3 March 2031"])
             table.page.text.expect(has: "Decide later $12.00", "Back to the first lines", lacks: "More lines follow")
             table.set("decision", of: table.rows[0], to: "")
@@ -46,10 +46,10 @@ import Testing
             let first = ["2031-02-03,Ada Alder,,40.00,,", "2031-02-04,Tom Shaw,,60.00,,"]
             let second = ["2031-02-10,Ada Alder,,40.00,,", "2031-02-11,Tom Shaw,,60.00,,"]
             var table = try await scene.bankTable(with: first + Self.charges(48, on: "2031-02-05") + second)
-            try #require(table.preselectedDays == ["3 February 2031"])
+            try requireComparison(table.preselectedDays, ==, ["3 February 2031"])
             expect(table.rows[1].options.contains { $0.text.hasPrefix("Recorded") })
             try await table.skip()
-            try #require(table.preselectedDays == ["11 February 2031"])
+            try requireComparison(table.preselectedDays, ==, ["11 February 2031"])
             expect(table.rows[0].options.contains { $0.text.hasPrefix("Recorded") })
         }
     }

@@ -16,7 +16,7 @@ import Testing
             try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "Alan Alder 2000"])
             let next = try await scene.previewStatement(["2031-03-03,A ALDER \(ada),50.00,120.00"], header: Self.header)
             let donor = try await scene.json(.get, next + "/rows")["items"].elements.first?["donor"]["name"].string
-            #expect(donor == (ada == "D0047" ? "Ada Alder" : nil))
+            expectEqual(donor, ada == "D0047" ? "Ada Alder" : nil)
         }
     }
 
@@ -26,7 +26,7 @@ import Testing
             let first = try await scene.previewStatement(["2031-02-03,\(text),50.00,50.00"], header: Self.header)
             try await scene.confirmStatement(first, #""donors": [{"line": 2, "name": "Ada Alder"}]"#)
             let next = try await scene.previewStatement(["2031-03-03,\(text),5000.00,5050.00"], header: Self.header)
-            try await expectEqual(scene.openQuestions(of: next), ["2 donor -"])
+            try await expectEqual(scene.openQuestions(of: next), [OpenQuestion(line: 2, topic: "donor", proposal: nil)])
         }
     }
 
@@ -49,7 +49,7 @@ import Testing
             try await table.confirm()
 
             try await table.upload(file(2, lines + ["TOM SHAW,500.00"]), to: scene.event)
-            try #require(table.rows.map(\.decision) == ["gift", "", "ignored", ""])
+            try requireComparison(table.rows.map(\.decision), ==, ["gift", "", "ignored", ""])
             table.set("forget", of: table.rows[2], to: "on")
             try await table.confirm()
             let gifts = try await scene.items("/gifts").filter { $0["donor"]["name"].string == "Ada Alder" }
@@ -71,7 +71,8 @@ import Testing
             try await scene.confirmStatement(scene.previewStatement(decided))
             var table = try await scene.bankTable(with: decided)
             try await table.upload(header + "\n" + row, to: scene.event)
-            #expect(table.rows.isEmpty && table.unexplained.isEmpty)
+            expectEmpty(table.rows)
+            expectEmpty(table.unexplained)
         }
     }
 }

@@ -115,7 +115,7 @@ import Testing
             ])
             expectEqual(table.rows.map(\.decision), ["", ""])
             expectEqual(table.rows[0].donor, "")
-            expect(table.rows[1].options[1].text.hasPrefix("Pays a promise"))
+            expectPrefix(table.rows[1].options[1].text, "Pays a promise")
             try await table.decideFirst(as: "A new gift from John Smith")
             try await expectEqual(scene.validGifts(), ["John Smith 4000", "John Smith 500"])
         }

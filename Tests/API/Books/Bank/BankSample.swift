@@ -1,3 +1,4 @@
+import TestAssertions
 import Testing
 
 /// A statement in `Donors/Exports`, and what the page Bank shows for it.
@@ -32,7 +33,7 @@ struct BankSample: CustomTestStringConvertible {
         let tabs = text.split(separator: "\"", omittingEmptySubsequences: false).enumerated()
             .map { $0 % 2 == 0 ? $1.replacing([separator], with: "\t") : $1 }.joined(separator: "\"")
         let named = namingMonths(in: text)
-        try #require(named != text)
+        try requireComparison(named, !=, text)
         return [
             [0xFF, 0xFE] + tabs.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] },
             unicode == nil ? Array(named.utf8) : named.unicodeScalars.map { UInt8($0.value) },

@@ -46,7 +46,7 @@ struct BankTable {
     /// Follows the link to the next page, which saves nothing.
     mutating func skip() async throws {
         let link = page.html.piece(from: "once you confirm. <a href=\"", to: "\"")
-        try #require(!link.isEmpty)
+        try require(!link.isEmpty)
         show(try await browser.open(Browser.unescaped(link)))
     }
 

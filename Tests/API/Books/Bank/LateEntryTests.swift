@@ -53,7 +53,8 @@ import Testing
             let row = try require(table.rows.first)
             table.set("decision", of: row, to: row.options.first { $0.text.hasPrefix("Recorded") }?.value)
             try await table.confirm()
-            #expect(table.rows.isEmpty && table.unexplained.isEmpty)
+            expectEmpty(table.rows)
+            expectEmpty(table.unexplained)
             try await expectEqual(scene.validGifts().count, gifts - 1)
         }
     }

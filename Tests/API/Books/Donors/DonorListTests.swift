@@ -55,11 +55,7 @@ import Testing
             let berta = try await world.client.user("berta")
             for donor in [admin, berta] { try await world.give(500, by: donor) }
             try await expectEqual(world.client.send(.delete, "/v1/users/\(berta.id)").status, 204)
-            let browser = Browser(world.client.client)
-            _ = try await browser.send(
-                browser.open("/sign-in").form(),
-                ["username": "tess", "password": world.tess.password]
-            )
+            let browser = try await Browser(world.client.client, username: "tess", password: world.tess.password)
             try await world.runJobs()
             let text = try await browser.open("/organize/\(world.event)/gifts").text
             expectContains(text, "Operator")
@@ -104,10 +100,9 @@ import Testing
         try await DonorWorld.run { world in
             try await world.record(125_050, #", "donor": {"name": "=1+1, \"Zoë\"", "email": "z@example.org"}"#)
             let export = try await world.get(world.root + "/gifts.csv")
-            #expect(
-                export.text.contains(
-                    #"2024-05-01,A well,"'=1+1, ""Zoë""",z@example.org,,1250.50,0.00,0.00,1250.50,EUR"#
-                )
+            expectContains(
+                export.text,
+                #"2024-05-01,A well,"'=1+1, ""Zoë""",z@example.org,,1250.50,0.00,0.00,1250.50,EUR"#
             )
             let sample = try await world.upload(export.bytes, to: world.cause()).json["samples"].array?.first
             expectEqual(sample?["name"].string, #"=1+1, "Zoë""#)

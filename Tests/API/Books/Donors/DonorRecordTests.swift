@@ -175,7 +175,7 @@ import Testing
             let merge = try await world.post(world.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
             expectEqual(merge.code, "upgrade-not-finished")
             try await expectEqual(world.sums("?prefix=true&q=roth"), ["Amy Roth 90", "Amy Roth 500"])
-            #expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
+            expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
             let before = try await world.get(world.root + "/contacts/\(contact)")
 
             world.server.backend.level = 4
@@ -289,7 +289,7 @@ extension DonorWorld {
 
     fileprivate func regroup(_ verb: String, _ donor: String, _ other: String) async throws {
         let response = try await post(root + "/donors/\(donor)/\(verb)", #"{"donorId": "\#(other)"}"#)
-        try #require(response.status == 200, "\(response.text)")
+        try requireComparison(response.status, ==, 200, "\(response.text)")
     }
 
     fileprivate func sums(_ query: String = "") async throws -> [String] {

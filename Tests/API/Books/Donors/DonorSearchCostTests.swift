@@ -79,7 +79,7 @@ import Testing
                     page["items"].array?.map { $0["donor"]["email"].string },
                     numbers.map { "a\($0)@example.org" }
                 )
-                #expect((page["nextCursor"].string == nil) == (numbers.count < 50 && !continues))
+                expectEqual(page["nextCursor"].string == nil, numbers.count < 50 && !continues)
                 return (model.reads - reads, model.rowsRead - rows, page["nextCursor"].string)
             }
             let newest = Array((count - 50..<count).reversed())

@@ -29,7 +29,7 @@ extension DonorWorld {
     func answerRows(_ preview: APIResponse, _ answers: [Int: String]) async throws -> APIResponse {
         let list = answers.map { #"{"line": \#($0), "answer": "\#($1)"}"# }.joined(separator: ", ")
         let response = try await correctImport(preview, #"{"answers": [\#(list)]}"#)
-        try #require(response.status == 200, "\(response.text)")
+        try requireComparison(response.status, ==, 200, "\(response.text)")
         return response
     }
 
@@ -38,7 +38,7 @@ extension DonorWorld {
         var texts: [String] = []
         for part in ["/gifts.csv", "/donors.csv", "/books.csv?from=2024-01-01&to=2024-12-31"] {
             let response = try await get(root + part)
-            try #require(response.status == 200, "\(part): \(response.text)")
+            try requireComparison(response.status, ==, 200, "\(part): \(response.text)")
             texts.append(response.text.replacing(#/R-\d+/#, with: "R"))
         }
         return texts

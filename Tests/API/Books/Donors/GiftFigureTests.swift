@@ -107,7 +107,7 @@ import Testing
         try await Self.run { scene in
             try await scene.recordCheque(500_000, #", "donor": {"name": "Proud Petra"}, "showName": true"#)
             let text = try await Browser(scene.client.client).open("/causes/\(scene.event)/screen").text
-            #expect(["Proud Petra", "$5,000", "$500", "$140"].allSatisfy { text.contains($0) }, "\(text)")
+            expectAll(["Proud Petra", "$5,000", "$500", "$140"], "\(text)") { text.contains($0) }
             expectNotContains(text, "Quentin")
             expectNotContains(text, "$77")
         }
@@ -139,7 +139,7 @@ import Testing
                 expectEqual(day?["offline"]["amount"].int, expected)
                 reads.append(world.server.backend.rowsRead - before)
             }
-            #expect(reads.allSatisfy { $0 < 150 }, "\(reads)")
+            expectAll(reads, "\(reads)") { $0 < 150 }
         }
     }
 }

@@ -33,14 +33,19 @@ import Testing
             expectEqual(gift["coveredFee"].int, amount - 5_000, "\(gift)")
             expectComparison(gift["fee"].int ?? 0, >, 0, "\(gift)")
             expectEqual(gift["returns"].array?.map { $0["date"].string }, ["\(scene.currentDay)"])
-            #expect((gift["receiptNumber"].string == nil) == isAnonymous)
+            expectEqual(gift["receiptNumber"].string == nil, isAnonymous)
 
             let file = try await scene.asOrganizer(scene.organizationPath + "/gifts.csv").text
             expectContains(file, "\(scene.currentDay) refund 10.00")
             let numbers = ["donationId": made["id"].string, "paymentId": "\(payment.id)", "gatewayId": payment.intent]
             for (name, number) in numbers {
-                #expect(gift[name].string == (isAnonymous ? nil : number), "\(name)")
-                #expect(file.contains((name == "gatewayId" ? "" : "#") + (number ?? "")) != isAnonymous, "\(name)")
+                expectEqual(gift[name].string, isAnonymous ? nil : number, "\(name)")
+                expectComparison(
+                    file.contains((name == "gatewayId" ? "" : "#") + (number ?? "")),
+                    !=,
+                    isAnonymous,
+                    "\(name)"
+                )
             }
             let others = Array(numbers.values) + [gift["receiptNumber"].string, refund.json["id"].string]
             for number in others.compactMap(\.self) {
@@ -139,7 +144,7 @@ import Testing
                 }
             }
             // A scan would read an entry and a donation for each of the 200 new gifts.
-            #expect(zip(reads[0], reads[1]).allSatisfy { $1 - $0 < 100 }, "\(reads)")
+            expectAll(zip(reads[0], reads[1]), "\(reads)") { $1 - $0 < 100 }
         }
     }
 }

@@ -159,7 +159,7 @@ extension GuestScene {
     fileprivate func staff(_ method: HTTPRequest.Method, _ path: String, _ body: String? = nil) async throws -> ReadJSON
     {
         let response = try await send(method, root + path, organizer.accessToken, body)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response.json
     }
 

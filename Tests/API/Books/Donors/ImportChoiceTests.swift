@@ -47,11 +47,7 @@ import Testing
         try await DonorWorld.run { world in
             let more = (6...60).map { "D\($0),1,2024-02-01,Paid," }.joined(separator: "\n")
             let preview = try await world.upload((Self.file + more).utf8).json
-            let browser = Browser(world.client.client)
-            _ = try await browser.send(
-                browser.open("/sign-in").form(),
-                ["username": world.tess.username, "password": world.tess.password]
-            )
+            let browser = try await Browser(world.client.client, as: world.tess)
             func form(_ step: String, in page: Browser.Window) throws -> Browser.WebForm {
                 let forms = page.html.matches(of: #/<form([^>]*)>(.*?)</form>/#.dotMatchesNewlines())
                     .map { Browser.WebForm(head: String($0.1), body: String($0.2), on: page.address) }

@@ -29,7 +29,10 @@ import Testing
             scene.server.backend.level = .newest
             let second = try await Self.book("T1,Ada,1", ",Bo,2", in: scene)
             try await scene.undoStatement(Self.book("T1,Ada,1", ",Bo,2", ",Cy,3", in: scene))
-            try await expectEqual(scene.undoStatement(first), ["100 import", "200 import"])
+            try await expectEqual(
+                scene.undoStatement(first),
+                [KeptRow(amount: 100, reason: "import"), KeptRow(amount: 200, reason: "import")]
+            )
             try await expectEqual(scene.validGifts(), ["Ada 100", "Bo 200"])
             try await expectEqual(scene.undoStatement(second), [])
             try await expectEqual(scene.validGifts(), [])
@@ -44,7 +47,10 @@ import Testing
             let contact = try await scene.uri + "/donors/" + Self.gift(of: "Cy", in: scene).donor
             try await scene.json(.patch, contact, #"{"address": "1 Mill Lane"}"#)
 
-            try await expectEqual(scene.undoStatement(upload), ["100 deposit", "200 staff"])
+            try await expectEqual(
+                scene.undoStatement(upload),
+                [KeptRow(amount: 100, reason: "deposit"), KeptRow(amount: 200, reason: "staff")]
+            )
             try await scene.browser().open(scene.importPage(upload)).text.expect(has: "It is in a deposit.")
             try await Self.book(",Ada,1", ",Bo,2", ",Cy,3", in: scene)
             try await expectEqual(scene.validGifts(), ["Ada 100", "Cy 300"])

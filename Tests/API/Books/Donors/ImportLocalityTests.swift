@@ -24,7 +24,7 @@ import Testing
             let large = try await spans(rows: 600, on: "2024-01-15")
             expectEqual(large.filter { $0 > 1 }, small.filter { $0 > 1 })
             // The rows need more commits, which therefore have one partition each, and hold many rows each.
-            #expect((1...600 / 30).contains(large.count - small.count))
+            expect((1...600 / 30).contains(large.count - small.count), "\(large.count - small.count)")
             try await expectEqual(world.offline(), 100 * (2 + 600 * 601 / 2))
         }
     }

@@ -131,7 +131,7 @@ import Testing
                 try await scene.client.send(.get, "/v1/imports/\(id)/rows", as: scene.tess).json["items"].array
             )
             expectEqual(rows.map { $0["standing"].string }, ["known", "known", "new"])
-            #expect(rows.allSatisfy { $0["gift"]["id"].string == nil })
+            expectAll(rows) { $0["gift"]["id"].string == nil }
             try await scene.create("/v1/imports/\(id)/confirm")
             try await expectEqual(scene.items("/gifts?source=offline").map { $0["amount"].int }, [700])
         }

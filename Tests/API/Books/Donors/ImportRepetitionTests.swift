@@ -77,7 +77,7 @@ import Testing
             try await expectEqual(world.offline(), 10_000)
             for index in [2, 1, 0] {
                 let booked = try await Self.counts(Self.row(index + 1), blankLines: 1, in: world)[0]
-                #expect(booked == (index == undone ? 1 : 0))
+                expectEqual(booked, index == undone ? 1 : 0)
             }
             try await expectEqual(world.offline(), 15_000)
         }

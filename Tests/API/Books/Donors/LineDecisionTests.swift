@@ -64,7 +64,10 @@ import Testing
             let (second, third) = ("2031-03-06,Tom Shaw,,100.00,,200.00", "2031-03-06,Tom Shaw,,100.00,,300.00")
             try await scene.confirmStatement(scene.previewStatement([Self.tom]))
             let upload = try await scene.previewStatement([second])
-            try await expectEqual(scene.openQuestions(of: upload), ["2 secondPayment -"])
+            try await expectEqual(
+                scene.openQuestions(of: upload),
+                [OpenQuestion(line: 2, topic: "secondPayment", proposal: nil)]
+            )
             try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "separate"}]"#)
             try await scene.confirmStatement(scene.previewStatement([third, second, Self.tom]))
             try await expectEqual(scene.validGifts().count, 3)
@@ -83,7 +86,9 @@ import Testing
             try await expectEqual(
                 scene.openQuestions(of: first),
                 [
-                    "2 donor assign", "3 donor assign", "4 probablyKnown skip",
+                    OpenQuestion(line: 2, topic: "donor", proposal: "assign"),
+                    OpenQuestion(line: 3, topic: "donor", proposal: "assign"),
+                    OpenQuestion(line: 4, topic: "probablyKnown", proposal: "skip"),
                 ]
             )
             try await scene.confirmStatement(first)
@@ -91,7 +96,13 @@ import Testing
             let later = [rows[1].replacing("14/12/2026", with: "02/01/2027").replacing("14DEC26", with: "02JAN27")]
             let strangers = ["03", "04"].map { "\($0)/02/2027,FPI,'00-00-00,00000000,BIRCH B \($0),,7.00,7\($0).00" }
             let second = try await scene.previewStatement(later + strangers, header: rows[0])
-            try await expectEqual(scene.openQuestions(of: second), ["3 donor -", "4 donor -"])
+            try await expectEqual(
+                scene.openQuestions(of: second),
+                [
+                    OpenQuestion(line: 3, topic: "donor", proposal: nil),
+                    OpenQuestion(line: 4, topic: "donor", proposal: nil),
+                ]
+            )
             try await scene.confirmStatement(second, #""donors": [{"line": 3, "name": "Ben Birch"}]"#)
             try await expectEqual(
                 scene.validGifts(),
@@ -106,7 +117,10 @@ import Testing
                 [rows[1], rows[1].replacing("2026", with: "2027")],
                 header: rows[0]
             )
-            try await expectEqual(scene.openQuestions(of: third), ["3 donor -"])
+            try await expectEqual(
+                scene.openQuestions(of: third),
+                [OpenQuestion(line: 3, topic: "donor", proposal: nil)]
+            )
         }
     }
 
@@ -132,7 +146,13 @@ import Testing
             let rows = [Self.tom, "2031-03-08,Tom Shaw,,,30.00,70.00", "2031-03-09,Tom Shaw,,,5.00,65.00"]
             let upload = try await scene.previewStatement(rows)
             try await scene.json(.patch, upload, #"{"bank": true}"#)
-            try await expectEqual(scene.openQuestions(of: upload), ["3 refund skip", "4 refund -"])
+            try await expectEqual(
+                scene.openQuestions(of: upload),
+                [
+                    OpenQuestion(line: 3, topic: "refund", proposal: "skip"),
+                    OpenQuestion(line: 4, topic: "refund", proposal: nil),
+                ]
+            )
             try await scene.confirmStatement(upload, #""acceptProposals": true, "otherAnswers": {"refund": "deduct"}"#)
             try await expectEqual(scene.validGifts(), ["Tom Shaw 4000", "Tom Shaw 9500"])
             try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))

@@ -69,7 +69,7 @@ import Testing
             try await world.runJobs()
             let mails = world.mails("offline-gift-receipt")
             expectEqual(mails.map(\.to), ["ada@example.org"])
-            #expect(mails.allSatisfy { $0.text.contains("=E2=82=AC2") && $0.text.contains("application/pdf") })
+            expectAll(mails) { $0.text.contains("=E2=82=AC2") && $0.text.contains("application/pdf") }
         }
     }
 

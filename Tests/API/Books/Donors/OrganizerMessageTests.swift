@@ -35,7 +35,7 @@ import Testing
             try await world.runJobs()
             let mails = world.mails("message-to-donors")
             expectEqual(mails.map(\.to).sorted(), ["amelie@example.org", "cy@example.net"])
-            #expect(mails.allSatisfy { $0.text.contains("We built &lt;b&gt;{sender}&lt;/b&gt;.") })
+            expectAll(mails) { $0.text.contains("We built &lt;b&gt;{sender}&lt;/b&gt;.") }
 
             let mail = try require(mails.first { $0.to == "cy@example.net" })
             let link = try require(mail.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))

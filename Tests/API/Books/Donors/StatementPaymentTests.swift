@@ -47,7 +47,11 @@ import Testing
             let upload = try await scene.previewStatement(Self.rows)
             try await expectEqual(
                 scene.openQuestions(of: upload),
-                ["2 probablyKnown skip", "3 payment pay", "4 payment pay"]
+                [
+                    OpenQuestion(line: 2, topic: "probablyKnown", proposal: "skip"),
+                    OpenQuestion(line: 3, topic: "payment", proposal: "pay"),
+                    OpenQuestion(line: 4, topic: "payment", proposal: "pay"),
+                ]
             )
             let browser = try await scene.browser()
             _ = try await browser.send(browser.open(scene.importPage(upload)).form())
@@ -61,7 +65,10 @@ import Testing
 
             let again = try await scene.previewStatement(Self.rows, to: scene.cause("Another"))
             try await scene.expectNoEffect(of: again)
-            try await expectEqual(scene.undoStatement(upload), ["150000 import", "400000 import"])
+            try await expectEqual(
+                scene.undoStatement(upload),
+                [KeptRow(amount: 150_000, reason: "import"), KeptRow(amount: 400_000, reason: "import")]
+            )
             try await expectEqual(scene.undoStatement(again), [])
             try await expectEqual(Self.due(order, scene), [150_000, 400_000])
             try await expectEqual(scene.openQuestions(of: scene.previewStatement(Self.rows)).count, 3)
@@ -96,7 +103,10 @@ import Testing
         try await Self.afterDinner { scene, order in
             try await scene.confirmStatement(scene.previewStatement([Self.rows[0]]))
             let upload = try await scene.previewStatement(["2031-03-09,Acme Ltd,Invoice no. 1,1600.00,,2600.00"])
-            try await expectEqual(scene.openQuestions(of: upload), ["2 payment -"])
+            try await expectEqual(
+                scene.openQuestions(of: upload),
+                [OpenQuestion(line: 2, topic: "payment", proposal: nil)]
+            )
             try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "pay"}]"#)
             try await expectEqual(Self.due(order, scene), [0, 400_000])
             try await expectEqual(scene.validGifts(), ["Acme Ltd 10000"])
@@ -118,7 +128,10 @@ import Testing
         try await Self.afterDinner { scene, _ in
             try await scene.confirmStatement(scene.previewStatement([Self.rows[0]]))
             let next = try await scene.previewStatement(["2031-03-09,Acme Ltd,inv1,1000.00,,2000.00"])
-            try await expectEqual(scene.openQuestions(of: next), ["2 payment pay"])
+            try await expectEqual(
+                scene.openQuestions(of: next),
+                [OpenQuestion(line: 2, topic: "payment", proposal: "pay")]
+            )
         }
     }
 
@@ -138,7 +151,7 @@ import Testing
             try await expectEqual(scene.json(.get, upload)["progress"]["unpaid"].int, 1)
             try await expectEqual(
                 scene.openQuestions(of: scene.previewStatement([Self.rows[1]])),
-                ["2 probablyKnown skip"]
+                [OpenQuestion(line: 2, topic: "probablyKnown", proposal: "skip")]
             )
         }
     }

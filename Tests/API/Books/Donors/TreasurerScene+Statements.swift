@@ -5,6 +5,19 @@ import Testing
 @testable import APITestSupport
 
 /// Imports of bank statements. An import is passed around as its path in the API.
+/// A question about a line of an imported file that staff have not answered.
+struct OpenQuestion: Equatable {
+    let line: Int?
+    let topic: String?
+    let proposal: String?
+}
+
+/// A row whose effect remains after its import was undone.
+struct KeptRow: Equatable {
+    let amount: Int
+    let reason: String?
+}
+
 extension TreasurerScene {
     static let statementHeader = "Date,Name,Reference,Paid in,Paid out,Balance"
 
@@ -20,14 +33,13 @@ extension TreasurerScene {
     @discardableResult
     func json(_ method: HTTPRequest.Method, _ path: String, _ body: String? = nil) async throws -> ReadJSON {
         let response = try await client.send(method, path, as: tess, body: body)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response.status == 204 ? .null : response.json
     }
 
-    /// Returns the line, the topic and the proposal of each open question.
-    func openQuestions(of upload: String) async throws -> [String] {
+    func openQuestions(of upload: String) async throws -> [OpenQuestion] {
         try await (json(.get, upload + "/rows?select=open")["items"].array ?? []).map {
-            "\($0["line"].int ?? 0) \($0["question"].string ?? "") \($0["proposal"].string ?? "-")"
+            OpenQuestion(line: $0["line"].int, topic: $0["question"].string, proposal: $0["proposal"].string)
         }
     }
 
@@ -56,11 +68,13 @@ extension TreasurerScene {
 
     /// Returns the amount and the reason of each payment that stays.
     @discardableResult
-    func undoStatement(_ upload: String) async throws -> [String] {
+    func undoStatement(_ upload: String) async throws -> [KeptRow] {
         try await create(upload + "/undo")
         let undone = try await json(.get, upload)
         expectEqual(undone["status"].string, "undone")
-        return (undone["kept"].array ?? []).map { "\($0["amount"].int ?? 0) \($0["reason"].string ?? "")" }.sorted()
+        return (undone["kept"].array ?? [])
+            .map { KeptRow(amount: $0["amount"].int ?? 0, reason: $0["reason"].string) }
+            .sorted { $0.amount < $1.amount }
     }
 
     /// Returns the donor and the net amount of each gift that is not void, sorted.

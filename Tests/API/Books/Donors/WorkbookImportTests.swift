@@ -124,7 +124,7 @@ import Testing
         let cell: [XMLEvents.Event] = [
             .start("c", attributes: ["t": "s"]), .start("v", attributes: [:]), .text([48]), .end("c"),
         ]
-        #expect(throws: Never.self) { for event in cell { try sheet.read(event) } }
+        expectNoThrow { for event in cell { try sheet.read(event) } }
         expectThrows(DomainError.self) { for event in cell { try sheet.read(event) } }
     }
 

@@ -217,7 +217,7 @@ import Testing
             try await finish(world.create(uploads, file + "\n"), "confirm")
             let after = try require(try await world.get(world.uri + "/gifts").json["items"].array)
             expectEqual(after.map { $0["donor"]["id"] }, [before?["donor"]["id"]])
-            #expect((after.first?["id"] == before?["id"]) == isClaimed)
+            expectEqual(after.first?["id"] == before?["id"], isClaimed)
         }
     }
 
@@ -286,7 +286,7 @@ import Testing
             postalCode: typed,
             country: country
         )
-        #expect((details.isLocatable ? details.schedulePostcode : nil) == expected)
+        expectEqual(details.isLocatable ? details.schedulePostcode : nil, expected)
     }
 
     @Test func namesAndAddressesFitTheirCells() {

@@ -95,7 +95,7 @@ import Testing
             expect(try await scene.client.send(.get, "/v1/users/me/export", as: scene.tess).text.contains("Slip 7"))
             try await scene.create("/v1/events/\(scene.event)/close")
             let response = try await scene.client.send(.delete, "/v1/users/\(scene.tess.id)")
-            try #require(response.status < 300, "\(response.text)")
+            try requireComparison(response.status, <, 300, "\(response.text)")
             for _ in 0..<3 { try await scene.runJobs() }
 
             let (snapshot, id) = (try await scene.services.database.snapshot(), try scene.books.organization)

@@ -21,7 +21,7 @@ import Testing
             try await scene.put("/books/first-day", january)
             let old = try await scene.cheque(500_000, on: "2022-06-01")
             try await expectEqual(scene.accounts(march), [])
-            try await expectEqual(scene.offlineDays(), ["2022-06-01 1 500000"])
+            try await expectEqual(scene.offlineDays(), [ChartDay(day: "2022-06-01", gifts: 1, offline: 500_000)])
             try await expectEqual(scene.get("/offline-gifts/\(old)").json["history"], .bool(true))
             expect(try await scene.items("/undeposited-gifts").isEmpty)
             try await expectEqual(scene.deposit([old]).status, 422)
@@ -32,7 +32,10 @@ import Testing
             try await scene.expectSumsToMatchLines()
 
             try await scene.put("/books/first-day", "{}")
-            expect(try await scene.accounts(march).contains("gifts 0 0 500000"))
+            try await expectContains(
+                scene.accounts(march),
+                AccountSums(name: "gifts", opening: 0, debits: 0, credits: 500_000)
+            )
         }
     }
 
@@ -47,14 +50,21 @@ import Testing
             let closed = try await scene.everything(query)
             let rows = (1...130).map { "Donor \($0),2,2023-02-11,cash\n" }.joined()
             let id = try await scene.importFile("name,amount,date,method\n" + rows)
-            expect(try await scene.accounts(march).contains("gifts 0 0 26000"))
+            try await expectContains(
+                scene.accounts(march),
+                AccountSums(name: "gifts", opening: 0, debits: 0, credits: 26_000)
+            )
 
             let tess = try await scene.browser()
             let form = try await tess.open("/organizations/\(scene.organization)/books/first-day").form()
             try await expectEqual(tess.send(form, ["firstDay": "2040-01-01"]).status, 422)
             expect(try await tess.send(form, ["firstDay": "2031-01-01"]).text.contains("The first day is saved"))
             try await scene.runJobs()
-            let expected = ["undeposited 1200 0 1200", "bank 0 700 0", "opening 0 500 0"]
+            let expected = [
+                AccountSums(name: "undeposited", opening: 1_200, debits: 0, credits: 1_200),
+                AccountSums(name: "bank", opening: 0, debits: 700, credits: 0),
+                AccountSums(name: "opening", opening: 0, debits: 500, credits: 0),
+            ]
             try await expectEqual(scene.accounts(march), expected)
             try await expectEqual(Hledger.balances(scene.journal(march), "assets"), ["assets:bank": "7.00 USD"])
             try await scene.expectSumsToMatchLines()

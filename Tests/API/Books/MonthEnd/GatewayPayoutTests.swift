@@ -21,7 +21,10 @@ import Testing
             let payout = try scene.runPayoutSchedule()
             try await scene.reconcile()
 
-            try await expectEqual(scene.lines(of: payout), ["gift 3350 34", "refund -335 0"])
+            try await expectEqual(
+                scene.lines(of: payout),
+                [PaidLine(kind: "gift", gross: 3_350, fee: 34), PaidLine(kind: "refund", gross: -335, fee: 0)]
+            )
             let (own, path) = (try await scene.get("/gateway-payouts/\(payout.id)"), "/gateway-payouts/\(payout.id)")
             let theirs = try await scene.client.send(
                 .get,
@@ -69,7 +72,10 @@ import Testing
             async let first = reconciliation.itemizePayouts(gateway, until: .latest)
             async let second = reconciliation.itemizePayouts(gateway, until: .latest)
             _ = try await (first, second)
-            try await expectEqual(scene.lines(of: payout), (1...16).map { "gift \($0 * 100) \($0)" })
+            try await expectEqual(
+                scene.lines(of: payout),
+                (1...16).map { PaidLine(kind: "gift", gross: $0 * 100, fee: $0) }
+            )
         }
     }
 
@@ -82,7 +88,11 @@ import Testing
             try await scene.reconcile()
             try await expectEqual(
                 scene.lines(of: payout),
-                ["gift 9000 90", "chargeback -9000 1500", "chargeback 9000 -1500"]
+                [
+                    PaidLine(kind: "gift", gross: 9_000, fee: 90),
+                    PaidLine(kind: "chargeback", gross: -9_000, fee: 1_500),
+                    PaidLine(kind: "chargeback", gross: 9_000, fee: -1_500),
+                ]
             )
         }
     }
@@ -107,7 +117,8 @@ import Testing
             try await expectEqual(
                 scene.lines(of: payout),
                 [
-                    "tickets 4550 46", "gift 1050 10", "refund -455 0", "refund -105 0",
+                    PaidLine(kind: "tickets", gross: 4_550, fee: 46), PaidLine(kind: "gift", gross: 1_050, fee: 10),
+                    PaidLine(kind: "refund", gross: -455, fee: 0), PaidLine(kind: "refund", gross: -105, fee: 0),
                 ]
             )
             let booked = ["tickets 45.50", "gift 10.50", "fee 0.46", "fee 0.10", "refund 4.55", "refund 1.05"]
@@ -141,7 +152,7 @@ import Testing
             try await scene.advance(to: "2031-03-11T15:00:00Z")
             let payout = try scene.runPayoutSchedule()
             try await scene.reconcile()
-            try await expectEqual(scene.lines(of: payout), ["gift 1000 10"])
+            try await expectEqual(scene.lines(of: payout), [PaidLine(kind: "gift", gross: 1_000, fee: 10)])
         }
     }
 
@@ -154,7 +165,13 @@ import Testing
             try await scene.give(4_000)
             let payout = try scene.runPayoutSchedule()
             try await scene.reconcile()
-            try await expectEqual(scene.lines(of: payout), ["gift 1000 10", "gift 2000 20", "gift 4000 40"])
+            try await expectEqual(
+                scene.lines(of: payout),
+                [
+                    PaidLine(kind: "gift", gross: 1_000, fee: 10), PaidLine(kind: "gift", gross: 2_000, fee: 20),
+                    PaidLine(kind: "gift", gross: 4_000, fee: 40),
+                ]
+            )
             let whole = try await scene.get("/gateway-payouts/" + payout.id).json["whole"]
             expectEqual(["amount", "unassigned", "unexplained"].map { whole[$0].int }, [6_930, 0, 0])
         }

@@ -133,7 +133,10 @@ import Testing
             try await expectEqual(scene.breaches(), [])
             for (status, total) in [("removed", 70), ("received", 570)] {
                 try await scene.change(gift, "correct", #"{"status": "\#(status)"}"#)
-                expect(try await scene.accounts(march).contains("bank 0 \(total) 0"))
+                try await expectContains(
+                    scene.accounts(march),
+                    AccountSums(name: "bank", opening: 0, debits: total, credits: 0)
+                )
             }
         }
     }
@@ -145,7 +148,13 @@ import Testing
             expect(try await tess.open(scene.page(of: gift)).text.contains("Record its deposit"))
             let form = try await tess.open("/organizations/\(scene.organization)/books/deposits?history").form()
             expect(try await tess.send(form, ["gift-\(gift)": "yes"]).text.contains("Deposit of"))
-            try await expectEqual(scene.accounts(march), ["undeposited 500 0 500", "bank 0 500 0"])
+            try await expectEqual(
+                scene.accounts(march),
+                [
+                    AccountSums(name: "undeposited", opening: 500, debits: 0, credits: 500),
+                    AccountSums(name: "bank", opening: 0, debits: 500, credits: 0),
+                ]
+            )
         }
     }
 

@@ -22,7 +22,7 @@ import Testing
             try await scene.backfill()
             for id in [intent, "ch_" + intent, "txn_" + intent, refund, dispute] {
                 let amounts = try await scene.items("/gifts?prefix=true&q=\(id)").map { $0["amount"].int }
-                #expect(amounts == (isAnonymous ? [] : [10_000]), "\(id)")
+                expectEqual(amounts, isAnonymous ? [] : [10_000], "\(id)")
             }
         }
     }

@@ -22,10 +22,10 @@ import Testing
                 "benefit": "Dinner with Dora", "valueReceived": 4000}
                 """
             try await scene.create("/v1/organizations/\(scene.dora.id)/offline-gifts", gift, as: scene.dora)
-            #expect(isStored())
+            expect(isStored())
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.dora.id)").status, <, 300)
             try await scene.runJobs()
-            #expect(!isStored())
+            expect(!isStored())
         }
     }
 }

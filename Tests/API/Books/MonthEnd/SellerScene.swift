@@ -82,7 +82,7 @@ struct SellerScene {
 
     func administer(_ path: String, _ body: String) async throws {
         let response = try await api.client.send(.post, path, body: body)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
     }
 
     /// Returns the closing balances that are not zero.
@@ -97,8 +97,6 @@ struct SellerScene {
     }
 
     func browser() async throws -> Browser {
-        let browser = Browser(api.client.client)
-        _ = try await browser.send(browser.open("/sign-in").form(), ["username": "mia", "password": api.mia.password])
-        return browser
+        try await Browser(api.client.client, username: "mia", password: api.mia.password)
     }
 }

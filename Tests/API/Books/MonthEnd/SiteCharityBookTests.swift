@@ -34,7 +34,10 @@ import Testing
             try await expectEqual(Hledger.balances(scene.journal(march)), expected)
             expectEqual(scene.sandbox.balance(usd, at: scene.now), 4_950)
             expect(try await scene.rows(march, "Debit", "Amount", "Gateway ID").contains("bank 97.00 \(payout.id)"))
-            expect(try await scene.accounts("payout=" + failed).contains("online 0 16000 11050"))
+            try await expectContains(
+                scene.accounts("payout=" + failed),
+                AccountSums(name: "online", opening: 0, debits: 16_000, credits: 11_050)
+            )
         }
     }
 

@@ -23,10 +23,14 @@ import Testing
             let gifts = [try await scene.cheque(500), try await scene.cheque(700), try await scene.cheque(900)]
             try await expectEqual(scene.deposit([gifts[1]]).status, 201)
             for gift in gifts.prefix(2) { try await scene.void(gift) }
-            try await expectEqual(scene.offlineDays(), ["2031-03-05 1 900"])
+            try await expectEqual(scene.offlineDays(), [ChartDay(day: "2031-03-05", gifts: 1, offline: 900)])
             try await expectEqual(
                 scene.accounts(march),
-                ["undeposited 0 2300 1400", "bank 0 700 700", "gifts 0 700 1600"]
+                [
+                    AccountSums(name: "undeposited", opening: 0, debits: 2_300, credits: 1_400),
+                    AccountSums(name: "bank", opening: 0, debits: 700, credits: 700),
+                    AccountSums(name: "gifts", opening: 0, debits: 700, credits: 1_600),
+                ]
             )
             try await scene.expectSumsToMatchLines()
         }
@@ -36,8 +40,21 @@ import Testing
         try await TreasurerScene.run { scene in
             try await scene.importFile(Self.header + "T1,Ada,10,2031-02-11,cheque,Paid,,")
             try await scene.importFile(Self.header + "T1,Ada,10,2031-02-11,cheque,Paid,4,2031-03-02")
-            try await expectEqual(scene.offlineDays(), ["2031-02-11 1 1000", "2031-03-02 0 -400"])
-            try await expectEqual(scene.accounts(march), ["undeposited 1000 0 0", "bank 0 0 400", "refunds 0 400 0"])
+            try await expectEqual(
+                scene.offlineDays(),
+                [
+                    ChartDay(day: "2031-02-11", gifts: 1, offline: 1_000),
+                    ChartDay(day: "2031-03-02", gifts: 0, offline: -400),
+                ]
+            )
+            try await expectEqual(
+                scene.accounts(march),
+                [
+                    AccountSums(name: "undeposited", opening: 1_000, debits: 0, credits: 0),
+                    AccountSums(name: "bank", opening: 0, debits: 0, credits: 400),
+                    AccountSums(name: "refunds", opening: 0, debits: 400, credits: 0),
+                ]
+            )
             try await scene.expectSumsToMatchLines()
         }
     }
@@ -45,13 +62,22 @@ import Testing
     @Test func aBackdatedGiftChangesOpeningBalancesButNoClosedMonth() async throws {
         try await TreasurerScene.run { scene in
             try await scene.cheque(500, on: "2029-12-31")
-            try await expectEqual(scene.accounts(march), ["undeposited 500 0 0"])
+            try await expectEqual(
+                scene.accounts(march),
+                [AccountSums(name: "undeposited", opening: 500, debits: 0, credits: 0)]
+            )
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2029-12-01") + scene.everything(february)
             try await scene.cheque(700, on: "2029-12-31")
             try await expectEqual(scene.everything("from=2029-12-01") + scene.everything(february), closed)
-            try await expectEqual(scene.offlineDays(), ["2029-12-31 2 1200"])
-            try await expectEqual(scene.accounts(march), ["undeposited 500 700 0", "gifts 0 0 700"])
+            try await expectEqual(scene.offlineDays(), [ChartDay(day: "2029-12-31", gifts: 2, offline: 1_200)])
+            try await expectEqual(
+                scene.accounts(march),
+                [
+                    AccountSums(name: "undeposited", opening: 500, debits: 700, credits: 0),
+                    AccountSums(name: "gifts", opening: 0, debits: 0, credits: 700),
+                ]
+            )
             try await scene.expectSumsToMatchLines()
         }
     }
@@ -60,7 +86,8 @@ import Testing
         try await TreasurerScene.run { scene in
             let rows = "T1,Ada,10,2030-02-11,cash,Paid,4,2031-03-02\nT2,Bo,20,2031-03-01,transfer,Paid,,"
             try await scene.create("/v1/imports/\(scene.importFile(Self.header + rows))/undo")
-            try await expectEqual(scene.offlineDays() + scene.accounts(march), [])
+            try await expectEmpty(scene.offlineDays())
+            try await expectEmpty(scene.accounts(march))
             expectEqual(scene.keys(in: .offlineGiftSums) + scene.keys(in: .bookingSums), [])
         }
     }
@@ -76,7 +103,10 @@ import Testing
             }
             expectEqual(written.max(), 5, "\(written)")
             expectComparison(written.count { $0 > 0 }, <=, 5, "\(written)")
-            try await expectEqual(scene.offlineDays(), days.sorted().map { "\($0) 1 100" })
+            try await expectEqual(
+                scene.offlineDays(),
+                days.sorted().map { ChartDay(day: "\($0)", gifts: 1, offline: 100) }
+            )
             try await scene.expectSumsToMatchLines()
             try await scene.expectBatchesToMatch("from=2024-01-01&to=2031-12-31", lines: 300)
         }
@@ -123,13 +153,16 @@ import Testing
             try await scene.accounts(march)
             expectEqual(scene.keys(in: .ledgerSegments).count, 3)
             try await expectEqual(scene.everything(march) + scene.everything(TreasurerScene.april), scanned)
-            try await expectEqual(scene.accounts(TreasurerScene.april).first, "online 9900 30000 300")
+            try await expectEqual(
+                scene.accounts(TreasurerScene.april).first,
+                AccountSums(name: "online", opening: 9_900, debits: 30_000, credits: 300)
+            )
             try await scene.expectBatchesToMatch(TreasurerScene.april, lines: 60)
 
             try await scene.refund(500, of: scene.give(2_500))
             let trips = try await scene.server.backend.trips {
                 let june = try await scene.accounts("from=2031-06-01")
-                expectEqual(june, ["online 42565 0 0"])
+                expectEqual(june, [AccountSums(name: "online", opening: 42_565, debits: 0, credits: 0)])
             }
             let entries = trips.flatMap { trip -> [[UInt8]] in if case .scan(_, let keys) = trip { keys } else { [] } }
             expectComparison(entries.count { (try? KeyReader($0))?.table == .entries }, <, 20)
@@ -149,12 +182,15 @@ import Testing
             _ = try await scene.services.database.transact { try $0.add(-entry.money.amount, to: balance) }
             try await scene.advance(to: "2031-03-11T15:00:00Z")
             try await scene.accounts(march)
-            try #require(scene.keys(in: .ledgerCheckpoints).count == 1)
+            try requireComparison(scene.keys(in: .ledgerCheckpoints).count, ==, 1)
             _ = try await scene.services.database.transact { txn in
                 txn.put(entry.encoded, at: oldest.key)
                 try txn.add(entry.money.amount, to: balance)
             }
-            try await expectEqual(scene.accounts(march).first, "online 0 20000 200")
+            try await expectEqual(
+                scene.accounts(march).first,
+                AccountSums(name: "online", opening: 0, debits: 20_000, credits: 200)
+            )
         }
     }
 
@@ -166,16 +202,19 @@ import Testing
             let late = try model.contents.filter { $0.key.dropFirst(3).starts(with: list) }
                 .map { (key: $0.key, entry: try ScannedEntry($0).record(LedgerEntry.self)) }
                 .filter { abs($0.entry.money.amount) == 1_000 }
-            try #require(late.count == 2)
+            try requireComparison(late.count, ==, 2)
             for _ in 0..<20 { try await scene.give(1_000) }
             for row in late { model.damage(row.key, nil) }
             try await scene.advance(to: "2031-03-11T15:00:00Z")
             try await scene.accounts(march)
-            try #require(scene.keys(in: .ledgerCheckpoints).count == 1)
+            try requireComparison(scene.keys(in: .ledgerCheckpoints).count, ==, 1)
             _ = try await scene.services.database.transact { txn in
                 for row in late { txn.put(row.entry.encoded, at: row.key) }
             }
-            try await expectEqual(scene.accounts(march).first, "online 0 21000 1210")
+            try await expectEqual(
+                scene.accounts(march).first,
+                AccountSums(name: "online", opening: 0, debits: 21_000, credits: 1_210)
+            )
         }
     }
 
@@ -217,6 +256,21 @@ import Testing
     }
 }
 
+/// The number of all gifts of a day, and the amount of its offline gifts.
+struct ChartDay: Equatable {
+    let day: String?
+    let gifts: Int
+    let offline: Int
+}
+
+/// What the books show for an account in a period.
+struct AccountSums: Equatable {
+    let name: String?
+    let opening: Int
+    let debits: Int
+    let credits: Int
+}
+
 extension TreasurerScene {
     @discardableResult func importFile(_ file: String) async throws -> String {
         let id = try await create(uri + "/imports?eventId=\(event)", file)
@@ -228,26 +282,29 @@ extension TreasurerScene {
         server.backend.contents.map(\.key).filter { (try? KeyReader($0))?.table == table }
     }
 
-    /// Returns the date, the number of gifts and the offline amount of each day in the cause's chart.
-    func offlineDays() async throws -> [String] {
+    /// Returns the days of the cause's chart.
+    func offlineDays() async throws -> [ChartDay] {
         let days = try await client.send(.get, "/v1/events/\(event)/analytics", as: tess).json["days"].array
         return try require(days).map {
-            "\($0["day"].string ?? "") \($0["totalGifts"].int ?? 0) \($0["offline"]["amount"].int ?? 0)"
+            ChartDay(day: $0["day"].string, gifts: $0["totalGifts"].int ?? 0, offline: $0["offline"]["amount"].int ?? 0)
         }
     }
 
-    /// Returns the name, opening balance, debits and credits of each account.
-    @discardableResult func accounts(_ query: String) async throws -> [String] {
-        try await (get("/books?" + query).json["accounts"].array ?? []).map { account in
-            let figures = ["opening", "debits", "credits"].map { "\(account[$0].int ?? 0)" }
-            return ([account["account"].string ?? ""] + figures).joined(separator: " ")
+    @discardableResult func accounts(_ query: String) async throws -> [AccountSums] {
+        try await (get("/books?" + query).json["accounts"].array ?? []).map {
+            AccountSums(
+                name: $0["account"].string,
+                opening: $0["opening"].int ?? 0,
+                debits: $0["debits"].int ?? 0,
+                credits: $0["credits"].int ?? 0
+            )
         }
     }
 
     /// Compares the figures with those that readers add up from the records before the backfill.
     func expectSumsToMatchLines() async throws {
         func figures() async throws -> [String] {
-            var all = try await offlineDays()
+            var all = try await offlineDays().map { "\($0)" }
             for query in ["from=2031-02-01", Self.march, "from=2027-06-15&to=2031-03-04"] {
                 all += try await everything(query)
             }

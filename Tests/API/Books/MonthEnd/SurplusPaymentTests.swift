@@ -67,7 +67,10 @@ import Testing
         try await Self.afterCardSale { scene, _ in
             let rows = ["2031-03-10,Acme Ltd,INV-000001,80.00,,80.00"]
             let upload = try await scene.previewStatement(rows)
-            try await expectEqual(scene.openQuestions(of: upload), ["2 payment -"])
+            try await expectEqual(
+                scene.openQuestions(of: upload),
+                [OpenQuestion(line: 2, topic: "payment", proposal: nil)]
+            )
             try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "overpay"}]"#)
             try await expectEqual(Self.dueBack(scene) + [Self.bank(scene)], [8_000, 8_000])
             try await expectEqual(scene.validGifts(), [])

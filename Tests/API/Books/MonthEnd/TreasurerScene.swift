@@ -30,10 +30,8 @@ struct TreasurerScene {
 
     /// Runs a script, and then verifies the store.
     static func run(isBackfilled: Bool = true, _ script: @Sendable (TreasurerScene) async throws -> Void) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let sandbox = SandboxWorld()
-        let server = try await TestServer(options, sandbox: sandbox)
+        let server = try await TestServer(.unthrottled, sandbox: sandbox)
         server.platform.registry[ClusterSettings.self].set(.feesBorneBy, to: "recipient")
         try await server.test { client async throws in
             var scene = try await TreasurerScene(
@@ -72,10 +70,7 @@ struct TreasurerScene {
 
     func backfill() async throws { try await Backfills(services.database, capabilities: Capabilities.all).complete() }
 
-    func runJobs() async throws {
-        server.backend.advance(by: .seconds(10))
-        try await server.platform.work.workers.drain()
-    }
+    func runJobs() async throws { try await server.runJobs(after: .seconds(10)) }
 
     func advance(to time: String) async throws {
         server.backend.advance(
@@ -88,7 +83,7 @@ struct TreasurerScene {
 
     func get(_ part: String) async throws -> APIResponse {
         let response = try await client.send(.get, uri + part, as: tess)
-        try #require(response.status == 200, "\(part): \(response.text)")
+        try requireComparison(response.status, ==, 200, "\(part): \(response.text)")
         return response
     }
 
@@ -96,7 +91,7 @@ struct TreasurerScene {
 
     func put(_ part: String, _ body: String) async throws {
         let response = try await client.send(.put, uri + part, as: owner, body: body)
-        try #require(response.status < 300, "\(part): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(part): \(response.text)")
     }
 
     func post(_ path: String, _ body: String = "{}", as user: TestUser? = nil) async throws -> APIResponse {
@@ -110,15 +105,13 @@ struct TreasurerScene {
         as user: TestUser? = nil
     ) async throws -> String {
         let response = try await post(path, body, as: user)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         try await runJobs()
         return response.json["id"].string ?? ""
     }
 
     func browser() async throws -> Browser {
-        let browser = Browser(client.client)
-        _ = try await browser.send(browser.open("/sign-in").form(), ["username": "tess", "password": tess.password])
-        return browser
+        try await Browser(client.client, username: "tess", password: tess.password)
     }
 
     // MARK: Money
@@ -189,7 +182,7 @@ struct TreasurerScene {
         )
         for (step, body) in [("approve", "{}"), ("pay", #"{"bankReference": "\#(reference)"}"#)] {
             let response = try await client.send(.post, "/v1/payouts/\(id)/\(step)", body: body)
-            try #require(response.status == 200, "\(response.text)")
+            try requireComparison(response.status, ==, 200, "\(response.text)")
         }
         return id
     }
@@ -223,10 +216,16 @@ struct TreasurerScene {
         try await [get("/books?" + query).text, get("/books.csv?" + query).text, journal(query)]
     }
 
-    /// Returns the kind, gross and fee of each line.
-    func lines(of payout: SandboxPayout) async throws -> [String] {
+    func lines(of payout: SandboxPayout) async throws -> [PaidLine] {
         try await items("/gateway-payouts/\(payout.id)/lines").map {
-            "\($0["kind"].string ?? "") \($0["gross"].int ?? 0) \($0["fee"].int ?? 0)"
+            PaidLine(kind: $0["kind"].string, gross: $0["gross"].int ?? 0, fee: $0["fee"].int ?? 0)
         }
     }
+}
+
+/// A line of a gateway's payout.
+struct PaidLine: Equatable {
+    let kind: String?
+    let gross: Int
+    let fee: Int
 }

@@ -114,7 +114,7 @@ extension PaymentScene {
     fileprivate func deductions() async throws -> [String] {
         var found: [String] = []
         for entry in try await world.register("tickets") {
-            let receipt = try await world.get(world.uri + "/receipts/" + entry.prefix { $0 != " " }).json
+            let receipt = try await world.get(world.uri + "/receipts/" + entry.number).json
             let line = receipt["gifts"][0]
             guard line["amount"]["amount"].int == 2_400_00 else { continue }
             found.append("\(receipt["status"].string ?? "") \(line["eligible"].int ?? -1)")

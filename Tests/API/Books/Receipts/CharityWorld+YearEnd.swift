@@ -15,11 +15,11 @@ extension CharityWorld {
             uri + "/year-end",
             #"{"year": 2025, "task": "\#(task)", "revision": \#(revision)}"#
         )
-        try #require(started.status == 202, "\(started.text)")
+        try requireComparison(started.status, ==, 202, "\(started.text)")
         for _ in 0..<2 { try await runJobs(after: .seconds(2)) }
         let state = try await get(uri + "/year-end?year=2025").json
-        try #require(state["status"].string == "finished")
-        try #require(state["reviewed"].int == state["donors"].int)
+        try requireComparison(state["status"].string, ==, "finished")
+        try requireComparison(state["reviewed"].int, ==, state["donors"].int)
         let counts = YearEnd.Count.allCases.filter { $0 != .reviewed }.map { ($0.name, Int(state[$0.name].int ?? -1)) }
         return Dictionary(uniqueKeysWithValues: counts.filter { $0.1 != 0 })
     }

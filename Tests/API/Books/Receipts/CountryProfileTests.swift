@@ -93,7 +93,13 @@ import Testing
             let donor = try await world.get(world.uri + "/offline-gifts/\(gift)").json["contactId"].string ?? ""
             _ = try await world.get(world.uri + "/contacts/\(donor)/statement?year=2020").pdfText
             try await world.create("/v1/imports/\(id)/undo", "")
-            try await expectEqual(world.register().suffix(2), ["R-000003 cancelled 100", "R-000004 cancelled 100"])
+            try await expectEqual(
+                world.register().suffix(2),
+                [
+                    RegisterRow(number: "R-000003", status: "cancelled", total: 100),
+                    RegisterRow(number: "R-000004", status: "cancelled", total: 100),
+                ]
+            )
         }
     }
 
@@ -145,7 +151,7 @@ import Testing
             )
             let browser = try await world.browser(berta)
             let page = try await browser.open("/causes/\(world.event)")
-            #expect(page.html.contains("postalCode") == (country == "CA"))
+            expectEqual(page.html.contains("postalCode"), country == "CA")
             guard country == "CA" else { return }
 
             var fields = ["own": "9", "firstName": "B", "lastName": "Benz", "street": "3 Ring", "town": "Ulm"]
@@ -154,7 +160,7 @@ import Testing
             try await browser.send(page.form(), fields.merging(["anonymous": "on"]) { $1 }).text
                 .expect(has: "A tax receipt shows your name")
             _ = try await browser.send(page.form(), fields)
-            try await expectEqual(world.register(), ["R-000001 valid 900"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 900)])
             try await expectEqual(world.get(world.uri + "/receipts/R-1").json["taxReceipt"], .bool(true))
             let hidden = world.cardGift(500, CharityWorld.taxDetails + #", "anonymous": true"#)
             let refused = try await world.post("/v1/donations", hidden, as: berta)
@@ -182,7 +188,13 @@ import Testing
 
             let ticket = try require(paid.json["tickets"].array?.first?["id"].string)
             try await world.create(uri + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
-            try await expectEqual(world.register(), ["R-000001 replaced 30000", "R-000002 valid 15000"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: "R-000001", status: "replaced", total: 30_000),
+                    RegisterRow(number: "R-000002", status: "valid", total: 15_000),
+                ]
+            )
             try await expectEqual(
                 world.get(world.uri + "/receipts/R-2").json["gifts"].array?.first?["eligible"].int,
                 9_000

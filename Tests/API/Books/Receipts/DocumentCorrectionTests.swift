@@ -74,7 +74,7 @@ import Testing
             expectEmpty(try await world.mails("receipt-cancelled", to: "grace"))
             try await world.refundCheque(gift)
             let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
-            try #require(mailed.count == 2)
+            try requireComparison(mailed.count, ==, 2)
             mailed[0].expect(has: "Cancelled on", "Number R-000002")
             mailed[1].expect(has: "11.50", lacks: "Cancelled on")
         }
@@ -123,7 +123,13 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let separate = try await Self.recordWhileMerged(world)
             try await separate()
-            try await expectEqual(world.register(), ["R-000001 replaced 700", "R-000002 valid 700"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: "R-000001", status: "replaced", total: 700),
+                    RegisterRow(number: "R-000002", status: "valid", total: 700),
+                ]
+            )
             try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ben")
             try await world.deliverYear()
             try await world.attachedTexts("yearly-statement", to: "ben").joined().expect(
@@ -196,7 +202,13 @@ import Testing
             try await world.choose(country: "US")
             let first = try await world.importAndDeliver()
             let documents = try await world.register()
-            expectEqual(documents, ["R-000001 valid 30000", "R-000002 valid 30000"])
+            expectEqual(
+                documents,
+                [
+                    RegisterRow(number: "R-000001", status: "valid", total: 30_000),
+                    RegisterRow(number: "R-000002", status: "valid", total: 30_000),
+                ]
+            )
             if isFromLevel5 { try await world.upgrade() }
             try await expectComparison(world.post(first + "/undo", "").status, <, 300)
             try await world.runJobs()
@@ -282,7 +294,7 @@ import Testing
             let order = try await scene.order(Self.table, hasEmail ? Self.byInvoice : #""payment": "invoice""#)
             try await scene.post(order + "/refunds", "{}")
             let mailed = try await scene.world.attachedTexts("invoice-cancelled", to: "vera")
-            #expect(mailed.map { $0.contains("Cancelled on") } == (hasEmail ? [true] : []))
+            expectEqual(mailed.map { $0.contains("Cancelled on") }, hasEmail ? [true] : [])
             try await expectEqual(scene.world.listedNumbers(), (hasEmail ? [] : ["INV-000001"]))
         }
     }
@@ -399,7 +411,7 @@ import Testing
                 browser.open("/organizations/\(world.organization)/document-corrections").form(),
                 [:]
             )
-            expectContains(try await world.register(), "\(number) cancelled 240000")
+            expectContains(try await world.register(), RegisterRow(number: number, status: "cancelled", total: 240_000))
             try await expectEqual(world.mails("receipt-cancelled", to: "vera").count, 2)
             try await expectEqual(world.corrections(), [])
         }

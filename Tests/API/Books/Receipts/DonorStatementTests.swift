@@ -21,7 +21,7 @@ import Testing
         )
         let headers: HTTPFields = [.authorization: "Bearer " + token, .idempotencyKey: "gift"]
         let given = try await world.client.send(.post, "/v1/donations", headers, body: world.cardGift(amount, more))
-        try #require(given.status == 201, "\(given.text)")
+        try requireComparison(given.status, ==, 201, "\(given.text)")
     }
 
     @Test func guestsWhoShareAMailboxGetAStatementEach() async throws {
@@ -65,7 +65,10 @@ import Testing
             )
             try await expectEqual(
                 world.register("statement").suffix(2),
-                ["R-000005 replaced 59000", "R-000006 valid 9000"]
+                [
+                    RegisterRow(number: "R-000005", status: "replaced", total: 59_000),
+                    RegisterRow(number: "R-000006", status: "valid", total: 9_000),
+                ]
             )
         }
     }
@@ -94,7 +97,10 @@ import Testing
             try await world.edit("/v1/events/\(world.event)", #"{"name": "Yachts"}"#)
             try await expectEqual(world.get(world.uri + "/contacts/\(berta.id)/statement?year=2025").bytes, original)
             try await world.refund(300, ofDonation: donation)
-            try await expectEqual(world.register("statement"), ["R-000002 cancelled 1000"])
+            try await expectEqual(
+                world.register("statement"),
+                [RegisterRow(number: "R-000002", status: "cancelled", total: 1_000)]
+            )
             try await world.get(uri, as: berta).pdfText.expect(has: "Replaces R-000002", "7.00")
         }
     }
@@ -110,7 +116,13 @@ import Testing
             try await world.runJobs()
             try await expectEqual(world.mailStatements(), 1)
             try await expectEqual(world.get("/v1/users/me/quotas").json["usedMails"].int, 1)
-            try await expectEqual(world.register(), ["R-000001 valid 500", "R-000002 valid 500"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: "R-000001", status: "valid", total: 500),
+                    RegisterRow(number: "R-000002", status: "valid", total: 500),
+                ]
+            )
             let texts = try await world.attachedTexts("yearly-statement", to: isGuessRight ? "shared" : "carl")
             try require(texts.first { $0.contains("77.00") }).expect(lacks: "5.00", "R-0")
         }

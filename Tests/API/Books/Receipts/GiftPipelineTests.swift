@@ -31,11 +31,8 @@ import Testing
 
     /// Runs the jobs of all homes as those of one partition.
     @discardableResult
-    private static func runJobs(_ world: CharityWorld, only names: Set<String>? = nil) async throws -> JobCounts {
-        let platform = world.server.platform
-        let all = await platform.work.workers.handlers
-        let handlers = all.kinds.filter { names?.contains($0.name) ?? true }.compactMap { all[$0.rawValue] }
-        let workers = JobWorkers(platform.services, JobHandlers(handlers), .init(sleep: { _ in }))
+    private static func runPartition(_ world: CharityWorld, only names: Set<String>? = nil) async throws -> JobCounts {
+        let workers = await world.server.workers { kind, _ in names?.contains(kind.name) ?? true }
         try await PartitionWorker(Home.all, workers, isTakingOver: false).drain()
         return await workers.counts
     }
@@ -71,17 +68,17 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<6, world)
             let trips = try await world.server.backend.trips {
-                try await Self.runJobs(world, only: ["donation-settled", "gifts-received"])
+                try await Self.runPartition(world, only: ["donation-settled", "gifts-received"])
             }
             let catalog = TableCatalog(Capabilities.all)
             let commits = trips.compactMap { trip -> [String]? in
                 if case .commit(let keys) = trip { keys.map { catalog.name(of: $0) } } else { nil }
             }
-            try #require(commits.count == 2)
+            try requireComparison(commits.count, ==, 2)
             // The first ends six jobs, and schedules the organization's two. No mail can run before the second.
             expectEqual(commits.map { $0.count { $0 == "jobs" } }, [6 + 2, 1 + 6])
             expectEqual(["donor-records", "receipt-register"].map { name in commits[1].count { $0 == name } }, [6, 6])
-            try await Self.runJobs(world)
+            try await Self.runPartition(world)
             expectEqual(Self.receiptMails(world), 6)
         }
     }
@@ -93,7 +90,7 @@ import Testing
                 try await Self.give(3 * round..<3 * round + 3, world)
                 model.failures = .each(perMille: 60)
                 for _ in 0..<4 {
-                    _ = try? await Self.runJobs(world, only: ["donation-settled", "gifts-received"])
+                    _ = try? await Self.runPartition(world, only: ["donation-settled", "gifts-received"])
                     model.advance(by: .seconds(2))
                 }
                 model.failures = .none
@@ -108,7 +105,7 @@ import Testing
     @Test func moreFirstGiftsThanFitIntoACommitOfAThousandKeysAllSucceed() async throws {
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<80, world)
-            let counts = try await Self.runJobs(world)
+            let counts = try await Self.runPartition(world)
             expectEqual(counts.failed, 0)
             expectEqual(Self.rows("donor-records", world).count, 80)
             expectComparison(Set(Self.rows("receipt-register", world).map(\.entry.version)).count, >, 1)
@@ -121,7 +118,7 @@ import Testing
             try await Self.give(0..<5, world)
             let broken = try require(Self.rows("donations", world).first)
             world.server.backend.damage(broken.key, .bytes([0xFF]))
-            try await expectEqual(Self.runJobs(world).failed, 1)
+            try await expectEqual(Self.runPartition(world).failed, 1)
             expectEqual(Self.receiptMails(world), 4)
             world.server.backend.damage(broken.key, broken.entry.content)
             try await world.runJobs(after: .seconds(5))
@@ -147,7 +144,7 @@ import Testing
             try await expectEqual(world.attachedTexts("donation-receipt", to: "donor0").count, 1)
             let dead = try await world.client.send(.get, "/v1/jobs?status=dead").json["items"][0]["id"].string
             try await expectComparison(world.client.send(.post, "/v1/jobs/\(dead ?? "")/replay").status, <, 300)
-            try await expectEqual(Self.runJobs(world).failed, 0)
+            try await expectEqual(Self.runPartition(world).failed, 0)
             expectEqual(Self.receiptMails(world), 1)
             try await Self.expectNumbers(1, world)
         }
@@ -157,11 +154,11 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             world.server.backend.level = 4
             try await Self.give(0..<3, world)
-            try await Self.runJobs(world, only: ["donation-settled"])
+            try await Self.runPartition(world, only: ["donation-settled"])
             try await Self.give(3..<6, world)
             world.server.backend.level = .newest
             try await Self.give(6..<9, world)
-            try await Self.runJobs(world)
+            try await Self.runPartition(world)
             try await Self.expectNumbers(9, world)
             expectEqual(Self.receiptMails(world), 9)
         }
@@ -176,7 +173,7 @@ import Testing
             try await Self.commit(Self.jobs("donation-settled", world), world)
             try await expectEqual(Self.jobs("mail", world).count - earlier, isUpgraded ? 0 : 2)
             world.server.backend.level = .newest
-            try await Self.runJobs(world)
+            try await Self.runPartition(world)
             expectEqual(Self.receiptMails(world), 2)
         }
     }
@@ -190,7 +187,7 @@ import Testing
                 await Self.commit(batch, world)
                 expect(try await Self.jobs(kind, world).isEmpty)
             }
-            try await Self.runJobs(world)
+            try await Self.runPartition(world)
             try await Self.expectNumbers(4, world)
             expectEqual(Self.receiptMails(world), 4)
         }
@@ -201,7 +198,7 @@ import Testing
             let donors = try await Self.give(0..<2, world)
             try await Self.commit(Self.jobs("donation-settled", world), world)
             try await requireComparison(world.client.send(.delete, "/v1/users/\(donors[0].id)").status, ==, 204)
-            try await expectEqual(Self.runJobs(world).failed, 0)
+            try await expectEqual(Self.runPartition(world).failed, 0)
             expectEqual(Self.receiptMails(world), 1)
             let stored = (Self.rows("donor-records", world) + Self.rows("donor-words", world)).flatMap { row in
                 if case .bytes(let value) = row.entry.content { row.key + value } else { row.key }
@@ -224,10 +221,10 @@ import Testing
             try await world.create("/v1/donations", gift, as: donor)
             try await Self.commit(Self.jobs("donation-settled", world), world)
             let jobs = try await Self.jobs("gifts-received", world)
-            try #require(jobs.count == 2)
+            try requireComparison(jobs.count, ==, 2)
             for job in jobs {
                 await Self.commit([job], world)
-                try await Self.runJobs(world, only: ["mail"])
+                try await Self.runPartition(world, only: ["mail"])
             }
             expect(try await Self.jobs("mail", world).isEmpty)
             expectEqual(Self.receiptMails(world), 1)
@@ -239,7 +236,7 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await Self.give(0..<2, world)
             try await Self.give(2..<5, world, anonymous: true)
-            try await Self.runJobs(world)
+            try await Self.runPartition(world)
             expectEqual(Self.rows("donor-records", world).count, 2)
             expectEqual(Self.receiptMails(world), 5)
             try await Self.expectNumbers(2, world)

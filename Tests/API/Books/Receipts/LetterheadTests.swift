@@ -142,7 +142,7 @@ import Testing
                 let letterhead = Letterhead(try await platform.services.database.snapshot().identity(of: id))
                 logos.append(try require(try await platform.letterheads.printable(letterhead).logo))
             }
-            #expect(logos[0] === logos[1] && logos[1] !== logos[2])
+            expect(logos[0] === logos[1] && logos[1] !== logos[2])
         }
     }
 }
@@ -175,7 +175,7 @@ extension CharityWorld {
         let board = #"{\#(owned), "name": "Board", "start": "2090-01-02T10:00", "timeZone": "America/New_York"}"#
         let meeting = try await create("/v1/meetings", board)
         let invited = try await post("/v1/meetings/\(meeting)/attendees", #"{"attendees": [{"username": "berta"}]}"#)
-        try #require(invited.status < 300, "\(invited.text)")
+        try requireComparison(invited.status, <, 300, "\(invited.text)")
         try await browser(berta).open("/meetings/\(meeting)").text.expect(has: "Organizer River Homes")
 
         var documents = [

@@ -51,26 +51,28 @@ import Testing
             expectEqual(receipt.headers[.contentType], "application/pdf")
             expectEqual(receipt.headers[.contentDisposition], "inline; filename=\"receipt-\(donation).pdf\"")
             expectEqual(receipt.headers[.cacheControl], "no-store")
-            #expect(receipt.bytes.starts(with: Array("%PDF-".utf8)))
-            #expect(Self.has(receipt, "Receipt for your gift \(donation)") && Self.has(receipt, "/Lang (en)"))
+            expect(receipt.bytes.starts(with: Array("%PDF-".utf8)))
+            expect(Self.has(receipt, "Receipt for your gift \(donation)"))
+            expect(Self.has(receipt, "/Lang (en)"))
             try await expectEqual(client.send(.get, uri, as: donor).bytes, receipt.bytes)
             // Pages are 595 × 842 points for euros, and 612 × 792 on request.
-            #expect(Self.has(receipt, "595.276"))
-            #expect(Self.has(try await client.send(.get, uri + "?size=letter", as: donor), "612 792"))
+            expect(Self.has(receipt, "595.276"))
+            expect(Self.has(try await client.send(.get, uri + "?size=letter", as: donor), "612 792"))
             try await expectEqual(client.send(.get, uri + "?size=folio", as: donor).status, 422)
             try await expectEqual(client.send(.get, uri, as: organizer).status, 404)
 
             let statements = "/v1/users/me/donations/statement"
             let statement = try await client.send(.get, statements, as: donor)
             expectEqual(statement.headers[.contentDisposition]?.contains(/filename="gifts-\d{4}.pdf"/), true)
-            #expect(Self.has(statement, "Your gifts in ") && statement.bytes.starts(with: Array("%PDF-".utf8)))
-            #expect(Self.has(try await client.send(.get, statements + "?year=1999", as: donor), "Your gifts in 1999"))
+            expect(Self.has(statement, "Your gifts in "))
+            expect(statement.bytes.starts(with: Array("%PDF-".utf8)))
+            expect(Self.has(try await client.send(.get, statements + "?year=1999", as: donor), "Your gifts in 1999"))
             try await expectEqual(client.send(.get, statements + "?year=last", as: donor).status, 422)
 
             let settings = "/v1/users/me/notification-settings"
             let tag = try await client.send(.get, settings, as: donor).headers[.eTag]
             _ = try await client.send(.patch, settings, as: donor, ifMatch: tag, body: #"{"language": "de"}"#)
-            #expect(Self.has(try await client.send(.get, uri, as: donor), "/Lang (de)"))
+            expect(Self.has(try await client.send(.get, uri, as: donor), "/Lang (de)"))
         }
     }
 
@@ -109,7 +111,7 @@ import Testing
             expectEqual(paper.status, 200)
             expectEqual(paper.headers[.contentType], "application/pdf")
             expectEqual(paper.headers[.contentDisposition], "inline; filename=\"ticket-\(ticket).pdf\"")
-            #expect(Self.has(paper, "Ticket \(ticket): Supper"))
+            expect(Self.has(paper, "Ticket \(ticket): Supper"))
             try await expectEqual(client.send(.get, uri, as: organizer).status, 404)
             _ = try await post("/v1/tickets/\(ticket)/transfer", as: guest, #"{"username": "amelie"}"#)
             try await expectEqual(client.send(.get, uri, as: guest).status, 404)
@@ -143,7 +145,7 @@ import Testing
             let year = try await contents.year(nil, of: try require(UserID(scene.payer.id)))
             let entries = try await GiftStatement(year, platform).entries
             expectEqual(entries.map(\.share.amount.minorUnits), [3_000, 1_000])
-            #expect(entries.map(\.returned.minorUnits) == (isChargeback ? [1_500, 500] : [3_000, 0]))
+            expectEqual(entries.map(\.returned.minorUnits), isChargeback ? [1_500, 500] : [3_000, 0])
         }
     }
 }

@@ -201,13 +201,13 @@ struct PaymentScene: Sendable {
 
     @discardableResult func post(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> ReadJSON {
         let answer = try await world.post(uri, body, as: user)
-        try #require(answer.status < 300, "\(uri): \(answer.text)")
+        try requireComparison(answer.status, <, 300, "\(uri): \(answer.text)")
         return answer.json
     }
 
     func put(_ uri: String, _ body: String, as user: TestUser? = nil) async throws {
         let answer = try await world.client.send(.put, uri, as: user ?? world.owner, body: body)
-        try #require(answer.status < 300, "\(uri): \(answer.text)")
+        try requireComparison(answer.status, <, 300, "\(uri): \(answer.text)")
     }
 
     /// Runs the jobs, and returns the newest receipt for an amount.

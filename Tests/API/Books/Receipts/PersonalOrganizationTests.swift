@@ -21,7 +21,7 @@ import Testing
             [.authorization: user.authorization, .idempotencyKey: uri],
             body: body
         )
-        try #require(answer.status == 201, "\(answer.text)")
+        try requireComparison(answer.status, ==, 201, "\(answer.text)")
         return answer.json
     }
 
@@ -57,7 +57,7 @@ import Testing
             expectNotContains(page.text, "Roofs Name of amelie")
             let document = try await browser.open("/me/gifts/\(donation)/receipt.pdf")
             expectEqual(document.status, 200)
-            #expect(document.html.hasPrefix("%PDF-"))
+            expectPrefix(document.html, "%PDF-")
         }
     }
 

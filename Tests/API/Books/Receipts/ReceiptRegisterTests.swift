@@ -30,7 +30,7 @@ import Testing
                 world.client.send(.delete, world.uri + "/contacts/\(donor)", as: world.owner).status,
                 204
             )
-            try await expectEqual(world.register(), ["R-000001 valid 50000"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 50_000)])
             try await expectEqual(world.get(uri).bytes, original.bytes)
         }
     }
@@ -40,7 +40,7 @@ import Testing
             let uri = world.uri + "/offline-gifts/\(try await world.recordCheque(700, mailed: mailed).gift)"
             try await world.runJobs()
             try await world.create(uri + "/void", "")
-            try await expectEqual(world.register(), ["R-000001 cancelled 700"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "cancelled", total: 700)])
             let copy = try await world.get(uri + "/receipt").pdfText
             copy.expect(has: "Cancelled on", "R-000001", "7.00", lacks: "Replaced by")
             try await expectEqual(world.attachedTexts("receipt-cancelled", to: "grace"), mailed ? [copy] : [])
@@ -57,7 +57,13 @@ import Testing
             _ = try await database.transact { try await $0.recordGap(since: nil) }
             _ = try await world.recordCheque(200)
             try await world.runJobs()
-            try await expectEqual(world.register().sorted(), ["R-000001 valid 100", "R-100001 valid 200"])
+            try await expectEqual(
+                world.register().sorted { $0.number < $1.number },
+                [
+                    RegisterRow(number: "R-000001", status: "valid", total: 100),
+                    RegisterRow(number: "R-100001", status: "valid", total: 200),
+                ]
+            )
             try await expectEqual(Verification(database).run().breaches.map(\.detail), [])
         }
     }
@@ -76,10 +82,16 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             let berta = try await world.client.user("berta")
             let donation = try await world.give(1_000, as: berta)
-            try await expectEqual(world.register(), ["R-000001 valid 1000"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 1_000)])
             try await world.edit("/v1/events/\(world.event)", #"{"name": "Yachts"}"#)
             try await world.refund(300, ofDonation: donation)
-            try await expectEqual(world.register(), ["R-000001 replaced 1000", "R-000002 valid 700"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: "R-000001", status: "replaced", total: 1_000),
+                    RegisterRow(number: "R-000002", status: "valid", total: 700),
+                ]
+            )
             try await world.get("/v1/donations/\(donation)/receipt", as: berta).pdfText
                 .expect(has: "Number R-000002", "Replaces R-000001", "7.00", "Roofs", lacks: "Cancelled")
             try await world.get(world.uri + "/receipts/R-000001/paper").pdfText
@@ -145,7 +157,7 @@ import Testing
             try await world.refund(300, ofDonation: donation)
             try await world.runJobs()
             _ = try await database.transact { try await late.apply(in: $0) }
-            try await expectEqual(world.register(), ["R-000001 valid 700"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 700)])
         }
     }
 
@@ -162,7 +174,10 @@ import Testing
                 }
                 try await world.runJobs()
             }
-            try await expectEqual(world.register(), (1...4).map { "R-00000\($0) valid 100" })
+            try await expectEqual(
+                world.register(),
+                (1...4).map { RegisterRow(number: "R-00000\($0)", status: "valid", total: 100) }
+            )
         }
     }
 
@@ -183,7 +198,13 @@ import Testing
             try await world.beginSeries()
             try await world.get(uri, as: berta).pdfText.expect(has: "Number \(donation)")
             try await world.refund(100, ofDonation: donation)
-            try await expectEqual(world.register(), ["\(donation) replaced 1000", "R-000001 valid 900"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: donation, status: "replaced", total: 1_000),
+                    RegisterRow(number: "R-000001", status: "valid", total: 900),
+                ]
+            )
         }
     }
 
@@ -203,7 +224,7 @@ import Testing
             try await world.create("/v1/transactions/\(gift)/refunds", "{}")
             try await world.get(uri, as: carl).pdfText.expect(has: "Number \(donation)-2", "Replaces \(donation)")
             try await world.recordCheque(100)
-            try await expectEqual(world.register(), ["R-000001 valid 100"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 100)])
             try await world.client.send(.get, "/v1/users/\(carl.id)/export").text.expect(lacks: "\(donation)-2")
         }
     }
@@ -218,7 +239,13 @@ import Testing
                 <,
                 300
             )
-            try await expectEqual(world.register(), ["R-000001 replaced 700", "R-000002 valid 700"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: "R-000001", status: "replaced", total: 700),
+                    RegisterRow(number: "R-000002", status: "valid", total: 700),
+                ]
+            )
             try await expectEqual(world.get(world.uri + "/receipts/R-000002").json["name"].string, "Ida Noddack")
             try await world.attachedTexts("receipt-cancelled", to: "grace").joined().expect(has: "Grace", lacks: "Ida")
             try await expectEqual(world.post(world.uri + "/receipts/R-000002/resend", "").code, "no-delivery-address")
@@ -259,10 +286,10 @@ import Testing
             let charge = try require(sandbox.charges().first)
             let dispute = try require(sandbox.dispute(charge.id))
             try await world.server.platform.disputes.heard(ofDispute: dispute)
-            try await expectEqual(world.register().last, "R-000002 valid 0")
+            try await expectEqual(world.register().last, RegisterRow(number: "R-000002", status: "valid", total: 0))
             sandbox.win(dispute: dispute)
             try await world.server.platform.disputes.heard(ofDispute: dispute)
-            try await expectEqual(world.register().last, "R-000003 valid 4000")
+            try await expectEqual(world.register().last, RegisterRow(number: "R-000003", status: "valid", total: 4_000))
         }
     }
 
@@ -277,7 +304,7 @@ import Testing
             try await world.give(600, as: berta)
             if isHidden { expect(try await world.client.send(.post, world.uri + "/hide").status < 300) }
             let mails = try await world.mails("receipt-copy", to: "right")
-            #expect(mails.map { $0.attachedFiles.map(\.isPDF) } == (isHidden ? [] : [[true], [true]]))
+            expectEqual(mails.map { $0.attachedFiles.map(\.isPDF) }, isHidden ? [] : [[true], [true]])
             for mail in mails { mail.firstText.expect(lacks: "http") }
         }
     }
@@ -293,7 +320,7 @@ import Testing
             try await browser.open(path + "?number=1").text.expect(has: "2 Hill, Bath")
             try await browser.open(path + "?number=x").text.expect(has: "No document has this number")
             _ = try await browser.send(browser.open(path + "/R-000001/replace").form(), [:])
-            try await expectEqual(world.register(), ["R-000001 valid 700"])
+            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 700)])
             let page = try await browser.send(
                 browser.open(path + "/R-000001/replace").form(),
                 ["name": "Grace B Hopper"]

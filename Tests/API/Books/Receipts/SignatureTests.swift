@@ -45,7 +45,13 @@ import Testing
             try await expectEqual(world.get(uri).status, 404)
             try await expectEqual(world.get("/v1/donations/\(gift)/receipt", as: berta).bytes, original)
             try await world.refund(100, ofDonation: gift)
-            try await expectEqual(world.register(), ["R-000001 replaced 900", "R-000002 valid 800"])
+            try await expectEqual(
+                world.register(),
+                [
+                    RegisterRow(number: "R-000001", status: "replaced", total: 900),
+                    RegisterRow(number: "R-000002", status: "valid", total: 800),
+                ]
+            )
             try await expectEqual(world.get(world.uri + "/receipts/R-2").json["taxReceipt"], .bool(false))
 
             try await world.sign()

@@ -37,11 +37,8 @@ import Testing
                     let name = receipt["name"].string?.lowercased() ?? ""
                     expectContains(name, claim == .company ? "benz tools" : "berta", row)
                     expectEqual(receipt["address"].string?.hasPrefix(payment.street), true, row)
-                    #expect(
-                        line["date"].string == (path.isOffline ? PaymentScene.chequeDay : "\(scene.today)"),
-                        row
-                    )
-                    #expect(line["eligible"].int == (claim == .noTaxReceipt ? 0 : amount - payment.value), row)
+                    expectEqual(line["date"].string, path.isOffline ? PaymentScene.chequeDay : "\(scene.today)", row)
+                    expectEqual(line["eligible"].int, claim == .noTaxReceipt ? 0 : amount - payment.value, row)
                     let isCertified = (path.kind == .tickets ? certified.tickets : certified.gifts).contains(claim)
                     expectEqual(receipt["taxReceipt"], .bool(isCertified), row)
                     guard claim == .giftAid else { continue }
@@ -93,7 +90,7 @@ import Testing
             world.server.backend.advance(by: .seconds(secondsToPay))
             for payment in begun {
                 let url = try require(payment["nextAction"]["url"].string)
-                #expect(scene.sandbox.pay(session: url, at: Int64(scene.now.milliseconds)))
+                expect(scene.sandbox.pay(session: url, at: Int64(scene.now.milliseconds)))
             }
             try await world.runJobs(after: .seconds(600))
             for amount in [700, 800] {
@@ -107,7 +104,7 @@ import Testing
                 let income = ["gifts", "tickets"].map { name in
                     accounts?.first { $0["account"].string == name }?["closing"].int ?? 0
                 }
-                #expect(income == (other == day ? [-700, -800] : [0, 0]))
+                expectEqual(income, other == day ? [-700, -800] : [0, 0])
             }
         }
     }
@@ -133,8 +130,9 @@ import Testing
             try await world.get(pdf).pdfText.expect(has: "not a tax receipt", lacks: "no goods", "Deductible part")
             try await scene.put("/v1" + address + "/tax-terms", "{}")
             try await world.get(pdf).pdfText.expect(has: "no goods", "Deductible part")
-            let register = try await world.register("offline-gift").map { $0.drop { $0 != " " }.dropFirst() }
-            expectEqual(register, ["replaced 40000", "replaced 40000", "valid 40000"])
+            let register = try await world.register("offline-gift")
+            expectEqual(register.map(\.status), ["replaced", "replaced", "valid"])
+            expectAll(register) { $0.total == 40_000 }
         }
     }
 

@@ -60,7 +60,7 @@ import Testing
             let mailed = try await world.attachedTexts("yearly-statement", to: "berta").joined()
             expectEqual(mailed.ranges(of: "Official receipt for income tax").count, 2)
             expectEmpty(try await world.mails("receipt-cancelled", to: "berta"))
-            try await expectEqual(world.register("donation").count { $0.contains("valid") }, 2)
+            try await expectEqual(world.register("donation").count { $0.status == "valid" }, 2)
             try await expectEqual(world.yearEnd("issue"), ["donors": 2, "letters": 1])
         }
     }

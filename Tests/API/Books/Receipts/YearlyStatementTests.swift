@@ -27,7 +27,8 @@ import Testing
             try await world.put("/profile", #"{"timeZone": "Europe/London", "taxYearStart": "04-06"}"#)
             try await expectEqual(Self.statements(of: donor, world), ["2025: 870"])
             let pdf = try await world.get("/v1/users/me/statements/\(world.organization)", as: donor)
-            #expect(pdf.text.hasPrefix("%PDF-") && pdf.text.contains("Your gifts in 2025/26"))
+            expectPrefix(pdf.text, "%PDF-")
+            expectContains(pdf.text, "Your gifts in 2025/26")
         }
     }
 

@@ -97,7 +97,7 @@ extension CharityYear {
     func refundInDashboard() async throws -> Bool {
         guard let (intent, parts) = pickCharge() else { return false }
         let amount = number(in: 1..<sum(\.net, of: parts))
-        try #require(scene.sandbox.refundInDashboard(intent, amount: Int64(amount), at: scene.now) != nil)
+        try require(scene.sandbox.refundInDashboard(intent, amount: Int64(amount), at: scene.now) != nil)
         try await scene.reconcile()
         model.deduct(amount, as: "refunds", from: parts, by: \.net, on: today)
         return true

@@ -182,7 +182,7 @@ final class CharityYear {
         ifMatch tag: String? = nil
     ) async throws -> APIResponse {
         let response = try await scene.client.send(method, path, as: user ?? scene.tess, ifMatch: tag, body: body)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response
     }
 }

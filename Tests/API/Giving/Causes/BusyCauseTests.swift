@@ -106,7 +106,7 @@ import Testing
             expectEqual(prefilled["attempt"], "mine")
             var forms = [try await crowd.open("?attempt=a").form().fields]
             for _ in 0..<3 { forms.append(try await crowd.open().form().fields) }
-            #expect(forms.allSatisfy { $0["own"] == "" && $0["message"] == "" })
+            expectAll(forms) { $0["own"] == "" && $0["message"] == "" }
             for name in ["attempt", "guest"] { expectEqual(Set(forms.compactMap { $0[name] }).count, forms.count) }
             try await expectEqual(crowd.open("?attempt=%22%3E%3Cb%3E").html.contains("\"><b>\""), false)
         }
@@ -125,7 +125,7 @@ import Testing
                 try expectEqual(fields["token"], page.form("/sign-out").fields["token"])
                 expectNil(fields["guest"])
                 expect(attempts.insert(fields["attempt"] ?? "").inserted)
-                #expect(page.text.contains("$43.21") == (user.id == users[1].id))
+                expectEqual(page.text.contains("$43.21"), user.id == users[1].id)
                 expectEqual(users.filter { page.text.lowercased().contains($0.username) }.map(\.id), [user.id])
             }
             let state = try require(crowd.states.shared(crowd.id))
@@ -224,7 +224,7 @@ import Testing
                 expectContains(page.text, "1 gift")
                 expectNotContains(page.html.lowercased(), "berta")
             }
-            #expect(crowd.states.shared(crowd.id) === state)
+            expect(crowd.states.shared(crowd.id) === state)
         }
     }
 
@@ -240,7 +240,7 @@ import Testing
             let slow = try await states.refresh(crowd.id)
             clock.withLockedValue { $0 = slow.readAt + CauseStates.maxAge * 2 }
             stay()
-            #expect(states.shared(crowd.id) === slow)
+            expect(states.shared(crowd.id) === slow)
             clock.withLockedValue { $0 = slow.readAt + CauseStates.maxAgeUnderOverload }
             stay()
             expectNil(states.shared(crowd.id))
@@ -258,7 +258,8 @@ import Testing
         var demand = PageDemand()
         let causes = (1...PageDemand.threshold / 2).map { EventID(UInt64($0)) }
         for id in causes + causes + [EventID(99)] { demand.count(id, isSignedIn: false) }
-        #expect(causes.allSatisfy(demand.isBusy) && !demand.isBusy(EventID(99)))
+        expect(causes.allSatisfy(demand.isBusy))
+        expect(!demand.isBusy(EventID(99)))
     }
 
     @Test func steadyAnonymousDemandMakesACauseBusyUntilAQuietSecond() {
@@ -270,13 +271,15 @@ import Testing
                 demand.count(crowded, isSignedIn: false)
                 demand.count(edited, isSignedIn: true)
             }
-            #expect(!demand.isBusy(crowded))
+            expect(!demand.isBusy(crowded))
         }
         demand.advance(to: seconds)
-        #expect(demand.isBusy(crowded) && !demand.isBusy(edited))
+        expect(demand.isBusy(crowded))
+        expect(!demand.isBusy(edited))
         for _ in 0..<PageDemand.threshold { demand.count(edited, isSignedIn: true) }
-        #expect(demand.isBusy(edited))
+        expect(demand.isBusy(edited))
         demand.advance(to: seconds + 1)
-        #expect(!demand.isBusy(crowded) && demand.isBusy(edited))
+        expect(!demand.isBusy(crowded))
+        expect(demand.isBusy(edited))
     }
 }

@@ -25,7 +25,7 @@ import Testing
             try expectEqual(wrong.form().fields["description"], "Soup & bread")
             typed.merge(["endsAt": "2031-09-20T22:00", "goal": "1,500"]) { $1 }
             let made = try await browser.send(wrong.form(), typed)
-            #expect(made.address.hasSuffix("/tickets"), "\(made.text)")
+            expectSuffix(made.address, "/tickets", "\(made.text)")
             try await expectEqual(browser.send(wrong.form(), typed).address, made.address)
             let dashboard = String(made.address.dropLast("/tickets".count))
 
@@ -99,7 +99,7 @@ import Testing
             expectNotContains(gifts.html, "<b>fast")
             let link = try require(gifts.html.firstMatch(of: #/href="([^"]*/gifts/[0-9]+)"/#)?.1)
             let single = try await browser.open(String(link))
-            #expect(single.text.contains(#/\$40\.00 to Run for the well , (noon|midnight|[0-9])/#), "\(single.text)")
+            expect(single.text.contains(#/\$40\.00 to Run for the well , (noon|midnight|[0-9])/#), "\(single.text)")
             let form = try single.form()
             expect(
                 try await browser.send(form, ["amount": "50"]).text.contains("This is more than remains of this gift.")

@@ -45,7 +45,7 @@ import Testing
                 let tag = String(decoding: part.prefix { $0 != 62 }, as: UTF8.self)
                 let name = String(tag.prefix { $0 != " " })
                 if name == "a" {
-                    #expect(tag.hasPrefix("a href=\"https://"), "\(story)")
+                    expectPrefix(tag, "a href=\"https://", "\(story)")
                     expectEqual(tag.utf8.count { $0 == 34 }, 4, "\(story)")
                     expectNotContains(open, "a", "\(story)")
                 }

@@ -136,10 +136,10 @@ import Testing
             let isTold = try await scene.client.send(.get, "/v1/notifications", as: scene.payer).text
                 .contains("added-gift-failed")
             expectEqual(reservation["status"].string, "paid")
-            #expect(scene.charges.sorted() == (card == .ok ? [500, 1_200] : [1_200]))
-            #expect(raised == (card == .ok ? 500 : 0))
-            #expect(isTold == (card != .ok))
-            #expect((reservation["giftDonationId"].string != nil) == (card == .ok))
+            expectEqual(scene.charges.sorted(), card == .ok ? [500, 1_200] : [1_200])
+            expectEqual(raised, card == .ok ? 500 : 0)
+            expectEqual(isTold, card != .ok)
+            expectEqual(reservation["giftDonationId"].string != nil, card == .ok)
             try await expectEqual(
                 scene.client.send(.delete, held + "/gift", as: scene.payer).status,
                 card == .ok ? 409 : 204
@@ -160,7 +160,7 @@ import Testing
                 let paid = try await browser.send(review.form())
                 expectContains(paid.text, "including your gift of $7.50")
             }
-            try await scene.server.platform.work.workers.drain()
+            try await scene.server.runJobs()
             try await expectEqual(GivingPageTests.raised(scene.server, "/causes/\(scene.event)"), 750)
         }
     }

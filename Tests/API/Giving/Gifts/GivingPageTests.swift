@@ -80,12 +80,12 @@ import Testing
             let page = try await browser.open(cause)
             let fields = ["amount": "own", "own": "33", "message": "For you & \"me\"", "anonymous": "on"]
             let gate = try await browser.send(page.form(), fields.merging(["sign-in": "1"]) { $1 })
-            #expect(gate.address.hasPrefix("/sign-in"))
+            expectPrefix(gate.address, "/sign-in")
             let link = try require(gate.html.firstMatch(of: #/href="(/sign-up[^"]*)"/#)?.1)
             let form = try await browser.open(Browser.unescaped(String(link))).form()
             let new = ["name": "Ada", "email": "a@example.org", "username": "ada", "password": "correct horse"]
             let back = try await browser.send(form, new)
-            #expect(back.address.hasPrefix(cause))
+            expectPrefix(back.address, cause)
             let typed = try back.form().fields
             for (name, value) in fields { expectEqual(typed[name], value) }
         }
@@ -122,7 +122,7 @@ import Testing
         try await Self.browse { server, browser, cause in
             try await browser.signUp("ada")
             let choice = try await browser.send(browser.open(cause).form(), ["amount": "40", "source": "card"])
-            #expect(choice.address.hasPrefix(cause + "/card"))
+            expectPrefix(choice.address, cause + "/card")
             let ready = try await Self.card("tok_ok", browser, choice)
             expectContains(ready.text, "Pay $40")
             try await expectEqual(Self.raised(server, cause), 0)
@@ -154,9 +154,8 @@ import Testing
 
             // The gift has deleted the draft, and the card page offers no payment without it.
             let late = try await browser.open(ready.address)
-            #expect(
-                late.address.hasPrefix(cause + "?") && late.text.contains("Please check the form and send it again")
-            )
+            expectPrefix(late.address, cause + "?")
+            expectContains(late.text, "Please check the form and send it again")
             expectNotContains(late.html, "Grandma")
         }
     }
@@ -209,7 +208,7 @@ import Testing
             let ready = try await Self.card("tok_action", browser, choice).form()
             let asked = try await browser.send(ready)
             expectContains(asked.text, "Your bank wants you to confirm")
-            #expect(asked.html.contains(#/href="https://bank.example/[^"]*" data-go/#))
+            expect(asked.html.contains(#/href="https://bank.example/[^"]*" data-go/#))
             let back = try await browser.open("/me/gifts/by/\(ready.fields["attempt"] ?? "")?redirect_status=succeeded")
             expectEqual(back.address, String(asked.address.prefix { $0 != "#" }))
         }
@@ -256,7 +255,7 @@ import Testing
             {
                 expectEqual(page.status, 200)
                 expectNotContains(page.html, "<script>")
-                #expect(!page.html.contains(#/ on[a-z]+="/#))
+                expect(!page.html.contains(#/ on[a-z]+="/#))
             }
             expect(try await browser.open(cause).html.contains(EscapedText().escapeText(text)))
         }

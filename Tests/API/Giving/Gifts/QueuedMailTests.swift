@@ -21,12 +21,9 @@ import Testing
     }
 
     /// Runs either the jobs that queue mails, or those that send them.
-    private static func runJobs(calls: Bool, _ world: DonorWorld) async throws {
-        let platform = world.server.platform
-        let all = await platform.work.workers.handlers
-        let handlers = all.kinds.map(\.rawValue).filter { all.isCall($0) == calls }.compactMap { all[$0] }
+    private static func runMailJobs(calls: Bool, _ world: DonorWorld) async throws {
         world.server.backend.advance(by: .seconds(61))
-        try await JobWorkers(platform.services, JobHandlers(handlers), .init(sleep: { _ in })).drain()
+        try await world.server.workers { _, isCall in isCall == calls }.drain()
     }
 
     @Test func aQueuedMailIsDroppedIfConsentIsWithdrawn() async throws {
@@ -39,9 +36,9 @@ import Testing
             let first = try require(world.mails("message-to-donors").first)
             let link = try require(first.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
             try await world.post(world.root + "/messages", message)
-            try await Self.runJobs(calls: false, world)
+            try await Self.runMailJobs(calls: false, world)
             try await expectEqual(world.client.send(.post, String(link.0), [.authorization: ""]).status, 204)
-            try await Self.runJobs(calls: true, world)
+            try await Self.runMailJobs(calls: true, world)
             expectEqual(world.mails("message-to-donors").count, 1)
         }
     }
@@ -52,7 +49,7 @@ import Testing
             let id = try require(UserID(ada.id))
             try await world.server.users.accounts.confirm(FoldedAddress("ada@example.org"), of: id)
             try await world.give(300, by: ada)
-            for _ in 0..<2 { try await Self.runJobs(calls: false, world) }
+            for _ in 0..<2 { try await Self.runMailJobs(calls: false, world) }
             switch change {
             case .nothing: break
             case .blockedAddress: _ = try await platform.services.database.transact { try await $0.stopMail(to: id) }
@@ -61,10 +58,10 @@ import Testing
             case .erasure:
                 let body = #"{"password": "\#(ada.password)"}"#
                 let response = try await world.client.send(.delete, "/v1/users/me", as: ada, body: body)
-                try #require(response.status < 300, "\(response.text)")
+                try requireComparison(response.status, <, 300, "\(response.text)")
             }
-            try await Self.runJobs(calls: true, world)
-            #expect(world.mails("donation-receipt").count == (change.keepsReceipt ? 1 : 0))
+            try await Self.runMailJobs(calls: true, world)
+            expectEqual(world.mails("donation-receipt").count, change.keepsReceipt ? 1 : 0)
             try await world.runJobs()
         }
     }

@@ -147,8 +147,7 @@ import Testing
             expectContains(page.text, "Your $60 has arrived")
             server.backend.advance(by: .seconds(7 * 86_400))
             for _ in 0..<3 {
-                server.backend.advance(by: .seconds(20))
-                try await server.platform.work.workers.drain()
+                try await server.runJobs(after: .seconds(20))
             }
             let list = try await browser.open("/me/recurring")
             expectContains(list.text, "Not paid yet \(words), and no money was taken.")
@@ -169,7 +168,7 @@ import Testing
             _ = try await server.platform.events.bring(event, to: .closed, by: organizer, once: nil) { _ in
                 RecordedResponse(status: 200, content: [])
             }
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             let refused = try await browser.send(paused.form())
             expectEqual(refused.status, 409)
             expectContains(refused.text, "One of its causes no longer accepts gifts. You can only end this gift")

@@ -58,12 +58,12 @@ import Testing
                     guard count == moment else { return }
                     scene.world.pay(session: session.id, at: scene.now)
                     let status = try? await scene.callBack(session)
-                    #expect((200..<300).contains(status ?? 0))
+                    expect((200..<300).contains(status ?? 0), "\(status ?? 0)")
                 }
                 let page = try await ModelBackend.$beforeTimestamp.withValue(settle) { try await browser.open(path) }
                 let reloads = page.headers.contains { $0.name.canonicalName == "refresh" }
                 let waits = reloads && page.html.contains("this page updates itself")
-                #expect(page.html.contains(purchase.thanks) || waits, "\(moment): \(page.text)")
+                expect(page.html.contains(purchase.thanks) || waits, "\(moment): \(page.text)")
             }
             guard snapshots.withLockedValue({ $0 }) < moment else { continue }
             expectComparison(moment, >, 2)

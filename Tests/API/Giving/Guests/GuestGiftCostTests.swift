@@ -16,7 +16,7 @@ import Testing
 @Suite struct GuestGiftCostTests {
     /// Returns the commits of a gift, in order.
     private static func give(as address: String, _ scene: GuestScene) async throws -> [[Int]] {
-        let (model, platform) = (scene.server.backend, scene.server.platform)
+        let model = scene.server.backend
         let browser = Browser(scene.client.client)
         let calls = scene.world.calls.count
         let form = try await model.commitSpans {
@@ -27,17 +27,14 @@ import Testing
             let thanks = try await scene.payByCard(browser)
             expectContains(thanks.text, "Your $3 has arrived")
         }
-        let all = await platform.work.workers.handlers
-        let commits = JobHandlers(all.kinds.map(\.rawValue).filter { !all.isCall($0) }.compactMap { all[$0] })
-        let records = try await model.commitSpans {
-            try await JobWorkers(platform.services, commits, .init(sleep: { _ in })).drain()
-        }
+        let workers = await scene.server.workers { _, isCall in !isCall }
+        let records = try await model.commitSpans { try await workers.drain() }
         let mail = try await model.commitSpans {
             // A poll that the settlement had not cancelled would be due by then.
             model.advance(by: .seconds(61))
             let mails = try await scene.mails(to: address)
             expectEqual(mails.count, 1)
-            #expect(mails.allSatisfy { $0.contains("application/pdf") })
+            expectAll(mails) { $0.contains("application/pdf") }
         }
         expectEqual(scene.world.calls.dropFirst(calls), [.checkout, .settlement])
         return [form, payment, records, mail]
@@ -59,7 +56,7 @@ import Testing
                 [1, 1],  // the mail's claim and result
             ]
             expectEqual(steps.map(\.count), limits.map(\.count), "\(steps)")
-            #expect(zip(steps.joined(), limits.joined()).allSatisfy { $0 <= min($1, partitions) }, "\(steps)")
+            expectAll(zip(steps.joined(), limits.joined()), "\(steps)") { $0 <= min($1, partitions) }
         }
     }
 }

@@ -68,7 +68,7 @@ import Testing
             let home = try await browser.send(browser.open("/sign-in").form(), login)
             _ = try await browser.send(home.form("/sign-out"))
             let closed = try await browser.open(thanks.address)
-            #expect(closed.address.hasPrefix("/sign-in"), "\(closed.text)")
+            expectPrefix(closed.address, "/sign-in", "\(closed.text)")
         }
     }
 
@@ -158,7 +158,7 @@ import Testing
             try await expectEqual(scene.send(.post, "/v1\(path)/close", token).status, 200)
             let closed = try await browser.open(path)
             expectContains(closed.text, "$40 raised of $500")
-            #expect(!closed.html.contains(button), "\(closed.text)")
+            expect(!closed.html.contains(button), "\(closed.text)")
         }
     }
 

@@ -176,7 +176,7 @@ import Testing
             try await expectEqual(scene.send(.get, "/v1/donations/\(gift.id)", visit).status, 401)
             try await expectEqual(scene.open(link).status, 410)
             let again = try await scene.donation(scene.make("/v1/donations", scene.gift(), scene.visit()))
-            #expect(again.donor != gift.donor)
+            expectComparison(again.donor, !=, gift.donor)
         }
     }
 
@@ -189,7 +189,7 @@ import Testing
             let snapshot = try await scene.server.platform.services.database.snapshot()
             for (address, isKept) in [("nemo@example.org", false), (GuestScene.address, true)] {
                 let entry = try await snapshot.record(GuestEntry.self, at: GuestEntry.key(of: FoldedAddress(address)))
-                #expect((entry != nil) == isKept, "\(address)")
+                expectEqual(entry != nil, isKept, "\(address)")
             }
         }
     }

@@ -57,7 +57,7 @@ import Testing
             let made = try Donation(encoded: encoded)
             let bySchema = Array(DonationSchemas.donation.text(RecordResponse(made)).readableBytesView)
             expectEqual(DonationSchemas.answer(made).content, bySchema)
-            #expect(DonationSchemas.answer(made).status == (status == nil ? 201 : 202))
+            expectEqual(DonationSchemas.answer(made).status, status == nil ? 201 : 202)
             return DonationSchemas.plainText(made) != nil
         }
     }

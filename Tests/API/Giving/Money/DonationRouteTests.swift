@@ -213,7 +213,7 @@ import Testing
                 expectEqual(list.json["items"].array?.count, 1)
                 expectNotContains(list.text, "userId")
                 expectNotContains(list.text, "donationId")
-                #expect(list.text.contains("Hello") == (person == .organizer))
+                expectEqual(list.text.contains("Hello"), person == .organizer)
             }
             for person in [.organizer, .admin] as [MoneyServer.Person] {
                 let seen = try await client.send(.get, "/v1/transactions/\(transaction)", as: person)

@@ -159,10 +159,10 @@ import Testing
             var made: [String] = []
             for _ in 0..<3 { made.append(try await client.event()) }
             let first = try await client.send(.get, "/v1/events?limit=2", as: nil).json
-            #expect(first["items"].array?.map { $0["id"].string } == [made[2], made[1]])
+            expectEqual(first["items"].array?.map { $0["id"].string }, [made[2], made[1]])
             let cursor = try require(first["nextCursor"].string)
             let rest = try await client.send(.get, "/v1/events?cursor=\(cursor)", as: nil).json
-            #expect(rest["items"].array?.map { $0["id"].string } == [made[0]])
+            expectEqual(rest["items"].array?.map { $0["id"].string }, [made[0]])
         }
     }
 

@@ -35,10 +35,10 @@ import Testing
                 let history = try await client.send(.get, "/v1/events/\(event)/donations" + moment, as: user)
                 let gift = try require(history.json["items"].array?.first)
                 expectEqual(gift["amount"].int, 1)
-                #expect(gift["userId"].string == (sees ? donor.id : nil), "\(user.username)")
-                #expect(gift["message"].string == (sees ? "Hi" : nil), "\(user.username)")
+                expectEqual(gift["userId"].string, sees ? donor.id : nil, "\(user.username)")
+                expectEqual(gift["message"].string, sees ? "Hi" : nil, "\(user.username)")
                 let one = try await client.send(.get, "/v1/transactions/\(transaction)", as: user)
-                #expect(one.status == (sees ? 200 : 404), "\(user.username)")
+                expectEqual(one.status, sees ? 200 : 404, "\(user.username)")
             }
             try await expect(manager, sees: true)
             try await expect(owner, sees: true)

@@ -53,9 +53,9 @@ import Testing
                     expectEqual(answer.code, "outcome-unknown", "\(method) \(uri)")
                     let location = try require(answer.headers[.location])
                     try await expectEqual(client.send(.get, location, as: user).status, 200, "\(uri): \(location)")
-                    #expect(
-                        location.hasPrefix("/v1/outcomes/")
-                            == (key != nil && method == .post && !uri.hasSuffix("refresh"))
+                    expectEqual(
+                        location.hasPrefix("/v1/outcomes/"),
+                        key != nil && method == .post && !uri.hasSuffix("refresh")
                     )
                 }
             }
@@ -126,7 +126,7 @@ import Testing
                 let cursor = try require(first["nextCursor"].string, "\(list)")
                 for other in lists {
                     let answer = try await client.send(.get, "\(other)?cursor=\(cursor)")
-                    #expect(answer.status == (other == list ? 200 : 422), "\(list) at \(other)")
+                    expectEqual(answer.status, other == list ? 200 : 422, "\(list) at \(other)")
                     guard other != list else { continue }
                     expectEqual(answer.json["errors"].array?.first?["parameter"].string, "cursor")
                 }

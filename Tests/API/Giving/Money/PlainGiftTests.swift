@@ -37,7 +37,7 @@ import Testing
         let found = PlainGift.read(body.span)
         let plain = try require(found)
         let full = try require(Self.inFull(body))
-        #expect(Self.isSame(plain.request, full.request))
+        expect(Self.isSame(plain.request, full.request))
         expectEqual(plain.digest, full.digest)
     }
 

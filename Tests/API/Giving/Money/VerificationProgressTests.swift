@@ -13,8 +13,8 @@ import Testing
     private func lines(of answer: APIResponse) -> [ReadJSON] {
         expectEqual(answer.status, 200)
         expectEqual(answer.headers[.contentType], "application/jsonl")
-        #expect(answer.text.hasPrefix(#"{"progress":{"pass":1,"keys":0,"percent":0,"breachCount":0}}"# + "\n"))
-        #expect(answer.text.hasSuffix("\n"))
+        expectPrefix(answer.text, #"{"progress":{"pass":1,"keys":0,"percent":0,"breachCount":0}}"# + "\n")
+        expectSuffix(answer.text, "\n")
         return answer.bytes.split(separator: UInt8(ascii: "\n")).map { ReadJSON(Array($0)) }
     }
 

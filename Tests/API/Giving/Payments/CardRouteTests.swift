@@ -64,7 +64,7 @@ import Testing
                 let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
                 expectEqual(answer.status, 402)
                 expectEqual(answer.code, "payment-declined")
-                #expect((answer.headers[.idempotentReplayed] != nil) == isReplay)
+                expectEqual(answer.headers[.idempotentReplayed] != nil, isReplay)
             }
             let payment = try await client.send(.get, "/v1/users/me/payments").json["items"].array?.first
             expectEqual(payment?["status"].string, "declined")
@@ -168,7 +168,10 @@ import Testing
                 cursor = page["nextCursor"].string.map { "&cursor=\($0)" } ?? ""
             } while !cursor.isEmpty
             expectEqual(transfers.count, 5)
-            #expect(transfers.contains { $0["debit"].string == "wallets" && $0["value"].string == "0.30" })
+            expect(
+                transfers.contains { $0["debit"].string == "wallets" && $0["value"].string == "0.30" },
+                "\(transfers)"
+            )
         }
     }
 }

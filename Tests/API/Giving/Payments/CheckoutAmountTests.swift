@@ -27,7 +27,7 @@ import Testing
             _ = try await payments.services.database.transact { [payment] txn in
                 txn.put(payment.encoded, at: PaymentKeys.payment(payment.id, of: payer).bytes)
             }
-            #expect(scene.world.pay(session: other.id))
+            expect(scene.world.pay(session: other.id))
             try await payments.heard(ofSession: other.id, payment: payment.id)
             try await expectEqual(scene.follow(made)["status"].string, "processing")
             await expectEqual(payments.incidents.open().map(\.name), ["amount-mismatch"])

@@ -27,7 +27,7 @@ import Testing
             expectEqual(Self.refresh(of: waiting), "9")
             expect(try await browser.open(waiting.address).text.contains("You are in the queue to pay"))
             scene.server.backend.advance(by: .seconds(9))
-            for _ in 0..<2 { #expect(Self.refresh(of: try await browser.open(waiting.address)).hasPrefix("0; url=")) }
+            for _ in 0..<2 { expectPrefix(Self.refresh(of: try await browser.open(waiting.address)), "0; url=") }
             let session = try require(scene.sessions.last)
             scene.world.pay(session: session.id, at: scene.now)
             try await expectEqual(scene.callBack(session), 200)

@@ -106,12 +106,7 @@ extension Platform {
                 return answer.json["id"].string ?? ""
             }
             func signIn(_ user: TestUser) async throws -> Browser {
-                let browser = Browser(client.client)
-                _ = try await browser.send(
-                    browser.open("/sign-in").form(),
-                    ["username": user.username, "password": user.password]
-                )
-                return browser
+                try await Browser(client.client, as: user)
             }
             let event = try await post("/v1/events", #"{"name": "Run", "currency": "USD"}"#, as: organizer)
             let type = try await post(
@@ -154,7 +149,7 @@ extension Platform {
             let ending = try await scene.open("/organize/\(event)/end")
             expectContains(ending.text, "If you cancel, this event will owe $12.00")
             _ = try await scene.send(ending.form(), ["step": "cancel"])
-            try await server.platform.work.workers.drain()
+            try await server.runJobs()
             expect(try await scene.open("/organize/\(event)/money").text.contains("This event owes $12.00"))
             expect(try await !guest.open("/me/wallet").text.contains("You owe"))
             expect(try await guest.open("/reservations/\(held)").text.contains("The event has been cancelled"))
@@ -182,7 +177,7 @@ extension Platform {
         "DE02120300000000202051 BIC BYLADEM1001", "DE02 1203 0000 0000 2020 5é",
     ])
     func aMistypedIBANIsRefused(typed: String) {
-        guard case .invalid = IBAN.read(typed) else { return #expect(Bool(false), "\(IBAN.read(typed))") }
+        guard case .invalid = IBAN.read(typed) else { return expect(Bool(false), "\(IBAN.read(typed))") }
     }
 
     @Test(arguments: [

@@ -25,13 +25,9 @@ import Testing
                 .json
             let figures =
                 ["received", "fees", "payable"].map { balance["gifts"][$0].int } + [balance["sales"]["fees"].int]
-            #expect(figures == (bearer == "recipient" ? [5_000, 50, 4_950, 255] : [5_000, 0, 5_000, 0]))
+            expectEqual(figures, bearer == "recipient" ? [5_000, 50, 4_950, 255] : [5_000, 0, 5_000, 0])
 
-            let browser = Browser(scene.client.client)
-            _ = try await browser.send(
-                browser.open("/sign-in").form(),
-                ["username": scene.organizer.username, "password": scene.organizer.password]
-            )
+            let browser = try await Browser(scene.client.client, as: scene.organizer)
             let page = try await browser.open("/organize/\(scene.event)/money").text
             let parts =
                 bearer == "recipient"

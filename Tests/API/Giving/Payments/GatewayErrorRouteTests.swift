@@ -41,7 +41,8 @@ import Testing
 
             scene.world.renewKey()
             try await scene.pass(120, steps: 4)
-            #expect(scene.charges.isEmpty && scene.sessions.isEmpty)
+            expectEmpty(scene.charges)
+            expectEmpty(scene.sessions)
             // The 503 was not stored under its key.
             expectContains([201, 202], try await scene.give(500, source, key: "1").status)
             await expectEqual(payments.checkKey()?.status, .ok)

@@ -107,7 +107,7 @@ import Testing
             try await expectEqual(Self.count("incident", for: admin, scene), 1)
             let mails = try await Self.mails(to: scene.organizer, scene).filter { $0.contains("has disputed") }
             expectEqual(mails.count, 1)
-            #expect(mails.allSatisfy { $0.contains("A well") && !$0.contains("Vera") })
+            expectAll(mails) { $0.contains("A well") && !$0.contains("Vera") }
             scene.world.win(dispute: dispute)
             try await scene.server.platform.disputes.heard(ofDispute: dispute)
             try await expectNil(Self.check("dispute", scene))

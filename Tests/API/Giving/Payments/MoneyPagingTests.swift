@@ -22,11 +22,7 @@ import Testing
                 let refund = #"{"allocations": [{"eventId": "\#(event)", "amount": \#(201 + number)}]}"#
                 try await client.create("/v1/donations/\(gift)/refunds", refund, as: user)
             }
-            let browser = Browser(client.client)
-            _ = try await browser.send(
-                browser.open("/sign-in").form(),
-                ["username": user.username, "password": user.password]
-            )
+            let browser = try await Browser(client.client, as: user)
             let path = "/organize/\(event)/money"
             try await Self.expect("$1.01", after: "Earlier payouts", on: path, browser)
             try await Self.expect("$2.01", after: "Earlier refunds", on: path, browser)
@@ -56,10 +52,9 @@ import Testing
                     [.idempotencyKey: body],
                     body: body
                 )
-                try #require(response.status == 201, "\(response.text)")
+                try requireComparison(response.status, ==, 201, "\(response.text)")
             }
-            let browser = Browser(client.client)
-            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let browser = try await Browser(client.client, username: "admin", password: "secret")
             try await Self.expect("$1.01", after: "Earlier settlements", on: "/console/debts", browser)
         }
     }

@@ -109,7 +109,7 @@ extension GuestScene {
         let path = "/v1/payouts/" + (try await make("/v1/events/\(event)/payouts", order, token))
         _ = try await send(.post, path + "/approve", client.token, #"{"override": \#(overrides)}"#)
         let paid = try await send(.post, path + "/pay", client.token, #"{"bankReference": "B-1"}"#)
-        try #require(paid.status == 200, "\(paid.text)")
+        try requireComparison(paid.status, ==, 200, "\(paid.text)")
         return path
     }
 }

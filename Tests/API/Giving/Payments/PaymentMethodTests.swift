@@ -46,7 +46,7 @@ import Testing
             let gift = try await scene.client.send(.get, books + "/gifts", as: scene.organizer).json["items"].array?
                 .first
             expectEqual(gift?["method"].string, "card")
-            #expect(gift?["gatewayMethod"].string == (title == "Card" ? nil : method))
+            expectEqual(gift?["gatewayMethod"].string, title == "Card" ? nil : method)
             for file in ["/gifts.csv", "/books.csv"] {
                 let text = try await scene.client.send(.get, books + file, as: scene.organizer).text
                 expectContains(text, ",\(title.lowercased()),")

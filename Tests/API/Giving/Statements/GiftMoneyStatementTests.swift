@@ -68,19 +68,19 @@ import Testing
         let status = try await scene.payerPage("/me/gifts/\(gift)").text
         scene.expectSentences(status, books)
         Dollars.check(status, among: books.all)
-        #expect(status.contains("has arrived") == (books.kept == books.paid), "\(status)")
+        expectEqual(status.contains("has arrived"), books.kept == books.paid, "\(status)")
         for path in ["/me/gifts", "/me/gifts/\(gift)/receipt"] {
             let page = try await scene.payerPage(path).text
             Dollars.check(page, among: books.all)
-            #expect(page.contains("Refunded") == (books.refunded > 0), "\(page)")
-            #expect(page.contains("Reversed by your bank") == (books.chargedBack > 0), "\(page)")
+            expectEqual(page.contains("Refunded"), books.refunded > 0, "\(page)")
+            expectEqual(page.contains("Reversed by your bank"), books.chargedBack > 0, "\(page)")
         }
     }
 
     private static func expectEventPages(_ books: BookedMoney, _ scene: StatementScene) async throws {
         let cause = try await scene.organizerPage("/causes/\(scene.event)").html
-        #expect(cause.contains(#"<b class="num">\#(Dollars.short(books.kept))</b></li>"#) == (books.kept > 0))
-        #expect(cause.contains(#"<b class="num">$40</b></li>"#) == (books.kept == books.paid))
+        expectEqual(cause.contains(#"<b class="num">\#(Dollars.short(books.kept))</b></li>"#), books.kept > 0)
+        expectEqual(cause.contains(#"<b class="num">$40</b></li>"#), books.kept == books.paid)
         let root = "/organize/\(scene.event)"
         for address in [root, root + "/gifts"] {
             let page = try await scene.organizerPage(address).text
@@ -102,7 +102,7 @@ import Testing
             expectEqual(page.text.contains(fee), isByCard, "\(page.text)")
             scene.expectRow(page.text.replacing(fee, with: "", maxReplacements: 1), books, format: Dollars.short)
             expectContains(page.html, #"<b class="num">\#(kept)</b>"#, "\(page.text)")
-            #expect(page.text.contains("\(Dollars.short(books.paid)) given") == (books.returned > 0), "\(page.text)")
+            expectEqual(page.text.contains("\(Dollars.short(books.paid)) given"), books.returned > 0, "\(page.text)")
         }
         let summary = try await scene.organizerPage(donor).text
         let given = summary.firstMatch(of: #/Given, in 1 gift \$?(\d+) /#).map { String($0.1) }
@@ -112,7 +112,7 @@ import Testing
         expectContains(donors, "Name of dora")
         Dollars.check(donors, exactly: [books.kept])
         let activity = try await scene.organizerPage(root + "/activity").text
-        #expect(activity.contains("refunded a gift") == (books.refunded > 0), "\(activity)")
+        expectEqual(activity.contains("refunded a gift"), books.refunded > 0, "\(activity)")
         Dollars.check(activity, exactly: [books.refunded])
     }
 
@@ -120,7 +120,7 @@ import Testing
     private static func expectExports(_ books: BookedMoney, _ scene: StatementScene) async throws {
         let root = "/organizations/\(scene.organization)"
         let gifts = try await scene.table(root + "/gifts.csv")
-        try #require(gifts.count == 1, "\(gifts)")
+        try requireComparison(gifts.count, ==, 1, "\(gifts)")
         let columns: [(String, Int64)] = [
             ("Amount", books.paid), ("Refunded", books.refunded), ("Charged back", books.chargedBack),
             ("Net", books.kept),
@@ -132,7 +132,7 @@ import Testing
         expectEqual(gifts[0]["Status"], status)
 
         let donors = try await scene.table(root + "/donors.csv")
-        try #require(donors.count == 1, "\(donors)")
+        try requireComparison(donors.count, ==, 1, "\(donors)")
         let given = donors[0]["Given"] == "0" ? "0.00" : donors[0]["Given"]
         expectEqual(given, Dollars.decimal(books.kept))
 
@@ -147,23 +147,23 @@ import Testing
         let receipts = scene.mails("donation-receipt")
         let total = "Total: " + Dollars.short(books.paid)
         expectEqual(receipts.count, 1)
-        #expect(receipts.allSatisfy { $0.contains(total) })
+        expectAll(receipts) { $0.contains(total) }
         // The receipt was mailed before anything went back.
         let attached: [[Int64]] = try scene.attachedPDFs("donation-receipt").map { Dollars.figures(in: $0) }
         let expected: [[Int64]] = [[books.paid, books.paid]]
         expectEqual(attached, expected)
 
         let refunds = scene.mails("refund", "refund-to-wallet")
-        #expect(refunds.isEmpty == (books.refunded == 0))
+        expectEqual(refunds.isEmpty, books.refunded == 0)
         for mail in refunds { Dollars.check(mail, exactly: [books.refunded]) }
-        #expect(refunds.contains { $0.contains("your wallet") } == (books.toWallet > 0), "\(refunds)")
-        #expect(state != .refundedToWallet || !refunds.contains { $0.contains("original payment method") })
+        expectEqual(refunds.contains { $0.contains("your wallet") }, books.toWallet > 0, "\(refunds)")
+        expect(state != .refundedToWallet || !refunds.contains { $0.contains("original payment method") })
     }
 
     private static func expectReceipt(of gift: String, _ books: BookedMoney, _ scene: StatementScene) async throws {
         let receipt = try await scene.pdf("/v1/donations/\(gift)/receipt")
-        #expect(receipt.contains("Returned to you") == (books.returned > 0), "\(receipt)")
-        #expect(receipt.contains("returned to you in full") == (books.kept == 0), "\(receipt)")
+        expectEqual(receipt.contains("Returned to you"), books.returned > 0, "\(receipt)")
+        expectEqual(receipt.contains("returned to you in full"), books.kept == 0, "\(receipt)")
         // The cause's share and the total, then the returned and the remaining amount.
         var figures: [Int64] = [books.paid, books.paid]
         if books.returned > 0 { figures += [books.returned, books.kept] }

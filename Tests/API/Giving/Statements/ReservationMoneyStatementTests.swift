@@ -152,7 +152,7 @@ import Testing
         expectContains(dashboard, sales)
         Dollars.check(dashboard, among: all)
         let analytics = try await scene.organizerPage(root + "/analytics").text
-        #expect(books.kept == 0 || analytics.contains(sales), "\(analytics)")
+        expect(books.kept == 0 || analytics.contains(sales), "\(analytics)")
         Dollars.check(analytics, exactly: [books.kept])
 
         // The log has the refunds that an organizer asked for.
@@ -172,8 +172,8 @@ import Testing
         let page = try await scene.organizerPage("/organize/\(scene.event)/guests").text
         let expected = page.matches(of: #/Expected/#).count
         expectEqual(expected, valid, "\(page)")
-        #expect(page.contains("Cancelled") == (valid < 2 && state != .disputed), "\(page)")
-        #expect(page.contains("Payment disputed") == (state == .disputed), "\(page)")
+        expectEqual(page.contains("Cancelled"), valid < 2 && state != .disputed, "\(page)")
+        expectEqual(page.contains("Payment disputed"), state == .disputed, "\(page)")
         Dollars.check(page, exactly: [])
 
         let rows = try await scene.table("/organize/\(scene.event)/guests.csv")
@@ -206,14 +206,14 @@ import Testing
         let tickets = scene.mails("tickets")
         let total = "Total: " + Dollars.short(books.paid)
         expectEqual(tickets.count, 1)
-        #expect(state.isFree || tickets.allSatisfy { $0.contains(total) })
+        expect(state.isFree || tickets.allSatisfy { $0.contains(total) })
         let refunds = scene.mails("tickets-refunded", "tickets-cancelled", "refund-to-wallet")
         let isTold = books.refunded > 0 || state == .freeAndReturned || state == .freeAndCancelled
-        #expect(refunds.isEmpty != isTold)
+        expectComparison(refunds.isEmpty, !=, isTold)
         let amount = Dollars.short(books.refunded)
-        #expect(refunds.allSatisfy { $0.contains(amount) != state.isFree }, "\(refunds)")
-        #expect(refunds.contains { $0.contains("your wallet") } == (books.toWallet > 0), "\(refunds)")
-        #expect(state != .refundedToWallet || !refunds.contains { $0.contains("original payment method") })
+        expectAll(refunds, "\(refunds)") { $0.contains(amount) != state.isFree }
+        expectEqual(refunds.contains { $0.contains("your wallet") }, books.toWallet > 0, "\(refunds)")
+        expect(state != .refundedToWallet || !refunds.contains { $0.contains("original payment method") })
     }
 
     private static func expectPDFs(
@@ -227,7 +227,7 @@ import Testing
         let paper = try await scene.pdf("/v1/tickets/\(sale.ticket)/paper")
         expectEqual(Dollars.figures(in: paper), price, "\(paper)")
         let isValid = validTickets(in: state) == 2
-        #expect(paper.contains(/(not|no longer) valid/) != isValid, "\(paper)")
+        expectComparison(paper.contains(/(not|no longer) valid/), !=, isValid, "\(paper)")
         // Both tickets were mailed while they were valid.
         let attached: [[Int64]] = try scene.attachedPDFs("tickets").map { Dollars.figures(in: $0) }
         // The receipt has the line of the sale, and its total.

@@ -13,10 +13,10 @@ extension StatementScene {
             ("Your bank has reversed", books.chargedBack),
         ]
         for (sentence, amount) in sentences {
-            #expect(page.contains(sentence) == (amount > 0), "\(sentence) in \(page)")
+            expectEqual(page.contains(sentence), amount > 0, "\(sentence) in \(page)")
             let text = Dollars.exact(amount)
             let isComplete = page.contains("\(text) \(sentence)") || page.contains("\(sentence) \(text)")
-            #expect(amount == 0 || isComplete, "\(sentence) in \(page)")
+            expect(amount == 0 || isComplete, "\(sentence) in \(page)")
         }
         expectNotContains(page, "on its way")
     }
@@ -25,10 +25,10 @@ extension StatementScene {
     func expectRow(_ page: String, _ books: BookedMoney, format: (Int64) -> String = Dollars.exact) {
         for (word, amount) in [("refunded", books.refunded), ("charged back", books.chargedBack)] {
             let phrase = "\(format(amount)) \(word)"
-            #expect(page.contains(phrase) == (amount > 0), "\(word) in \(page)")
+            expectEqual(page.contains(phrase), amount > 0, "\(word) in \(page)")
         }
         Dollars.check(page, among: books.all)
-        #expect(books.paid == 0 || Dollars.amounts(in: page).contains(books.kept), "\(page)")
+        expect(books.paid == 0 || Dollars.amounts(in: page).contains(books.kept), "\(page)")
     }
 
     func expectWallet(_ books: BookedMoney) async throws {
@@ -40,7 +40,7 @@ extension StatementScene {
         expectEqual(listed, booked, "\(page)")
         let hasGift = books.wallet.contains { $0.kind == .donation }
         expectEqual(page.contains("Gift: Roofs"), hasGift, "\(page)")
-        #expect(page.contains("Refund") == (books.toWallet > 0), "\(page)")
+        expectEqual(page.contains("Refund"), books.toWallet > 0, "\(page)")
         for text in ["You owe", "held for", "on its way", "to your payment method"] {
             expectNotContains(page, text)
         }
@@ -55,10 +55,10 @@ extension StatementScene {
         if books.chargedBack > 0 { lines += ["Disputed with a bank", Dollars.exact(-books.chargedBack)] }
         lines += ["Paid out or on its way $0.00", "Available now", Dollars.exact(books.kept)]
         let expected = lines.joined(separator: " ")
-        #expect(page.contains(expected) == (books.paid > 0), "\(expected) in \(page)")
-        #expect(page.contains("There are no refunds.") == (books.refunded == 0), "\(page)")
-        #expect(page.contains("Refunded to the payment method") == (books.toCard > 0), "\(page)")
-        #expect(page.contains("Refunded to the wallet") == (books.toWallet > 0), "\(page)")
+        expectEqual(page.contains(expected), books.paid > 0, "\(expected) in \(page)")
+        expectEqual(page.contains("There are no refunds."), books.refunded == 0, "\(page)")
+        expectEqual(page.contains("Refunded to the payment method"), books.toCard > 0, "\(page)")
+        expectEqual(page.contains("Refunded to the wallet"), books.toWallet > 0, "\(page)")
         Dollars.check(page, exactly: books.all)
     }
 
@@ -72,17 +72,17 @@ extension StatementScene {
         }
         let screen = try await organizerPage("/causes/\(event)/screen")
         expectContains(screen.text, "\(amount) raised")
-        #expect(screen.html.contains(#"<b class="num">\#(amount)</b></li>"#) == (raised > 0), "\(screen.text)")
+        expectEqual(screen.html.contains(#"<b class="num">\#(amount)</b></li>"#), raised > 0, "\(screen.text)")
         Dollars.check(screen.text, exactly: [raised])
         for address in ["/?all=1", "/o/\(organization)"] {
             let page = try await organizerPage(address).text
-            #expect(page.contains("Roofs \(amount) so far") != isCancelled, "\(page)")
+            expectComparison(page.contains("Roofs \(amount) so far"), !=, isCancelled, "\(page)")
             Dollars.check(page, among: [raised])
         }
         for address in ["/organize", "/dashboards/\(organization)"] {
             let page = try await organizerPage(address).text
             expectContains(page, "Roofs")
-            #expect(page.contains("\(Dollars.short(ticketMoney)) from tickets") == (ticketMoney > 0), "\(page)")
+            expectEqual(page.contains("\(Dollars.short(ticketMoney)) from tickets"), ticketMoney > 0, "\(page)")
             Dollars.check(page, exactly: [raised, ticketMoney])
         }
         for address in ["/organize/\(event)", "/organize/\(event)/analytics"] {
@@ -114,6 +114,6 @@ extension StatementScene {
         Dollars.check(inbox, among: ofPayer)
         let news = try await organizerPage("/me/inbox").text
         Dollars.check(news, among: books.all)
-        #expect(books.paid == 0 || news.contains("\(Dollars.decimal(books.paid)) USD:"), "\(news)")
+        expect(books.paid == 0 || news.contains("\(Dollars.decimal(books.paid)) USD:"), "\(news)")
     }
 }

@@ -32,7 +32,7 @@ import Testing
     @Test func anotherPersonsAnswerIsOnlyAMessage() async throws {
         try await InvitationSite.test { world in
             let messages = try await world.messages(after: ["ATTENDEE;PARTSTAT=DECLINED:mailto:aide@example.org"])
-            try #require(messages.count == 1)
+            try requireComparison(messages.count, ==, 1)
             expectContains(messages[0], "from aide@example.org, which is not the invited")
             try await expectEqual(world.guestRecord()["answer"].string, "invited")
             let onBehalf = #"ATTENDEE;SENT-BY="mailto:aide@example.org";PARTSTAT=ACCEPTED:MAILTO:Gus@example.org"#

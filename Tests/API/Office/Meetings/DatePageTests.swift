@@ -145,10 +145,7 @@ import Testing
         try await InvitationSite.test(Self.weekly) { world async throws in
             let (gus, link) = (Browser(world.client.client), try await world.guestPage())
             let text = try await gus.open(link + "?lang=de").text
-            #expect(
-                ["Montag, 2. Januar", "Jede Woche", "Nehmen Sie teil?"].allSatisfy { text.contains($0) },
-                "\(text)"
-            )
+            expectAll(["Montag, 2. Januar", "Jede Woche", "Nehmen Sie teil?"], "\(text)") { text.contains($0) }
             try await gus.submit(link, ["answer": "accepted"]).text.expect(has: "für alle Termine gespeichert")
         }
     }

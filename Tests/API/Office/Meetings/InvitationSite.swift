@@ -86,7 +86,7 @@ struct InvitationSite: Sendable {
             as: olga,
             body: #"{"attendees": [\#(attendees)]}"#
         )
-        try #require(answer.status == 200, "\(answer.text)")
+        try requireComparison(answer.status, ==, 200, "\(answer.text)")
     }
 
     func change(_ body: String) async throws {
@@ -98,7 +98,7 @@ struct InvitationSite: Sendable {
         try await site.advance(seconds: 0)
         let tag = try await client.send(.get, path, as: olga).headers[.eTag]
         let response = try await client.send(.patch, path + "/occurrences/" + slot, as: olga, ifMatch: tag, body: body)
-        try #require(response.status == 200, "\(response.text)")
+        try requireComparison(response.status, ==, 200, "\(response.text)")
     }
 
     func guestRecord() async throws -> ReadJSON {
@@ -144,7 +144,7 @@ extension TestServer.Client {
         let signature = BodySignature.value(for: Array(mail.utf8), secret: TestServer.inboundSecret, at: time)
         let headers: HTTPFields = [.authorization: "", .contentType: "message/rfc822", .galaSignature: signature]
         let response = try await send(.post, "/v1/inbound", headers, body: mail)
-        try #require(response.text == #"{"result":"ignored"}"#)
+        try requireComparison(response.text, ==, #"{"result":"ignored"}"#)
     }
 }
 

@@ -17,7 +17,7 @@ import Testing
             expectEqual(invitation.calendar.line("SEQUENCE"), "SEQUENCE:0")
             expectEqual(invitation.calendar.count("ATTENDEE"), 1)
             let adas = try await world.newest("invited", to: InvitationSite.adasAddress).calendar
-            #expect(adas.line("ORGANIZER") != invitation.calendar.line("ORGANIZER"))
+            expectComparison(adas.line("ORGANIZER"), !=, invitation.calendar.line("ORGANIZER"))
             expectEqual(adas.line("ATTENDEE")?.hasSuffix(":mailto:ada@example.org"), true)
 
             let rsvp = "/v1/rsvps/" + invitation.token(after: "/rsvps/")

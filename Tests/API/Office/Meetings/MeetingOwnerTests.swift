@@ -13,10 +13,9 @@ import Testing
                 let body = #"{"name": "Fair \#(number).", "currency": "USD"}"#
                 try await expectEqual(client.send(.post, "/v1/events", as: ada, body: body).status, 201)
             }
-            let browser = Browser(client.client)
-            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "ada", "password": ada.password])
+            let browser = try await Browser(client.client, username: "ada", password: ada.password)
             let form = try await browser.open("/meetings/new").html
-            #expect((1...21).allSatisfy { form.contains("Myself: Fair \($0).") })
+            expectAll(1...21) { form.contains("Myself: Fair \($0).") }
         }
     }
 }

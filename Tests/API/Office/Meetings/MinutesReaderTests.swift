@@ -33,7 +33,7 @@ import Testing
                 }
                 for (word, isFound) in [("roofs", true), ("zebra", areShown), ("okapi", areShown)] {
                     let found = try await client.send(.get, "/v1/meetings?q=\(word)", as: dan).json["items"].array
-                    #expect(found?.count == (isFound ? 1 : 0), "\(word)")
+                    expectEqual(found?.count, isFound ? 1 : 0, "\(word)")
                 }
             }
             try await expectMinutes(areShown: false)

@@ -94,7 +94,7 @@ import Testing
                 expectContains(one.text, "$5 in 90 days")
                 expectContains(one.text, "All days 1 $5 1 $0")
                 expectContains(one.html, #"role="img" aria-label="Tickets per day: 1 from "#)
-                #expect(one.text.contains("Today") == (later == 0))
+                expectEqual(one.text.contains("Today"), later == 0)
                 expect(try await reader.open("/organize/\(site.event)").text.contains("$5 in 14 days"))
             }
             let stranger = try await site.browser(site.dora)

@@ -104,7 +104,8 @@ import Testing
             let query = #""report": "donations""#
             _ = try await world.report(query, "csv")
             let first = try require(try await world.mails("report-ready", to: "amelie").last)
-            #expect(first.attachedFiles.isEmpty && first.firstText.contains("Confirm your email address"))
+            expectEmpty(first.attachedFiles)
+            expectContains(first.firstText, "Confirm your email address")
 
             let owner = try require(UserID(world.owner.id))
             try await Accounts(world.server.platform.services, secrets: SimulatedOutbound(seed: 2))
@@ -134,7 +135,8 @@ import Testing
             }
             let id = try await world.report(#""query": "select \#(items.joined(separator: ", ")) from gifts""#, "csv")
             let mail = try require(try await world.mails("report-ready", to: "amelie").last)
-            #expect(mail.attachedFiles.isEmpty && mail.firstText.contains("too large to attach"))
+            expectEmpty(mail.attachedFiles)
+            expectContains(mail.firstText, "too large to attach")
             expectContains(mail.firstText, "/reports/\(id)")
         }
     }

@@ -125,8 +125,8 @@ import Testing
                 [1, 1, 1]
             )
             try await expectComparison(client.send(.delete, "/v1/users/\(ada.id)").status, <, 300)
-            try await server.platform.work.workers.drain()
-            #expect(!server.backend.contents.contains { (0xBC...0xC7).contains($0.key[3]) })
+            try await server.runJobs()
+            expect(!server.backend.contents.contains { (0xBC...0xC7).contains($0.key[3]) })
         }
     }
 

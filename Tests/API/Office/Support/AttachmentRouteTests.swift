@@ -28,7 +28,7 @@ import Testing
                 expectEqual(file.json["bytes"].int, content.count)
                 expectEqual(file.json["name"].string, "Pläne \"a/b\".pdf")
                 let download = try await world.download(file.json["id"].string, as: ada)
-                #expect(download.bytes.elementsEqual(content))
+                expect(download.bytes.elementsEqual(content))
                 expectEqual(download.headers[.contentType], "application/pdf")
                 expectEqual(
                     download.headers[.contentDisposition],

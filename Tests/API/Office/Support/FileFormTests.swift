@@ -58,7 +58,7 @@ import Testing
                 bytes.replaceSubrange(index...index + 1, with: insertion)
             }
             let form = try? MultipartForm(bytes, contentType: Self.contentType)
-            #expect(form?.files.allSatisfy { !$0.name.isEmpty && $0.content.count < whole.count } != false)
+            expect(form?.files.allSatisfy { !$0.name.isEmpty && $0.content.count < whole.count } != false)
         }
     }
 

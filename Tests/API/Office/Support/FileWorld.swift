@@ -14,7 +14,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with mail, for the tests of files and inbound messages. The store must verify at the end of each.
-struct FileWorld {
+struct FileWorld: ServerScene {
     let server: TestServer
     let client: TestServer.Client
     let outside: SimulatedOutbound
@@ -31,12 +31,6 @@ struct FileWorld {
             try await script(world)
             try await expectEqual(Verification(Database(server.backend)).run().breaches, [])
         }
-    }
-
-    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs.
-    func runJobs(after duration: Duration = .zero) async throws {
-        server.backend.advance(by: duration)
-        try await server.platform.work.workers.drain()
     }
 
     var storedParts: Int { server.backend.contents.count { $0.key.first == DomainKey.space && $0.key[3] == 0xB1 } }

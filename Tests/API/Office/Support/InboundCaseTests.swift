@@ -136,9 +136,7 @@ import Testing
             let message = try require(found.messages.first)
             expectEqual(found.record.subject.count, 200)
             expectEqual(message.attachments.count, 20)
-            #expect(
-                message.text.hasSuffix("a…\n\n[Not attached, too large: f0]\n\n[Not attached, too many files: f20]")
-            )
+            expectSuffix(message.text, "a…\n\n[Not attached, too large: f0]\n\n[Not attached, too many files: f20]")
             try await expectEqual(world.client.send(.get, "/v1/attachments/\(message.attachments[0])").text, text)
         }
     }

@@ -63,7 +63,7 @@ import Testing
             let answers = try await [first, second]
             expectEqual(answers.map(\.status).sorted(), [200, 409])
             let (winner, loser) = answers[0].status == 200 ? (scene.gil, scene.hana) : (scene.hana, scene.gil)
-            #expect(answers.allSatisfy { $0.json["assigneeId"].string == winner.id })
+            expectAll(answers) { $0.json["assigneeId"].string == winner.id }
             let (replayed, keyless) = (try await claim(loser), try await scene.post(path + "/claim", as: loser))
             expectEqual(replayed.headers[.idempotentReplayed], "true")
             for refusal in [replayed, keyless] {
@@ -271,7 +271,7 @@ import Testing
             try await scene.say("No thanks", in: path, as: scene.gil)
             try await scene.pass()
             let mails = scene.mails(to: "x@example.com")
-            try #require(mails.count == 2)
+            try requireComparison(mails.count, ==, 2)
             let subject = Data("[#1001] We have received your message".utf8).base64EncodedString()
             expectContains(mails[0], "Subject: =?utf-8?B?\(subject)?=")
             expectNotContains(mails[0].replacing("=\r\n", with: "").lowercased(), "pills")

@@ -47,13 +47,15 @@ import Testing
             let question = ["email": ada, "subject": "Mein Beleg", "text": "Er fehlt."]
             _ = try await visitor.send(visitor.open("/support/ask?lang=de").form(), question)
             let receipt = try await scene.lastMail(to: ada)
-            #expect(receipt.isAutomatic && receipt.text.contains("Wir antworten so bald wie möglich."))
+            expect(receipt.isAutomatic)
+            expectContains(receipt.text, "Wir antworten so bald wie möglich.")
             let id = try require(try await scene.list("id", SupportScene.cases, as: scene.gil).first)
             try await scene.say("Hier", in: "\(SupportScene.cases)/\(id)", as: scene.gil)
             let answer = try await scene.lastMail(to: ada)
             expectEqual(answer.subject, "Re: [#1001] Mein Beleg")
             expectEqual(answer.from?.name?.hasPrefix("Name of gil"), true)
-            #expect(!answer.isAutomatic && answer.text.contains("antworten Sie auf diese E-Mail"))
+            expect(!answer.isAutomatic)
+            expectContains(answer.text, "antworten Sie auf diese E-Mail")
         }
     }
 
@@ -93,7 +95,8 @@ import Testing
             try await scene.pass()
             try await scene.say("Yes?", in: path, as: scene.gil)
             let answer = try await scene.lastMail(to: ada)
-            #expect(answer.text.contains("Yes?") && scene.mails(to: "web@example.com").isEmpty)
+            expectContains(answer.text, "Yes?")
+            expectEmpty(scene.mails(to: "web@example.com"))
             try await expectEqual(scene.mail("More", "To: \(answer.replyTo?.address ?? "")"), path)
             try await expectComparison(
                 scene.mail("Me", from: "eve@example.com", "Reply-To: \(ada)\nSubject: [#1001]"),
@@ -274,7 +277,8 @@ import Testing
                 ["About Help", "Done \(masked)"]
             )
             let answer = try await scene.lastMail(to: "joe@example.org")
-            #expect(answer.text.contains("Done") && answer.files.isEmpty)
+            expectContains(answer.text, "Done")
+            expectEmpty(answer.files)
             expect(try await !scene.get(path + "/messages", as: scene.jo).text.contains("Careful"))
             let original = try require(try await scene.lastMessage(path)["envelope"]["originalId"].string)
             try await expectEqual(scene.get("/v1/attachments/\(original)", as: scene.jo).status, 404)

@@ -8,9 +8,7 @@ import Testing
 /// The support pages, in a browser without scripts.
 @Suite struct SupportPageTests {
     private static func browser(_ username: String, _ password: String, _ scene: SupportScene) async throws -> Browser {
-        let browser = Browser(scene.client.client)
-        _ = try await browser.send(browser.open("/sign-in").form(), ["username": username, "password": password])
-        return browser
+        try await Browser(scene.client.client, username: username, password: password)
     }
 
     private static func browser(of user: TestUser, _ scene: SupportScene) async throws -> Browser {

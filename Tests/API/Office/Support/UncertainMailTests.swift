@@ -38,7 +38,7 @@ import Testing
                 let response = try await scene.receive((isForwarded ? rule + "\n" : "") + sample)
                 let isKept = response.json["caseId"].string != nil || response.json["heldId"].string != nil
                 expectEqual(response.status, 200, "\(name): \(response.text)")
-                #expect(isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
+                expectEqual(isKept, Self.dropped[name] == nil, "\(name): \(response.text)")
             }
         }
     }
@@ -61,7 +61,7 @@ import Testing
                 let messages = try await scene.list("text", meeting + "/messages", as: scene.jo).count
                 let isKept =
                     messages > count || (response.json["caseId"].string ?? response.json["heldId"].string) != nil
-                #expect(isKept == (Self.dropped[name] == nil), "\(name): \(response.text)")
+                expectEqual(isKept, Self.dropped[name] == nil, "\(name): \(response.text)")
                 count = messages
             }
             expectComparison(count, >, 0)

@@ -61,7 +61,7 @@ struct DinnerScene: Sendable {
         as token: String? = nil
     ) async throws -> APIResponse {
         let response = try await send(method, path, body, as: token)
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response
     }
 

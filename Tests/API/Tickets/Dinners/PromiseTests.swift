@@ -90,7 +90,7 @@ extension DinnerScene {
             for address in [GuestScene.address, "ann@example.org", "bell@example.org"] {
                 let mails = try await scene.requests(to: address)
                 expectEqual(mails.count, 1, "\(mails)")
-                #expect(mails.allSatisfy { $0.contains("Pay $1,000") }, "\(mails)")
+                expectAll(mails, "\(mails)") { $0.contains("Pay $1,000") }
             }
             try await scene.must(.delete, "/v1/guests/me", as: scene.base.token(of: scene.base.signInLink()))
             try await scene.wait(hours: 2)
@@ -184,7 +184,10 @@ extension DinnerScene {
             try await scene.cheque(100_000, from: party.id)
             try await rewrite(party, at: scene) { $0.commitments[0].uncovered -= 1 }
             let breaches = try await Verification(scene.base.server.platform.services.database).run().breaches
-            #expect(breaches.contains { $0.detail.hasSuffix("is not the sum of what is applied, due and written off") })
+            expect(
+                breaches.contains { $0.detail.hasSuffix("is not the sum of what is applied, due and written off") },
+                "\(breaches)"
+            )
             try await rewrite(party, at: scene) { $0.rebalance() }
         }
     }
@@ -204,7 +207,7 @@ extension DinnerScene {
             expectEqual(likely.count, 1)
             for gift in try await scene.items(scene.event + "/donations").compactMap({ $0["id"].string }) {
                 let response = try await scene.send(.post, path + "/attached-gifts", #"{"giftId": "\#(gift)"}"#)
-                #expect(response.status == (likely.contains(gift) ? 200 : 422))
+                expectEqual(response.status, likely.contains(gift) ? 200 : 422)
             }
             try await expectEqual(scene.screen(), [120_000, 0])
             try await expectEqual(scene.get(path + "/likely-gifts")["gifts"].array, [])

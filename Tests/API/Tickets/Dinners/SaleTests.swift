@@ -201,7 +201,7 @@ import Testing
                 let token = try await scene.base.visit("Guest", "guest\(number)@example.org")
                 let held = try DinnerScene.Party(await scene.reserve(type, 4, as: token))
                 let refused = try await scene.reserve(type, 4, as: scene.base.visit("Other", "other@example.org"))
-                #expect(refused.code == (number < 3 ? "too-many-unconfirmed" : "sold-out"))
+                expectEqual(refused.code, number < 3 ? "too-many-unconfirmed" : "sold-out")
                 try await scene.must(.post, held.path + "/payment", Self.card, as: token)
             }
         }

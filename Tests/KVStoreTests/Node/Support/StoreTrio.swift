@@ -1,5 +1,6 @@
 import KVStore
 import Raft
+import TestAssertions
 import Testing
 
 @testable import KVStoreHarness
@@ -56,7 +57,7 @@ extension Store {
     @discardableResult
     func takeTurn(hearing messages: [StoreMessage] = []) throws -> (messages: [StoreMessage], answers: [StoreResult]) {
         let turn = try prepare()
-        #expect(turn.needsSync || messages.isEmpty)
+        expect(turn.needsSync || messages.isEmpty)
         if turn.needsSync { try sync() }
         for message in messages where message.to == node { receive(message) }
         return (turn.messages, try complete().answers)

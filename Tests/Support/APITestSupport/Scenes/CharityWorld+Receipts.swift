@@ -8,6 +8,13 @@ import Testing
 @testable import API
 @testable import APIPlatform
 
+/// A document in an organization's register of receipts.
+struct RegisterRow: Equatable {
+    let number: String
+    let status: String
+    let total: Int?
+}
+
 extension CharityWorld {
     static let grace = #"{"name": "Grace Hopper", "email": "grace@example.org", "address": "2 Hill\nBath"}"#
     static let taxDetails = """
@@ -49,7 +56,7 @@ extension CharityWorld {
     func sign() async throws {
         let headers: HTTPFields = [.authorization: owner.authorization]
         let response = try await client.send(.put, uri + "/receipt-signature", headers, body: SamplePicture.png)
-        try #require(response.status == 204, "\(response.text)")
+        try requireComparison(response.status, ==, 204, "\(response.text)")
     }
 
     @discardableResult
@@ -82,15 +89,19 @@ extension CharityWorld {
 
     func edit(_ uri: String, _ body: String) async throws {
         let answer = try await client.send(.patch, uri, as: owner, ifMatch: get(uri).headers[.eTag], body: body)
-        try #require(answer.status == 200, "\(answer.text)")
+        try requireComparison(answer.status, ==, 200, "\(answer.text)")
     }
 
-    /// Runs the jobs, and returns `number status total` for each document of a kind, lowest number first.
-    func register(_ kind: String? = nil) async throws -> [String] {
+    /// Runs the jobs, and returns the documents of a kind, lowest number first.
+    func register(_ kind: String? = nil) async throws -> [RegisterRow] {
         try await runJobs()
         let items = try require(try await get(uri + "/receipts").json["items"].array)
         return items.reversed().filter { kind == nil || $0["kind"].string == kind }.map {
-            "\($0["number"].string ?? "") \($0["status"].string ?? "") \($0["totals"].array?.first?["amount"].int ?? -1)"
+            RegisterRow(
+                number: $0["number"].string ?? "",
+                status: $0["status"].string ?? "",
+                total: $0["totals"].array?.first?["amount"].int
+            )
         }
     }
 
@@ -114,7 +125,7 @@ extension CharityWorld {
 extension APIResponse {
     var pdfText: String {
         get throws {
-            try #require(status == 200, "\(text)")
+            try requireComparison(status, ==, 200, "\(text)")
             return try StatementScene.text(ofPDF: Data(bytes))
         }
     }
@@ -122,7 +133,7 @@ extension APIResponse {
 
 extension String {
     func expect(has present: String..., lacks absent: String..., sourceLocation: SourceLocation = #_sourceLocation) {
-        for text in present { #expect(contains(text), "\(self)", sourceLocation: sourceLocation) }
-        for text in absent { #expect(!contains(text), "\(self)", sourceLocation: sourceLocation) }
+        for text in present { TestAssertions.expect(contains(text), "\(self)", sourceLocation: sourceLocation) }
+        for text in absent { TestAssertions.expect(!contains(text), "\(self)", sourceLocation: sourceLocation) }
     }
 }

@@ -12,7 +12,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with mail, and the organization River Homes with its owner Amelie and its cause Roofs.
-struct CharityWorld {
+struct CharityWorld: ServerScene {
     static let profile = """
         {"legalName": "River Homes Trust", "address": "1 Quay\\n  Bristol", "registrationNumber": "Charity 112233", \
         "contactEmail": " help@river.example ", "timeZone": "america/new york"}
@@ -28,10 +28,8 @@ struct CharityWorld {
     /// Runs a script, and then verifies the store.
     static func run(sandbox: SandboxWorld? = nil, _ script: @Sendable (CharityWorld) async throws -> Void) async throws
     {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let outside = SimulatedOutbound(seed: 1)
-        let server = try await TestServer(options, sandbox: sandbox, hasMail: true, outside: outside)
+        let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test { client async throws in
             let owner = try await client.user("amelie")
             var world = CharityWorld(server: server, client: client, owner: owner, outside: outside)
@@ -86,25 +84,14 @@ struct CharityWorld {
         let uri = "/v1/users/\(user.id)"
         let version = try require(try await client.send(.get, uri).headers[.eTag])
         let answer = try await client.send(.put, uri + "/roles", [.ifMatch: version], body: #"{"roles": ["\#(role)"]}"#)
-        try #require(answer.status == 200)
+        try requireComparison(answer.status, ==, 200)
     }
 
     func browser(_ user: TestUser) async throws -> Browser {
-        let browser = Browser(client.client)
-        _ = try await browser.send(
-            browser.open("/sign-in").form(),
-            ["username": user.username, "password": user.password]
-        )
-        return browser
+        try await Browser(client.client, as: user)
     }
 
     // MARK: Time and mail
-
-    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs.
-    func runJobs(after duration: Duration = .zero) async throws {
-        server.backend.advance(by: duration)
-        try await server.platform.work.workers.drain()
-    }
 
     func advance(to time: String) async throws {
         let instant = try require(Instant(rfc3339: time))

@@ -29,17 +29,12 @@ extension CheckoutScene {
             headers,
             body: body.map { Array($0.utf8) }
         )
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response
     }
 
     func organizerBrowser() async throws -> Browser {
-        let browser = Browser(client.client)
-        _ = try await browser.send(
-            browser.open("/sign-in").form(),
-            ["username": "organizer", "password": organizer.password]
-        )
-        return browser
+        try await Browser(client.client, username: "organizer", password: organizer.password)
     }
 
     @discardableResult

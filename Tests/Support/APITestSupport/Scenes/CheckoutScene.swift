@@ -56,8 +56,7 @@ struct CheckoutScene: Sendable {
     /// Lets the store's time pass and jobs run. Access tokens stay valid.
     func pass(_ seconds: Int, steps: Int = 1) async throws {
         for _ in 0..<steps {
-            server.backend.advance(by: .seconds(seconds / steps))
-            try await server.platform.work.workers.drain()
+            try await server.runJobs(after: .seconds(seconds / steps))
         }
     }
 

@@ -45,10 +45,8 @@ struct ConsentScene: Sendable {
     /// Runs a script, and then verifies the store.
     static func run(_ setup: TestingSetup = .router, _ script: @Sendable (inout Self) async throws -> Void) async throws
     {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let outbox = Outbox()
-        let server = try await TestServer(options, hasMail: true, outside: outbox)
+        let server = try await TestServer(.unthrottled, hasMail: true, outside: outbox)
         try await server.test(setup) { client async throws in
             var scene = try await ConsentScene(DispatchAPI(server, client), outbox)
             try await script(&scene)
@@ -97,7 +95,7 @@ struct ConsentScene: Sendable {
             if method == .post { try await api.post(path, as: user, body) } else {
                 try await api.client.send(method, path, as: user, body: body)
             }
-        try #require(response.status < 300, "\(path): \(response.text)")
+        try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response.json
     }
 
@@ -107,10 +105,7 @@ struct ConsentScene: Sendable {
     }
 
     func browser(_ username: String) async throws -> Browser {
-        let browser = Browser(api.client.client)
-        let fields = ["username": username, "password": "password of \(username)"]
-        _ = try await browser.send(browser.open("/sign-in").form(), fields)
-        return browser
+        try await Browser(api.client.client, username: username, password: "password of \(username)")
     }
 
     // MARK: Naming Zelda
@@ -191,7 +186,7 @@ struct ConsentScene: Sendable {
             let choice = ["kind": item["kind"].string ?? "", "id": item["id"].string ?? ""]
             for _ in 0..<2 {
                 let response = try await api.client.post("\(Self.invitations)/\(step)", strings: choice, as: zelda)
-                try #require(response.status == 204, "\(choice): \(response.text)")
+                try requireComparison(response.status, ==, 204, "\(choice): \(response.text)")
             }
         }
         try await expectEqual(openKinds(), [])

@@ -38,9 +38,7 @@ struct DispatchAPI: Sendable {
         outside: SimulatedOutbound = SimulatedOutbound(seed: 1),
         _ script: @Sendable (DispatchAPI) async throws -> Void
     ) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options, sandbox: sandbox, hasMail: true, outside: outside)
+        let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test(setup) { client async throws in
             try await script(DispatchAPI(server, client))
             try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
@@ -83,8 +81,7 @@ struct DispatchAPI: Sendable {
 
     /// Advances cluster time, and runs the jobs that are due. Positions expire after 120 seconds; tokens do not expire.
     func pass(seconds: Int = 0) async throws {
-        server.backend.advance(by: .seconds(seconds))
-        try await server.platform.work.workers.drain()
+        try await server.runJobs(after: .seconds(seconds))
     }
 
     /// Runs the jobs, and returns the templates of a user's notifications about dispatch, oldest first.
@@ -114,7 +111,7 @@ struct DispatchAPI: Sendable {
     /// Engages a user, and makes them online and reachable.
     func engage(_ user: TestUser, at meters: Int = 100, _ body: String = #"{"skills": []}"#) async throws {
         let engaged = try await client.send(.put, "\(organization)/associates/\(user.id)", as: mia, body: body)
-        try #require(engaged.status == 200, "\(engaged.text)")
+        try requireComparison(engaged.status, ==, 200, "\(engaged.text)")
         try move(user, to: meters)
         try await requireComparison(shift(user, online: true).status, ==, 200)
     }
@@ -175,7 +172,7 @@ struct DispatchAPI: Sendable {
         // The model's clock also advances a little with every call.
         try await pass(seconds: minutes * 60 - 30)
         let stopped = try await post(path + "/stop", as: alan)
-        try #require(stopped.status == 200, "\(stopped.text)")
+        try requireComparison(stopped.status, ==, 200, "\(stopped.text)")
         return path
     }
 }
@@ -190,7 +187,7 @@ extension DispatchAPI {
     func closedOrder(_ service: String, _ members: String = "") async throws -> String {
         let order = try await finishedOrder(service, minutes: 1, members)
         let paid = try await post(order + "/cash", as: alan, #"{"received": true}"#)
-        try #require(paid.status == 200, "\(paid.text)")
+        try requireComparison(paid.status, ==, 200, "\(paid.text)")
         return order
     }
 }

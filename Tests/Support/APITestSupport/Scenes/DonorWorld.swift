@@ -13,7 +13,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with mail, and an organization of Tess's with one cause in euros. The store must verify at the end.
-struct DonorWorld {
+struct DonorWorld: ServerScene {
     let server: TestServer
     let client: TestServer.Client
     let outside: SimulatedOutbound
@@ -25,9 +25,7 @@ struct DonorWorld {
 
     static func run(level: FeatureLevel? = nil, _ script: @Sendable (DonorWorld) async throws -> Void) async throws {
         let outside = SimulatedOutbound(seed: 1)
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options, hasMail: true, outside: outside)
+        let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
         if let level { server.backend.level = level }
         try await Backfills(Database(server.backend), capabilities: [DonorsCapability.self]).complete()
         try await server.test { client async throws in
@@ -114,12 +112,6 @@ struct DonorWorld {
         expectEqual(begun.status, 202, "\(begun.text)")
         try await runJobs()
         return try await get(path).json
-    }
-
-    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs.
-    func runJobs(after duration: Duration = .zero) async throws {
-        server.backend.advance(by: duration)
-        try await server.platform.work.workers.drain()
     }
 
     /// The mails of a template, unfolded.

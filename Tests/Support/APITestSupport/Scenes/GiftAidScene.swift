@@ -121,7 +121,7 @@ struct GiftAidScene {
     /// Posts to a path below the organization.
     func post(_ path: String, _ body: String = "{}") async throws {
         let answer = try await world.post(world.uri + path, body)
-        try #require(answer.status < 300, "\(path): \(answer.text)")
+        try requireComparison(answer.status, <, 300, "\(path): \(answer.text)")
     }
 
     func regroup(_ step: String, _ donor: String, _ other: String) async throws {

@@ -14,7 +14,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with cards and mail, and an event with a priced and a free ticket type of at most three places a person.
-struct GuestScene: Sendable {
+struct GuestScene: ServerScene, Sendable {
     static let address = "vera@example.org"
     static let card = #"{"type": "card", "token": "tok_ok"}"#
 
@@ -32,8 +32,7 @@ struct GuestScene: Sendable {
         policy: SecurityPolicy = SecurityPolicy(),
         _ script: @Sendable (GuestScene) async throws -> Void
     ) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
+        var options = HTTPOptions.unthrottled
         // No rate limit refills, however slow the machine is.
         options.now = { 1_000_000_000 }
         let (world, outside) = (SandboxWorld(), Site.RecordingTransport())
@@ -61,8 +60,6 @@ struct GuestScene: Sendable {
     }
 
     var now: Int64 { Int64(server.backend.estimatedNow.milliseconds) }
-
-    func runJobs() async throws { try await server.platform.work.workers.drain() }
 
     // MARK: Requests
 
@@ -98,7 +95,7 @@ struct GuestScene: Sendable {
         let path = "/v1/users/\(user.id)"
         let headers: HTTPFields = [.ifMatch: try require(try await client.send(.get, path).headers[.eTag])]
         let changed = try await client.send(.put, path + "/roles", headers, body: #"{"roles": ["admin"]}"#)
-        try #require(changed.status < 300, "\(changed.text)")
+        try requireComparison(changed.status, <, 300, "\(changed.text)")
         return user
     }
 
@@ -120,7 +117,7 @@ struct GuestScene: Sendable {
         var headers: HTTPFields = [.authorization: "Bearer \(token)"]
         headers[.ifMatch] = try await send(.get, path, token).headers[.eTag]
         let answer = try await client.send(.patch, path, headers, body: body)
-        try #require(answer.status == 200, "\(answer.text)")
+        try requireComparison(answer.status, ==, 200, "\(answer.text)")
     }
 
     /// Returns the reservation's path.
@@ -128,7 +125,7 @@ struct GuestScene: Sendable {
     func buySeat(_ token: String, from source: String) async throws -> String {
         let path = "/v1/reservations/" + (try await make("/v1/reservations", places(seat, 1), token))
         let paid = try await send(.post, path + "/payment", token, #"{"source": \#(source)}"#)
-        try #require(paid.status < 300, "\(paid.text)")
+        try requireComparison(paid.status, <, 300, "\(paid.text)")
         return path
     }
 

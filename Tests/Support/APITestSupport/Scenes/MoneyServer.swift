@@ -70,8 +70,7 @@ final class MoneyServer: Sendable {
             organizers: NoOrganizers(),
             outside: NoTransport()
         )
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
+        var options = HTTPOptions.unthrottled
         if let heldBytesLimit { options.heldBytesLimit = heldBytesLimit }
         service = HTTPService(
             options: options,

@@ -40,10 +40,8 @@ struct PersonalDataWorld {
     }
 
     static func run(_ script: @Sendable (PersonalDataWorld) async throws -> Void) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let sandbox = SandboxWorld()
-        let server = try await TestServer(options, sandbox: sandbox, hasMail: true)
+        let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true)
         try await server.test { client async throws in try await script(PersonalDataWorld(server, client, sandbox)) }
     }
 
@@ -78,12 +76,10 @@ struct PersonalDataWorld {
     var data: PersonalData { server.platform.registry[PersonalData.self] }
     var zeldaID: UserID { UserID(UInt64(zelda.id) ?? 0) }
 
-    func runJobs() async throws { try await worker.work.workers.drain() }
-
-    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs.
-    func runJobs(after duration: Duration) async throws {
+    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs on the second node.
+    func runJobs(after duration: Duration = .zero) async throws {
         server.backend.advance(by: duration)
-        try await runJobs()
+        try await worker.work.workers.drain()
     }
 
     // MARK: Requests
@@ -140,7 +136,7 @@ struct PersonalDataWorld {
     func patch(_ uri: String, _ body: String, as user: TestUser) async throws {
         let version = try await client.send(.get, uri, as: user).headers[.eTag]
         let answer = try await client.send(.patch, uri, as: user, ifMatch: version, body: body)
-        try #require(answer.status == 200, "\(answer.text)")
+        try requireComparison(answer.status, ==, 200, "\(answer.text)")
     }
 
     func deleteAccount(password: String = password) async throws -> APIResponse {

@@ -14,7 +14,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with an organizer, a donor with money, and one event with a ticket type.
-struct Site: Sendable {
+struct Site: ServerScene, Sendable {
     let server: TestServer
     let client: TestServer.Client
     let olga: TestUser
@@ -49,10 +49,8 @@ struct Site: Sendable {
         sandbox: SandboxWorld = SandboxWorld(),
         _ script: @Sendable (Site) async throws -> Void
     ) async throws {
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
         let server = try await TestServer(
-            options,
+            .unthrottled,
             sandbox: sandbox,
             hasMail: true,
             policy: policy,
@@ -120,8 +118,6 @@ struct Site: Sendable {
         let items = #""items": [{"ticketTypeId": "\#(ticketType)", "quantity": 1}]"#
         return try await post("/v1/reservations", #"{"eventId": "\#(event)", \#(items)\#(more)}"#, as: user)
     }
-
-    func runJobs() async throws { try await server.platform.work.workers.drain() }
 
     /// Runs the jobs, and returns the kinds of a user's notifications.
     func notifications(of user: TestUser) async throws -> [String] {

@@ -30,8 +30,8 @@ struct StatementScene {
             let path = "/v1/organizations/\(organization)"
             let saved = try await site.client.send(.put, path + "/profile", as: site.olga, body: CharityWorld.profile)
             let approval = try await site.admin(path + "/approve")
-            try #require(saved.status < 300, "\(saved.text)")
-            try #require(approval < 300, "\(saved.text)")
+            try requireComparison(saved.status, <, 300, "\(saved.text)")
+            try requireComparison(approval, <, 300, "\(saved.text)")
             let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(organization)"}"#
             let scene = StatementScene(
                 site: site,
@@ -50,7 +50,7 @@ struct StatementScene {
 
     func post(_ path: String, _ body: String = "{}", as user: TestUser) async throws {
         let response = try await site.post(path, body, as: user)
-        try #require(response.status < 300, "\(response.text)")
+        try requireComparison(response.status, <, 300, "\(response.text)")
     }
 
     /// Applies the states that gifts and reservations reach in the same way, and runs the jobs.
@@ -96,7 +96,7 @@ struct StatementScene {
     /// Requires success, because an error page has no wrong amounts either.
     private func open(_ address: String, in browser: Browser) async throws -> Browser.Window {
         let window = try await browser.open(address)
-        try #require(window.status == 200, "\(address): \(window.text)")
+        try requireComparison(window.status, ==, 200, "\(address): \(window.text)")
         return window
     }
 
@@ -143,7 +143,7 @@ struct StatementScene {
     /// Returns the text of a PDF that the payer downloads.
     func pdf(_ path: String) async throws -> String {
         let response = try await site.client.send(.get, path, as: site.dora)
-        try #require(response.status == 200, "\(response.text)")
+        try requireComparison(response.status, ==, 200, "\(response.text)")
         return try Self.text(ofPDF: Data(response.bytes))
     }
 

@@ -91,12 +91,7 @@ extension SupportScene {
     }
 
     func browser(of user: TestUser) async throws -> Browser {
-        let browser = Browser(client.client)
-        _ = try await browser.send(
-            browser.open("/sign-in").form(),
-            ["username": user.username, "password": user.password]
-        )
-        return browser
+        try await Browser(client.client, as: user)
     }
 
     static func page(_ path: String) -> String { String(path.dropFirst("/v1".count)) }

@@ -28,9 +28,7 @@ struct SupportScene: Sendable {
         _ script: @Sendable (SupportScene) async throws -> Void
     ) async throws {
         let outside = SimulatedOutbound(seed: 1)
-        var options = HTTPOptions(host: "127.0.0.1", port: 0)
-        options.userRequestsPerSecond = 1_000_000
-        let server = try await TestServer(options, hasMail: true, outside: outside)
+        let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
         try await Backfills(server.platform.services.database, capabilities: [SupportCapability.self]).complete()
         try await server.test(setup) { client async throws in
             let scene = SupportScene(
@@ -100,8 +98,7 @@ struct SupportScene: Sendable {
 
     /// Advances cluster time, and runs the jobs that are due.
     func pass(hours: Int = 0) async throws {
-        server.backend.advance(by: .seconds(hours * 3_600))
-        try await server.platform.work.workers.drain()
+        try await server.runJobs(after: .seconds(hours * 3_600))
     }
 
     /// Runs the jobs, and returns the titles of a user's notifications about cases, oldest first.

@@ -17,6 +17,16 @@ final class Browser: Sendable {
 
     init(_ client: any TestClientProtocol) { self.client = client }
 
+    /// Signs in through the sign-in page.
+    convenience init(_ client: any TestClientProtocol, username: String, password: String) async throws {
+        self.init(client)
+        _ = try await send(open("/sign-in").form(), ["username": username, "password": password])
+    }
+
+    convenience init(_ client: any TestClientProtocol, as user: TestUser) async throws {
+        try await self.init(client, username: user.username, password: user.password)
+    }
+
     /// A loaded page.
     struct Window: Sendable {
         /// The URL after all redirects.

@@ -94,7 +94,7 @@ struct Contract: Sendable {
     /// Checks the body of a request to a webhook.
     func check(webhook body: ReadJSON) {
         let request = document["webhooks"][body["type"].string ?? ""]["post"]["requestBody"]
-        #expect(request != .null, "\(body["type"]) is not described")
+        expectComparison(request, !=, .null, "\(body["type"]) is not described")
         expectEqual(violations(of: body, in: request["content"]["application/json"]["schema"], isOpen: false), [])
     }
 

@@ -13,7 +13,7 @@ struct TestAPIKey: Sendable {
 extension TestServer.Client {
     func createNamespace(_ name: String) async throws {
         let answer = try await send(.post, "/v1/namespaces", body: #"{"name": "\#(name)"}"#)
-        try #require(answer.status == 201, "\(answer.text)")
+        try requireComparison(answer.status, ==, 201, "\(answer.text)")
     }
 
     /// Creates a namespace's key. `more` has further members, each after a comma.
@@ -32,7 +32,7 @@ extension TestServer.Client {
     private func apiKey(_ owner: String, _ scopes: [APIKeyScope], _ headers: HTTPFields) async throws -> TestAPIKey {
         let body = #"{"name": "Sync", \#(owner), "scopes": \#(scopes.map(\.rawValue))}"#
         let answer = try await send(.post, "/v1/api-keys", headers, body: body)
-        try #require(answer.status == 201, "\(answer.text)")
+        try requireComparison(answer.status, ==, 201, "\(answer.text)")
         return try TestAPIKey(id: require(answer.json["id"].string), secret: require(answer.json["secret"].string))
     }
 }

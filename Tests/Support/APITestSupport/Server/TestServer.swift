@@ -218,3 +218,12 @@ struct APIResponse: Sendable {
         return known == title ? code : nil
     }
 }
+
+extension HTTPOptions {
+    /// For tests that send more requests than a user's rate limit allows.
+    static var unthrottled: HTTPOptions {
+        var options = HTTPOptions(host: "127.0.0.1", port: 0)
+        options.userRequestsPerSecond = 1_000_000
+        return options
+    }
+}

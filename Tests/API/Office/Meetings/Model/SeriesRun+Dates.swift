@@ -42,7 +42,7 @@ extension SeriesRun {
             let name = marker("file")
             let headers: HTTPFields = [.authorization: organizer.authorization, .contentType: "text/plain"]
             let upload = try await client.send(.post, "/v1/attachments?name=\(name).txt", headers, body: name)
-            date.files.append((try #require(upload.json["id"].string), name))
+            date.files.append((try TestAssertions.require(upload.json["id"].string), name))
             members = #""attachmentIds": \#(date.files.map(\.id))"#
         }
         try await send(.patch, date.part, "/occurrences/\(date.slot)", members)
@@ -76,7 +76,7 @@ extension SeriesRun {
         let path = "/occurrences/\(date.slot)/following" + (step == .editRestOfPart ? "" : "?scope=series")
         let id = try await send(.patch, date.part, path, members).json["id"].string
         try require(id == date.part, model.indices(of: date.part).first == first, "the part stays whole")
-        model.split(at: first, into: try #require(id))
+        model.split(at: first, into: try TestAssertions.require(id))
         for index in reached { change(&model.dates[index]) }
         return true
     }

@@ -20,7 +20,7 @@ extension SeriesRun {
         guard let (index, guest) = pickInvitation(among: Array(model.dates.indices)) else { return false }
         let part = model.dates[index].part
         let attendees = try await client.send(.get, "/v1/meetings/\(part)/attendees", as: organizer).json["items"].array
-        let id = try #require(attendees?.first { $0["email"].string == guest }?["id"].string)
+        let id = try TestAssertions.require(attendees?.first { $0["email"].string == guest }?["id"].string)
         note(guest)
         try await send(.delete, part, "/attendees/" + id + (step == .remove ? "?scope=series" : ""))
         model.remove(guest, from: step == .remove ? Array(model.parts.keys) : [part])
@@ -74,7 +74,7 @@ extension SeriesRun {
         for slot: WallTime?,
         as guest: String
     ) async throws {
-        let invitation = try #require(mailboxes[guest]?.calendar.messages[Self.uid(of: part)])
+        let invitation = try TestAssertions.require(mailboxes[guest]?.calendar.messages[Self.uid(of: part)])
         let stamp = WallTime("2025-01-01T00:00").adding(minutes: number)
         try await client.deliverReply(invitation.reply(answer.participationStatus, for: slot, at: stamp))
     }

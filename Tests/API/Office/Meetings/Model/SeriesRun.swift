@@ -58,7 +58,7 @@ final class SeriesRun {
         ]
         let id = try await client.post("/v1/meetings", strings: members, as: organizer).json["id"].string
         let slots = sequence(first: start) { rhythm.slot(after: $0) }.prefix(8)
-        model = SeriesModel(id: try #require(id), slots: Array(slots))
+        model = SeriesModel(id: try TestAssertions.require(id), slots: Array(slots))
         self.rhythm = rhythm
         today = rhythm.firstDay
         (self.site, self.client, self.organizer) = (site, client, organizer)
