@@ -1,7 +1,7 @@
 internal import DomainAccounts
 internal import DomainCore
 
-/// Plans the rows whose transaction id may have several gifts.
+/// Plans the rows whose transaction id may belong to several gifts. See ``TransactionSlots``.
 extension BatchPlanner {
     private func mayHaveOtherGifts(_ candidate: ImportCandidate) -> Bool {
         guard candidate.repeatableID != nil, let key = candidate.transaction else { return false }
@@ -9,7 +9,7 @@ extension BatchPlanner {
         return candidate.isRepeated || count > 1 || count == 1 && gift(in: key, for: candidate) == nil
     }
 
-    /// Reads the slots of each such id, until they end with a free one and have room for all of its rows.
+    /// Reads the slots of each repeated id, until the last slot is free and each row with that id has a free slot.
     mutating func loadSlots(for candidates: [ImportCandidate]) async throws {
         let ids = candidates.filter(mayHaveOtherGifts).compactMap(\.slots)
         if ids.isEmpty { return }
@@ -32,7 +32,8 @@ extension BatchPlanner {
     /// Returns false if the slot is free, or if its gift has been undone or voided by an import.
     private func hasGift(_ slot: DonorDigest) -> Bool { self[slot].source.flatMap { gifts[$0.gift]?.row } != nil }
 
-    /// Each slot serves one row of a file, so two rows with the same id and day stay two gifts.
+    /// Plans a row against the slots of its id. A slot serves only one row of a file, so two rows with the same id and
+    /// day remain two gifts.
     mutating func plan(_ candidate: ImportCandidate, among keys: [DonorDigest]) async throws {
         let (id, day) = (upload.id, candidate.payment.writtenDate)
         let all = keys + [candidate.transaction].compactMap(\.self)
@@ -40,7 +41,7 @@ extension BatchPlanner {
             self[$0].booked > 0 && (candidate.action == .deduct || !self[$0].isClaimed(by: id))
         }
         let best = bestGift(for: candidate, in: unclaimed)
-        // A file with other gifts of this id may have linked a refund to one of those.
+        // A file that had other gifts with this id may have linked a refund to one of those gifts.
         var candidate = candidate
         for other in all where other != best?.0 && hasGift(other) {
             candidate.refunds.removeAll { row in self[other].source?.refunds.contains { $0.id == row.id } == true }
@@ -49,7 +50,7 @@ extension BatchPlanner {
             if candidate.isRepeated { self[key].meet(in: id) }
             return update(gift, at: key, candidate)
         }
-        // The gift of such a slot has been undone, or voided by an import.
+        // A slot is vacated if its gift has been undone, or voided by an import.
         let vacated = unclaimed.first { self[$0].source?.writtenDate == day && gift(in: $0, for: candidate) == nil }
         guard let key = vacated ?? all.first(where: { self[$0].booked == 0 }) else {
             return try await planByContent(candidate, as: nil)
@@ -65,12 +66,12 @@ extension BatchPlanner {
             return
         }
         if let index = keys.firstIndex(of: key), index > 0 {
-            // Later slots may come to need the link, so no undo removes it.
+            // Later slots may come to depend on this link, so an undo must not remove it.
             self[keys[index - 1]].booked = 2
             oldRows[keys[index - 1]] = nil
             operations += 1
         }
-        // The preview has asked about repetitions within the file.
+        // The preview has already asked about repetitions within the file.
         if upload.booked > booked, !candidate.isRepeated, unclaimed.contains(where: { $0 != key && hasGift($0) }) {
             batch.upload.repeated += 1
         }
@@ -83,13 +84,13 @@ extension BatchPlanner {
             let sameDonor = source.donor == candidate.donor ? 1 : 0
             let rank: (Int, Int, Int)
             if candidate.action == .deduct {
-                // The gift that has this refund already, or else the donor's latest one before it.
+                // Prefer the gift that already has this refund, and then the donor's latest gift before the refund.
                 let isKnown = source.refunds.contains { $0.id == candidate.refunds.first?.id }
                 let age = candidate.payment.entry.date.daysSince1970 - gift.date.daysSince1970
                 rank = (isKnown ? 2 : sameDonor, age >= 0 ? 1 : 0, -abs(age))
             } else {
                 rank = (sameDonor, gift.money.amount == candidate.payment.entry.amount ? 1 : 0, 0)
-                // A payment that went back in full was perhaps never booked, and another row's gift is not its own.
+                // A fully refunded payment may never have been booked, so it must not take another row's gift.
                 if candidate.action != .book, candidate.isRepeated, rank != (1, 1, 0) { continue }
             }
             if best.map({ $0.rank < rank }) ?? true { best = (key, gift, rank) }

@@ -2,24 +2,26 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-/// Compares rows with what earlier imports have booked: a row is new, known, or an update.
+/// Plans the ``ImportBatch`` for some rows. It compares each row with what earlier imports have booked, and finds that
+/// the row is new, known, or an update.
 ///
-/// An update adds a refund, or voids the gift and books another, which belongs to the first one's import.
+/// An update adds a refund, corrects an amount, or voids the gift and books a replacement. The replacement belongs to
+/// the import of the voided gift. In a *trial*, which the preview runs, the planner only returns verdicts.
 struct BatchPlanner {
-    /// What became of a row. It is new unless an id or its content has identified it.
+    /// The result of planning one row. A row is new unless its transaction id or its content identifies a gift.
     struct Verdict {
         var standing = ImportStanding.new
         var gift: UInt64?
         var addsRefund = false
     }
 
-    /// A row without ``ImportedRow/gift`` is searched among this many gifts of its day.
+    /// The most gifts of one day that are searched for a row without ``ImportedRow/gift``.
     private static let maxGiftsOfDay = 2_000
     private static let operationsPerChange = 8
     private static let maxRefundRows = 100
 
     var batch: ImportBatch
-    /// An estimate of the commit's size.
+    /// The estimated number of operations in the commit.
     var operations = 0
     private let snapshot: Snapshot
     private var ids: ArraySlice<UInt64>
@@ -28,13 +30,13 @@ struct BatchPlanner {
     let decisions: [LineID: LineDecision]
     private var days: [DomainKey: [OfflineGiftID]] = [:]
     private var exported: Set<UInt64> = []
-    /// Only for the ids that may have several gifts.
+    /// The slots of the transaction ids that may belong to several gifts.
     var slots: [TransactionSlots.Name: TransactionSlots] = [:]
     let secrets: any SecretMaker
     let level: FeatureLevel
-    /// Only in a trial: the copies that its earlier rows have met, by ``DonorDigest/short``.
+    /// In a trial, the number of booked copies that earlier rows have matched, by ``DonorDigest/short``. Otherwise nil.
     private let met: [UInt64: Int]?
-    /// Of the row at hand: its verdict, and what it has changed, as it was before.
+    /// The verdict on the current row, and the earlier state of the records that this row has changed.
     var verdict = Verdict()
     var oldRows: [DonorDigest: ImportedRow] = [:]
     private var oldGift: OfflineGift?
@@ -44,7 +46,7 @@ struct BatchPlanner {
     var isTrial: Bool { met != nil }
     private var now: Instant { snapshot.timestamp.instant }
 
-    /// The stored rows that it has met, with the number of their copies.
+    /// The stored rows that this import has matched, each with the number of matched copies.
     var metCopies: [(DonorDigest, Int)] {
         batch.rows.compactMap {
             storedRows[$0] != nil && $1.isClaimed(by: upload.id) ? ($0, $1.copies(metBy: upload.id)) : nil
@@ -61,7 +63,7 @@ struct BatchPlanner {
         try await self.init(trying: upload, for: candidates, decisions, nil, snapshot, context)
     }
 
-    /// - Parameter met: If given, the planner only yields verdicts, and its batch must not be written.
+    /// - Parameter met: If it is not nil, the planner runs a trial, and its batch must not be written.
     init(
         trying upload: GiftImport,
         for candidates: [ImportCandidate],
@@ -171,7 +173,7 @@ struct BatchPlanner {
         return !giftsWithID(of: candidate).isEmpty || candidate.contents.contains { self[$0].hasCopy(for: upload.id) }
     }
 
-    /// Records that this import relies on a booked row. An undo need not reverse that, so it is no ``ImportChange``.
+    /// Records that this import relies on a booked row. An undo need not reverse this, so no ``ImportChange`` is kept.
     private mutating func hold(_ key: DonorDigest) {
         guard !isTrial, upload.keepsDecisions else { return }
         var row = self[key]
@@ -202,7 +204,7 @@ struct BatchPlanner {
     private mutating func plan(_ candidate: ImportCandidate) async throws {
         var candidate = candidate
         if let own = candidate.eventSlot, let shared = candidate.transaction {
-            // One payment may be divided among causes, which each have a file.
+            // One payment may be divided among several causes, each of which has its own file.
             let amount = gift(in: shared, for: candidate)?.money.amount ?? candidate.payment.entry.amount
             let isShare =
                 candidate.action == .book && amount != candidate.payment.entry.amount
@@ -232,7 +234,7 @@ struct BatchPlanner {
             return planNew(candidate, as: transaction)
         }
         verdict.standing = .known
-        // Among equal rows without ids, nothing tells which gift has changed.
+        // If equal rows have no ids, there is no way to know which of their gifts has changed.
         guard transaction != nil || candidate.reducesGift && self[content].booked == 1,
             var gift = try await gift(at: content, candidate.payment, to: candidate.event)
         else { return meetBookedCopy(content) }
@@ -276,7 +278,7 @@ struct BatchPlanner {
     // MARK: Changes
 
     mutating func book(_ candidate: ImportCandidate, as transaction: DonorDigest?) {
-        // In a trial, only a later row with the same id can depend on it.
+        // A trial needs the gift only if a later row may have the same id.
         if met != nil, candidate.slots.flatMap({ slots[$0] }) == nil { return }
         var gift = newGift(candidate.payment.entry, from: candidate.assignedDonor?.id, to: candidate.event)
         // A row that contradicts the gift with its id is recognized by its content, even in a statement.
@@ -321,14 +323,14 @@ struct BatchPlanner {
         return known + candidate.refunds.filter { !known.map(\.id).contains($0.id) }
     }
 
-    /// A gift that staff have voided stays void.
+    /// Applies a row to the gift that an earlier import booked for it. A gift that staff have voided stays void.
     mutating func update(_ old: OfflineGift, at key: DonorDigest, _ candidate: ImportCandidate) {
         verdict = Verdict(standing: .known, gift: old.id.rawValue)
         guard !old.isVoid else { return }
         var gift = old
         let (payment, refunds) = (candidate.payment, refundRows(at: key, candidate))
         let contradicted = self[key].source.flatMap { source -> ImportedRow.Source? in
-            // A row that repeats the amount which staff have corrected is no update.
+            // A row does not update the gift if it only repeats the amount that staff have since corrected.
             let earlier = source.amount ?? (old.isCorrected ? payment.entry.amount : nil)
             let isSameAmount = payment.entry.amount == old.money.amount || payment.entry.amount == earlier
             let isSame = isSameAmount && source.donor == candidate.donor && source.writtenDate == payment.writtenDate
@@ -342,7 +344,7 @@ struct BatchPlanner {
         } else if let source = contradicted, upload.keepsDecisions, old.method.account == .hand, old.refunds.isEmpty,
             source.donor == candidate.donor, source.writtenDate == payment.writtenDate
         {
-            // A cheque keeps its id, and so its place in a deposit.
+            // Correct a cheque or cash gift in place, so that it keeps its id and its place in a deposit.
             gift.setAmount(payment.entry.amount)
             deduct(refunds, candidate, from: &gift)
             register(gift, candidate, as: key)
@@ -353,7 +355,7 @@ struct BatchPlanner {
             replacement.certifiedElsewhere = replacement.certifiedElsewhere ?? old.certifiedElsewhere
             if replacement.terms.isPlain { replacement.terms = old.terms }
             (replacement.importID, replacement.row) = (old.importID, key)
-            // The file repeats its own refunds, but knows nothing of those that staff have recorded.
+            // The file repeats its own refunds, but lacks the refunds that staff have recorded.
             let isAlike = old.money == replacement.money && old.refunds.allSatisfy { $0.date >= replacement.date }
             for refund in old.refunds where (isAlike || refund.isByHand) && replacement.net.amount > 0 {
                 let amount = min(refund.amount, replacement.net.amount)
@@ -375,13 +377,13 @@ struct BatchPlanner {
         batch.upload.updated += 1
     }
 
-    /// Decides about a row that would void a gift, and books it if it is a gift of its own.
+    /// Returns whether a row may void its earlier gift. If staff said that the row is a separate gift, this books it.
     private mutating func mayVoid(for candidate: ImportCandidate) -> Bool {
         guard let rules = upload.layout?.rules, rules.isPlanned else { return true }
         if candidate.action == .book,
             let content = candidate.contents.first(where: { self[$0].hasCopy(for: upload.id) })
         {
-            // An earlier answer has made it one.
+            // An answer in an earlier import has already made this row a separate gift.
             meetBookedCopy(content)
             verdict.gift = nil
             return false
@@ -392,7 +394,8 @@ struct BatchPlanner {
         return candidate.answer == .replace || candidate.answer == nil && !rules.asksFirst
     }
 
-    /// Raises a gift's refunds to what the files say. They never fall, so an older export revives nothing.
+    /// Raises a gift's refunds to the total that the files report. The total never falls, so importing an older export
+    /// does not cancel a refund.
     func deduct(_ rows: [ImportLinks.Refund], _ candidate: ImportCandidate, from gift: inout OfflineGift) {
         func raise(to total: Int64, on date: CalendarDate) {
             let amount = min(total, gift.money.amount) - gift.refunded

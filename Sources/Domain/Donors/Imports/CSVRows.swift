@@ -3,7 +3,7 @@
 /// A quotation mark that is never closed properly spoils only its own line. Otherwise it would swallow the rows after it.
 package struct CSVRows {
     package struct Row: Equatable {
-        /// The number of its first line, from 1.
+        /// The number of the row's first line, counted from 1.
         package let line: Int
         /// Nil if the row is malformed.
         package let cells: [String]?
@@ -47,7 +47,7 @@ package struct CSVRows {
 
     /// Returns nil at the end, or if more bytes are needed. The result does not depend on how the bytes are divided.
     package mutating func next() -> Row? {
-        // Two bytes of lookahead tell a CRLF and a doubled quotation mark.
+        // Recognizing a CRLF or a doubled quotation mark takes two bytes of lookahead.
         guard start < buffer.count, isComplete || buffer.count - start > Self.maxRowBytes + 2 else { return nil }
         let limit = min(buffer.count, start + Self.maxRowBytes)
         let parsed = cells(upTo: limit)

@@ -11,9 +11,9 @@ struct ColumnCheck {
 
     init(_ reader: ImportRowReader, _ rows: [[String]]) { (self.reader, self.rows) = (reader, rows) }
 
-    /// Returns a question about the first column that does not fit.
+    /// Returns a question about the first column whose values do not fit its header.
     ///
-    /// - Parameter ownNames: The organization's. A bank lists both parties of a transfer.
+    /// - Parameter ownNames: The organization's names. A bank lists both parties of a transfer.
     func misfit(ownNames: [String]) -> String? {
         let own = ownNames.map { PersonName.Comparison(PersonName($0)) }
         let isOwn = { (cell: String) in own.contains(where: PersonName.Comparison(PersonName(cell)).matches) }
@@ -41,7 +41,8 @@ struct ColumnCheck {
         return "“\(layout.title(ofColumn: index))” holds \(content), such as “\(example)”. Is it the right column?"
     }
 
-    /// One donor's standing order has one name too, so it takes another column that looks like donors.
+    /// Returns a question if all rows have the same name and another column seems to hold the donors. The same name
+    /// alone is not suspicious, because the file may list one donor's standing order.
     private var constantName: String? {
         guard let index = layout.columns[.name], Set(values(at: index)).count == 1 else { return nil }
         let other = layout.unusedColumns.first { column in

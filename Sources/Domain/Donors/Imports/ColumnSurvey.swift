@@ -1,9 +1,9 @@
 internal import DomainCore
 
-/// Finds the columns that may say that a row is no gift: by their header, by known values, or by their shape.
+/// Finds the columns that may show that a row is not a gift: by their header, by known values, or by their shape.
 ///
-/// The shape needs no vocabulary. Under an unknown header, a few words that repeat may be a status, and amounts that
-/// only some rows have may be refunds.
+/// Judging the shape needs no vocabulary. Under an unknown header, a few words that repeat may be a status, and amounts
+/// that only some rows have may be refunds.
 struct ColumnSurvey {
     private static let maxValuesOfColumn = 50
     private static let maxValues = 300
@@ -114,7 +114,7 @@ struct ColumnSurvey {
             where layout.columns[use] == column.index && isFlag {
                 layout.columns[use] = nil
             }
-            // `State` may be either.
+            // A column `State` may hold a region or a status.
             if layout.columns[.region] == column.index, kind(of: column) == .status { layout.columns[.region] = nil }
         }
     }
@@ -155,7 +155,7 @@ struct ColumnSurvey {
         return !isFlag && (2..<max(2, column.filled)).contains(Set(values).count) ? .type : nil
     }
 
-    /// Whether not even the amount's header is known. Then an unknown header is no sign of an unimportant column.
+    /// Whether even the amount's header is unknown. In such a file, a column with an unknown header may be important.
     private var isForeign: Bool {
         reader.layout.columns[.amount].map { ImportColumn.recognizingAny(reader.layout.headers[$0]) == nil } ?? false
     }

@@ -1,7 +1,7 @@
 internal import DomainCore
 
 extension Currency {
-    /// Its numeric code in ISO 4217, by which some banks name it.
+    /// The currency's numeric code in ISO 4217, which some banks use in place of the letters.
     var number: Int? { Self.numbers[code] }
 
     private static let numbers: [String: Int] = {

@@ -8,14 +8,20 @@ package struct GiftImportID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A file of earlier gifts to one event, and to those that its funds are assigned to.
+/// One uploaded file, and the progress of importing it. ``GiftImports`` describes the steps.
+///
+/// The gifts go to one event (a *cause*), except in rows whose fund staff have assigned to another event.
 ///
 ///     uploading ─▶ preview ─▶ running ─▶ done ─▶ undoing ─▶ undone
 ///         └───────────┴─▶ deleted after a day
+///
+/// Staff's requests confirm a `preview` and undo an import that is `done`. ``ImportJob`` ends `running` and `undoing`,
+/// and ``ImportExpiry`` deletes an unconfirmed import. A confirmed import skips `running` if its file is a duplicate or
+/// has no usable row. This record remains after the file has been deleted.
 package struct GiftImport: Record, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
-        /// Not visible yet.
+        /// The file is still arriving, and staff cannot see the import yet.
         case uploading = 1
         case preview, running, done, undoing, undone
 
@@ -36,10 +42,10 @@ package struct GiftImport: Record, Hashable {
     /// The size of the stored text, and its digest.
     var size = 0
     var digest = DonorDigest.zero
-    /// Nil while it is uploading.
+    /// Nil until the first part of the file has arrived.
     package internal(set) var layout: ImportLayout?
     package internal(set) var preview = ImportPreview()
-    /// An earlier import of the same file to the same event. This one then books nothing.
+    /// An earlier import of the same file to the same event. If there is one, this import books nothing.
     package internal(set) var duplicateOf: GiftImportID?
     /// The next row to book.
     var position = CSVRows.Position()
@@ -48,32 +54,32 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var bookedSum: Int64 = 0
     /// The rows that earlier imports had booked.
     package internal(set) var skipped = 0
-    /// The position of the undoing in the list of offline gifts.
+    /// The position that the undo has reached in the list of offline gifts.
     var undoCursor: [UInt8]?
-    /// The gifts of earlier imports that this one has corrected, refunded or voided.
+    /// The number of gifts of earlier imports that this import has corrected, refunded or voided.
     package internal(set) var updated = 0
-    /// The gifts that it has booked although a gift of an earlier import has their id. Only shown, as a warning, so a
-    /// release that does not know the field misreads nothing.
+    /// The number of gifts that were booked although a gift of an earlier import has their id. The number is only shown
+    /// as a warning, so a release that does not know this field misreads nothing.
     package internal(set) var repeated = 0
     /// The number of its ``ImportChange`` records.
     package internal(set) var changeCount = 0
-    /// Whether the undoing searches the whole organization: funds and staff can put a gift into any cause.
+    /// Whether the undo searches the whole organization, because funds and staff can put a gift into any cause.
     var undoesInAllCauses = false
-    /// Only of a planned import.
+    /// The time of the confirmation. Only a planned import stores it.
     var confirmedAt: Instant?
-    /// The members below need ``FeatureLevel/lineDecisions``. This is the user who has confirmed or undone it.
+    /// The user who confirmed or undid the import. This member and those below need ``FeatureLevel/lineDecisions``.
     var actor: UserID?
     /// Whether any of its lines has a ``LineDecision``.
     package internal(set) var hasDecisions = false
-    /// The lines that have paid an invoice or a promise, and those that could not because less was due by then.
+    /// The number of lines that paid an invoice or a promise, and of lines that could not because less was due by then.
     package internal(set) var payments = 0
     package internal(set) var unpaid = 0
     /// Whether the undo has finished with the gifts, so that only decisions remain.
     var hasUndoneGifts = false
-    /// The number of items that the undo has kept, and the first of them.
+    /// The number of items that the undo has kept, and the first few of those items.
     package internal(set) var keptCount = 0
     package internal(set) var kept: [KeptMoney] = []
-    /// From the first to the last line of a reconciled statement.
+    /// The days from the first to the last line of a reconciled statement.
     package internal(set) var days: ClosedRange<CalendarDate>?
     package var unknownFields = UnknownFields()
 

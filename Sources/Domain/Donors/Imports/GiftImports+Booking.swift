@@ -29,17 +29,18 @@ struct ImportJob: Job {
 
 /// Books a file in batches.
 ///
-/// A batch is one commit that also advances the import's position, and requires the version of the import that it was
-/// planned from. Of two attempts at a batch only one can commit, whichever node or message is late.
+/// A batch is one commit. The commit also advances the import's position, and requires the version of the import from
+/// which the batch was planned. So only one of two attempts at a batch can commit, even if a node or message is late.
 extension GiftImports {
     static let batchRows = 160
-    /// A transaction has at most 1,000 operations, and a batch's are only estimated.
+    /// A transaction has at most 1,000 operations. The margin allows for errors in a batch's estimate.
     private static let batchOperations = 800
-    /// Few enough to end within the job's claim on a busy node.
+    /// The number is small enough for a busy node to finish before its claim on the job expires.
     private static let batchesPerJob = 50
     private static let maxPausePerJob = Duration.seconds(10)
 
-    /// It is a call although it calls nobody: a commit job would make one commit for each pass of its home's worker.
+    /// The handler is a call job although it calls no other service. A commit job would make only one commit in each
+    /// pass of its home's worker.
     var bookingHandler: JobHandler {
         .call(
             ImportJob.self,
@@ -95,7 +96,7 @@ extension GiftImports {
                     operations = Self.nextBudget(after: operations, used: used)
                 }
             } catch TransactionError.refused(.checkFailed, _), is ImportBatch.Overtaken {
-                // Another node has booked the batch, or staff have changed a gift. The next one is planned anew.
+                // Another node has booked the batch, or staff have changed a gift. The next iteration plans again.
             } catch TransactionError.invalid where operations > 1 {
                 // The estimate was too low.
                 operations /= 2
@@ -103,9 +104,9 @@ extension GiftImports {
         }
     }
 
-    /// Returns the import if it is busy and its organization has a book.
+    /// Returns the import and its organization's contact book, if the import is busy and the book exists.
     ///
-    /// - Parameter organization: If it is known, both are read in one round trip.
+    /// - Parameter organization: If it is known, both records are read in one round trip.
     private func busyImport(
         _ id: GiftImportID,
         of organization: OrganizationID?,
@@ -121,13 +122,14 @@ extension GiftImports {
         return try book.map { (stored, try Stored<ContactBook>($0, at: bookKey).record) }
     }
 
-    /// Estimates assume that every donor is new, and a known one takes a fraction of that. The budget therefore follows
-    /// what the last batch really used.
+    /// Adapts the budget of operations to what the last batch really used. The estimates assume that every donor is
+    /// new, but a known donor takes far fewer operations.
     private static func nextBudget(after budget: Int, used: Int) -> Int {
         max(1, min(budget * batchOperations / used, 2 * budget, 8 * batchOperations))
     }
 
-    /// An erasure deletes a personal organization's book. An import without one could never finish.
+    /// Discards a busy import whose organization has no contact book, because that import could never finish. An
+    /// erasure deletes the book of a personal organization.
     private func dropIfOrphaned(_ id: GiftImportID) async throws {
         _ = try await context.database.transact { txn in
             guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record,
@@ -155,17 +157,17 @@ extension GiftImports {
             book.activeImport = nil
             txn.put(book, at: bookKey)
         }
-        // Without a plan, updates outlast an undo, and so does their charge.
+        // The updates of an import without a plan outlast an undo, so their storage stays charged.
         if upload.booked + upload.updated + upload.changeCount + upload.keptCount == 0, !upload.hasDecisions {
             try await txn.releaseStorage(at: upload.key)
         }
         guard upload.status == .done else { return }
         txn.deleteFile(of: upload)
-        // The file may come again if it has rows that this import has not booked.
+        // Staff may upload the file again if it has rows that this import has not booked.
         if upload.skipped + upload.updated + upload.unpaid > 0 { txn.delete(DonorKeys.file(upload)) }
     }
 
-    /// The batch after the last row is empty, which leaves room in its commit for deleting the file.
+    /// Plans the next batch. The batch after the last row is empty, which leaves room in its commit to delete the file.
     private func plan(
         _ pending: inout PendingRows,
         of upload: GiftImport,
@@ -197,7 +199,8 @@ private struct PendingRows {
     private var classifier: RowClassifier
     private let reader: ImportCandidate.Reader
     private var rows: [(candidate: ImportCandidate?, end: CSVRows.Position)] = []
-    /// A little more than the last batch took, because each row that is offered costs reads.
+    /// The number of rows to offer next. It is only a little more than the last batch took, because each row costs
+    /// reads.
     private var wanted = GiftImports.batchRows
 
     init(
@@ -214,7 +217,7 @@ private struct PendingRows {
         reader = ImportCandidate.Reader(classifier.reader, classifier.links.plan, for: upload, key, context.secrets)
     }
 
-    /// Returns nil for each row without an effect, and nothing at the end of the file.
+    /// Returns the next rows, with nil for each row that has no effect. The result is empty at the end of the file.
     mutating func peek() async throws -> [ImportCandidate?] {
         for row in try await file.next(limit: wanted - rows.count) {
             let reading = classifier.read(row)

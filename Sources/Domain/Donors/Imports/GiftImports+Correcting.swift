@@ -5,7 +5,7 @@ internal import KVStore
 extension GiftImports {
     /// Corrections and answers. Nil leaves a value as it is.
     package struct Correction: Sendable {
-        /// Replace all of ``ImportColumn/basic`` and ``ImportColumn/extra``. The indexes start at 0.
+        /// These two replace all columns of ``ImportColumn/basic`` and of ``ImportColumn/extra``. Indexes start at 0.
         package var columns: [ImportColumn: Int]?
         package var extraColumns: [ImportColumn: Int]?
         package var textColumns: ImportLayout.TextColumns?
@@ -15,7 +15,7 @@ extension GiftImports {
         /// Ticks and unticks values and rows. The others stay as they are.
         package var values: [(id: String, isIncluded: Bool)] = []
         package var lines: [(line: Int, isIncluded: Bool)] = []
-        /// Answers about single rows, and then about all other rows of a doubt that have none.
+        /// Answers about single rows, and for each kind of doubt an answer for all rows that are still unanswered.
         package var answers: [(line: Int, answer: ImportAnswer)] = []
         package var otherAnswers: [ImportDoubt: ImportAnswer] = [:]
         package var funds: [(id: String, event: EventID)] = []
@@ -30,12 +30,12 @@ extension GiftImports {
 
         package init() {}
 
-        /// The first member that only an import with decisions has.
+        /// The JSON pointer of the first given member that requires an import with decisions.
         fileprivate var decisionMember: String? {
             isBank != nil ? "/bank" : acceptsProposals ? "/acceptProposals" : donors.isEmpty ? nil : "/donors"
         }
 
-        /// The first member that only a planned import has.
+        /// The JSON pointer of the first given member that requires a planned import.
         fileprivate var plannedMember: String? {
             let members = [
                 ("/answers", !answers.isEmpty), ("/otherAnswers", !otherAnswers.isEmpty), ("/funds", !funds.isEmpty),
@@ -168,7 +168,7 @@ extension ImportLayout {
     private mutating func chooseColumns(_ correction: GiftImports.Correction, _ errors: inout ValidationErrorCollector)
     {
         var chosen = correction.columns ?? columns.filter { !$0.key.isExtra }
-        // A detected extra column yields to a chosen one.
+        // A detected extra column is dropped if staff have chosen another use for that column.
         let kept = columns.filter { use, index in use.isExtra && !chosen.contains { $1 == index && $0.excludes(use) } }
         chosen.merge(correction.extraColumns ?? kept) { first, _ in first }
         for column in ImportColumn.allCases {

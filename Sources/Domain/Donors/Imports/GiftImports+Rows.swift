@@ -10,7 +10,7 @@ package struct ImportLine: Sendable {
 
     package enum Selection: String, Sendable, CaseIterable {
         case all
-        /// The rows that have a question, and those of them that lack an answer.
+        /// The rows that have a question, and the rows whose question is unanswered.
         case questioned, open
 
         package var name: String { rawValue }
@@ -18,26 +18,26 @@ package struct ImportLine: Sendable {
 
     package let line: Int
     package let outcome: Outcome
-    /// Why it is no gift, as a sentence.
+    /// A sentence that says why the row is not a gift.
     package let reason: String?
     package let donor: ContactDetails?
     /// Negative if the money went out. Nil, like the date, if the row cannot be read.
     package let amount: Int64?
     package let date: CalendarDate?
     package let refunded: Int64
-    /// Whether unticking it would change anything.
+    /// Whether unticking the row would change anything.
     package let hasEffect: Bool
     /// Nil if the import is not planned, or if the row neither is a gift nor concerns one.
     package let standing: ImportStanding?
     package let isOwnCharge: Bool
     package let doubt: ImportDoubt?
     package let answer: ImportAnswer?
-    /// The gift that it resembles or would void.
+    /// The gift that the row resembles or would void.
     package fileprivate(set) var gift: ReceivedGift?
     /// The bank's description, or else the row's reference.
     package let reference: String?
     package let choices: [ImportAnswer]
-    /// The recorded money that it resembles, and the invoice or promise that it may pay.
+    /// The recorded money that the row resembles, and the invoice or promise that the row may pay.
     package fileprivate(set) var match: MoneyItem?
     package fileprivate(set) var due: MoneyItem?
     /// The donor that is proposed, named or remembered for its payer.

@@ -3,13 +3,14 @@ internal import DomainNotifications
 internal import DomainTickets
 internal import KVStore
 
-/// Reverses an import's changes of other records, last first, and then deletes its gifts and its decisions.
+/// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
+/// the import's gifts and decisions.
 ///
-/// Whatever has ``ImportDependents`` stays. A gift that another import contains passes to that import.
+/// A record that has ``ImportDependents`` stays. A gift that another import also contains passes to that import.
 extension GiftImports {
-    /// A gift, its contact and their index entries, usually.
+    /// The usual number of operations that delete a gift, its contact and their index entries.
     private static let operationsPerRemoval = 25
-    /// Pages of other gifts that one batch may pass.
+    /// The most pages of other imports' gifts that one batch may skip.
     private static let maxPagesPerBatch = 20
 
     func planUndo(_ upload: GiftImport, operations: Int, _ snapshot: Snapshot) async throws -> ImportBatch {
@@ -40,7 +41,8 @@ extension GiftImports {
         return batch
     }
 
-    /// Outgoing money comes first, because a refund or a bounce would keep its gift or its deposit.
+    /// Reverses one line's deposit, bounce, refund or Gift Aid payment. Outgoing money is reversed first, because a
+    /// remaining refund or bounce would make the undo keep the gift or the deposit.
     private func planPartReversal(_ upload: GiftImport, _ snapshot: Snapshot) async throws -> ImportBatch? {
         guard upload.hasDecisions else { return nil }
         let list = snapshot.all(
@@ -79,7 +81,8 @@ extension GiftImports {
         return batch
     }
 
-    /// A decision stays while another import contains its line, or money that it has booked stays.
+    /// Removes the import from its decisions. A decision stays if another import contains its line, or if money that
+    /// the decision booked stays.
     private func planDecisionRemoval(_ upload: GiftImport, count: Int, _ snapshot: Snapshot) async throws -> ImportBatch
     {
         var batch = ImportBatch(upload: upload)
@@ -130,7 +133,7 @@ extension GiftImports {
         var batch = ImportBatch(upload: upload)
         let list = snapshot.all(ImportChange.self, under: DonorKeys.changes(of: upload))
         let listed = try await list.collect(limit: count).items.map(\.record)
-        // A change of donors came from a whole batch, and takes one.
+        // A change of donors was made by a whole batch, so reversing it also takes a whole batch.
         let ofGifts = listed.prefix(while: \.donors.isEmpty)
         batch.changes = Array(ofGifts.isEmpty ? listed.prefix(1) : ofGifts)
         if listed.isEmpty { batch.upload.changeCount = 0 }
@@ -171,7 +174,7 @@ extension GiftImports {
             let detail = "You have since recorded a refund of \(gift.record.mention). Remove that refund first."
             throw DomainError(.conflict, "import-changed-since", detail)
         }
-        // Only the import's last change of a gift or a row says how it left it.
+        // Only the import's last change to a gift or a row shows the state in which the import left it.
         var (seenGifts, seenRows): (Set<OfflineGiftID>, Set<DonorDigest>) = ([], [])
         var pages = snapshot.all(ImportChange.self, under: DonorKeys.changes(of: upload))
         while let changes = try await pages.nextPage()?.items.map(\.record) {
@@ -195,7 +198,7 @@ extension GiftImports {
         }
     }
 
-    /// A refund or a replacement cannot pass to another import, so whatever relies on it prevents the undo.
+    /// Refuses the undo if anything relies on a refund or a replacement, because neither can pass to another import.
     private func checkDependents(
         of changes: [ImportChange],
         _ gifts: [OfflineGiftID: OfflineGift],

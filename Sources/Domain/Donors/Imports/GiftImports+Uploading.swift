@@ -6,9 +6,10 @@ internal import KVStore
 
 /// Stores a file as it arrives, and reads it for the preview.
 extension GiftImports {
-    /// A user's limit below feature level 4, which has no quotas. A small file counts as one whole part.
+    /// A user's daily limit on uploads below feature level 4, which has no quotas. A small file counts as a whole part.
     private static let bytesPerDay = 2 << 30
-    /// A remembered notation reveals remembered lines, and leaving those out may change the links between the others.
+    /// A file may need several analyses: a remembered notation reveals remembered lines, and leaving out those lines
+    /// may change the links between the other lines.
     private static let maxAnalyses = 4
 
     /// Stores a file in one commit for each part. The first commit schedules the job that deletes an abandoned upload.
@@ -67,7 +68,8 @@ extension GiftImports {
                         throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.")
                     }
                 }
-                // The charge outlives the file, for the gifts that are booked from it, until the import is undone.
+                // The storage stays charged after the file is deleted, to cover the booked gifts, until the import is
+                // undone.
                 try await context.notifications.quotas.charge(upload.size, at: upload.key, to: user, in: txn)
                 if let old {
                     txn.check(upload.key.bytes, .exists)

@@ -3,7 +3,30 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// Imports offline gifts, and payments of invoices and promises, from CSV text.
+/// Imports offline gifts, and payments of invoices and promises, from CSV files.
+///
+/// A ``GiftImport`` is one uploaded file, and its comment shows the states. An import has four steps:
+///
+/// - **Upload.** The file is stored in parts, one commit for each. ``ImportAnalysis`` then detects the ``ImportLayout``
+///   (how to read the file) and computes the ``ImportPreview`` (what confirming would book).
+/// - **Preview.** Staff correct columns and answer questions, and each correction analyzes the file again.
+///   ``ImportComparison`` compares the rows with the books and stores its findings as an ``ImportPlan``.
+/// - **Booking.** Confirming schedules an ``ImportJob``. The job has ``BatchPlanner`` plan one ``ImportBatch`` at a
+///   time, and commits the batch together with the import's position in the file. The last commit deletes the file.
+/// - **Undo.** The same job reverses the import's changes to earlier records (``ImportChange``), and then deletes the
+///   import's gifts and decisions. Money that something else relies on stays, and is listed as ``KeptMoney``.
+///
+/// These rules hold:
+///
+/// - Nothing is booked before staff confirm.
+/// - An organization has at most one import that is running or being undone. Its ``ContactBook`` names that import.
+/// - A batch commits at most once, because the commit checks the version of the ``GiftImport``.
+/// - A row that comes again in a later file is not booked again. ``ImportedRow`` counts the booked copies of a row, and
+///   ``LineDecision`` stores what staff decided about a line.
+///
+/// The feature level at the time of the upload fixes how a file is treated. The import may have ``ImportRules``, it may
+/// also be *planned* (compared with the books in the preview), and it may also *keep decisions*. A *reconciled* import
+/// is a bank statement whose lines staff decide one by one: see ``StatementRow``.
 package struct GiftImports: Sendable {
     let context: DonorContext
 
@@ -38,7 +61,7 @@ package struct GiftImports: Sendable {
             guard level >= .bankLines else { throw DomainError.upgradeNotFinished }
             rules?.reconciles = true
         }
-        // Each batch rewrites the import together with the organization's rows.
+        // Use the organization's bucket, because each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))
         var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
         do {
@@ -81,7 +104,7 @@ package struct GiftImports: Sendable {
         }
     }
 
-    /// Frees the space early. If this fails, ``ImportExpiry`` does it.
+    /// Deletes a failed or replayed upload early. If this fails, ``ImportExpiry`` deletes the upload later.
     private func discardStaged(_ upload: GiftImport) async {
         guard upload.size > 0 else { return }
         _ = try? await context.database.transact { txn in
@@ -95,7 +118,8 @@ package struct GiftImports: Sendable {
         try await txn.record(DonorReference.self, at: DonorKeys.file(upload)).map { GiftImportID($0.record.id) }
     }
 
-    /// A file may come again with other ticks, or if it was booked without rules and they find something to correct.
+    /// Returns the earlier import that this one duplicates. The same file is not a duplicate if staff have ticked other
+    /// rows, or if it was booked without rules and the rules now find something to correct.
     static func duplicate(of upload: GiftImport, _ txn: Transaction) async throws -> GiftImportID? {
         guard !upload.isReconciled, let id = try await earlierImport(ofSameFile: upload, txn) else { return nil }
         guard let rules = upload.layout?.rules else { return id }
@@ -211,7 +235,7 @@ package struct GiftImports: Sendable {
         return upload
     }
 
-    /// Renews a preview if the books have changed since, and returns the version to confirm.
+    /// Renews a preview if the books have changed since it was made, and returns the version to confirm.
     ///
     /// - Throws: `import-has-questions` if the preview now says something else.
     private func compareAgain(_ id: GiftImportID, seen: Timestamp?, by user: UserID) async throws -> Timestamp? {
@@ -270,7 +294,8 @@ package struct GiftImports: Sendable {
         guard total <= OfflineGift.maxTotal - upload.preview.sum else { throw DomainError.offlineTotalLimit }
     }
 
-    /// Starts reversing an import's changes, and deleting what it has added unless something relies on it. Idempotent.
+    /// Starts an undo, which reverses the import's changes and deletes what it added, unless something relies on that.
+    /// Idempotent.
     ///
     /// - Throws: ``DomainError`` `illegal-transition`, `import-running` or `import-changed-since`.
     package func undo(
@@ -310,7 +335,7 @@ package struct GiftImports: Sendable {
         book.activeImport = upload.id
         txn.put(book, at: key)
         try txn.schedule(ImportJob(upload), at: Home(of: upload.organization), due: context.services.now)
-        // Each of its lines is logged when it is booked.
+        // Each line of a reconciled statement is logged when the line is booked.
         if upload.isReconciled, upload.status == .running { return }
         try await context.services.recordActivity(
             action,
@@ -334,7 +359,7 @@ extension DomainError {
 }
 
 extension GiftImport {
-    /// False for a plain list of gifts, which then costs no digests and no lookups of decisions.
+    /// Whether the import may store decisions. A plain list of gifts does not, and so costs no digests or lookups.
     fileprivate var makesDecisions: Bool {
         guard keepsDecisions, let rules = layout?.rules else { return false }
         return isStatement || !rules.answers.isEmpty || !rules.excludedLines.isEmpty

@@ -5,11 +5,11 @@ enum HeaderHint: Equatable {
     case filter(ImportFilter.Kind)
     /// Labels or prose, which matter only if they have known words.
     case text
-    /// It is about the donor, the card or the like.
+    /// The column describes the donor, the card or something similar.
     case irrelevant
     case unknown
 
-    /// These are cancelled, refunded or pending without any effect on the gift.
+    /// Words for payments that can be cancelled, refunded or pending without any effect on the gift.
     private static let otherPayments = ImportVocabulary.set(
         "recurring recurrence subscription plan payout verse versement fee fees gebuhr frais"
     )

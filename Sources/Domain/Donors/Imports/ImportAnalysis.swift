@@ -60,7 +60,8 @@ struct ImportAnalysis {
         }
     }
 
-    /// A file without donors is possible, but an unknown header is more likely.
+    /// Describes the required columns that were not found. The donor's name counts as required until staff choose the
+    /// columns, because an unknown header is more likely than a file without donors.
     private var missingColumns: String? {
         let statement = StatementColumns(layout)
         let hasDonor =

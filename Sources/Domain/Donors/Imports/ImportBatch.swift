@@ -13,9 +13,9 @@ struct ImportBatch {
     var removed: [OfflineGiftID] = []
     /// Gifts that are booked already, with what the file now says about their donors.
     var restated: [(gift: OfflineGift, donor: ContactDetails)] = []
-    /// One without a booked copy is deleted.
+    /// The rows to store. A row without a booked copy is deleted.
     var rows: [DonorDigest: ImportedRow] = [:]
-    /// The changes that it makes or, while the import is being undone, reverses.
+    /// The changes that the batch makes or, during an undo, reverses.
     var changes: [ImportChange] = []
     var decisions: [LineDecision] = []
     var removedDecisions: [LineDecision] = []
@@ -24,7 +24,7 @@ struct ImportBatch {
     var removedSales: [ReservationID] = []
     /// The line whose deposit, bounce, refund or payment of Gift Aid is taken back.
     var reversed: LineDecision?
-    /// A gift whose line staff have given to another donor.
+    /// A gift whose line staff have assigned to another donor.
     var reassigned: (gift: OfflineGiftID, donor: DonorChoice)?
     /// The gifts that an undo passes to another import.
     var heirs: [OfflineGiftID: GiftImportID] = [:]
@@ -131,7 +131,8 @@ struct ImportBatch {
         let keys = all.map { DecisionKeys.decision($0.id, of: $0.organization) }
         for (new, old) in zip(all, try await book.reader.snapshot.optionalRecords(LineDecision.self, at: keys)) {
             var decision = new
-            // The batch may have been planned before the erasure. Only a file restores a text, and only to decide it.
+            // The batch may have been planned before an erasure. Only a new upload restores an erased text, and only
+            // for a line that staff have yet to decide.
             let restoresText = new.kind == .open && upload.status == .running
             if old?.text == .erased, new.text != nil, !restoresText { decision.text = .erased }
             if let gift = added.first(where: { $0.id == new.gift }) { decision.donor = gift.contact }

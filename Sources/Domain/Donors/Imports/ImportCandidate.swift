@@ -1,15 +1,15 @@
 internal import DomainAccounts
 internal import DomainCore
 
-/// A row that books a gift or may change an earlier one, with the keys under which that may be known.
+/// A row that books a gift or may change an earlier gift, with the keys under which an earlier gift may be stored.
 struct ImportCandidate {
     enum Action {
         case book
-        /// The payment has gone back in full, or never arrived.
+        /// The payment was refunded in full, or never arrived.
         case refundInFull, void
         /// The row refunds a transaction that is not in its file.
         case deduct
-        /// These only store staff's answer: that the row is left out, or refunds another row of the file.
+        /// These actions only store staff's answer: the row is left out, or it refunds another row of the file.
         case ignore, confirmRefund
     }
 
@@ -19,15 +19,16 @@ struct ImportCandidate {
     let payment: ImportedPayment
     var refunds: [ImportLinks.Refund]
     let donor: DonorDigest
-    /// The slot that its position among the file's gifts with this id gives it.
+    /// The key of the row's slot, given by the row's position among the file's gifts with the same id.
     var transaction: DonorDigest?
-    /// For a gateway's id, its slot in the event alone: that of an import without a plan, or of a share of the payment.
+    /// For a gateway's id, the key of its slot within the event. An import without a plan uses this slot, and so does a
+    /// share of a payment that is divided among events.
     let eventSlot: DonorDigest?
-    /// Nil if it has no id, or a gateway's.
+    /// The transaction id, unless it comes from a gateway, whose ids never repeat.
     let repeatableID: String?
     /// Whether the file has other gifts with this id.
     let isRepeated: Bool
-    /// The digest of its content, and then those that imports without rules would have given it.
+    /// The digest of the row's content, followed by the digests that earlier imports may have given the row.
     let contents: [DonorDigest]
     let answer: ImportAnswer?
     let question: ImportPlan.Question?
@@ -49,24 +50,25 @@ struct ImportCandidate {
         return assignedDonor.name.map { ContactDetails(name: $0) }
     }
 
-    /// The recorded money that staff have said it is.
+    /// The recorded money that staff have confirmed as this row.
     var confirmedMatch: MoneyReference? { question?.doubt == .probablyKnown && answer == .skip ? question?.match : nil }
 
-    /// Whether it says that some or all of its gift has gone back, or never arrived.
+    /// Whether the row says that some or all of its gift was refunded, or never arrived.
     var reducesGift: Bool { action != .book || payment.refunded + payment.disputed > 0 || !refunds.isEmpty }
 
     var slots: TransactionSlots.Name? { repeatableID.map { .init(id: $0, event: event) } }
 
-    /// A payment that failed may have been repeated in another way, so it resembles nothing.
+    /// Whether the row may be matched with recorded money. A failed payment may not, because the donor may have paid
+    /// again in another way.
     var mayResemble: Bool { (action == .book || action == .refundInFull) && !contents.isEmpty && !payment.isFromHMRC }
 
     /// The id in a row of this platform's own export.
     var exportedGift: UInt64? { payment.transactionID.flatMap { $0.first == "#" ? UInt64($0.dropFirst()) : nil } }
 
-    /// Whether the row is about the gift that was booked under its id.
+    /// Returns whether the row is about the gift that was booked under the row's id.
     ///
-    /// An id that can repeat needs the same day. A refund has a day of its own, but two platforms may both count from 1,
-    /// so a short id needs the same donor.
+    /// An id that can repeat must also have the same day. A refund is exempt, because it has its own day. But two
+    /// platforms may both count from 1, so a refund with a short id must have the same donor.
     func matches(_ source: ImportedRow.Source) -> Bool {
         guard let id = repeatableID, source.writtenDate != payment.writtenDate else { return true }
         return action == .deduct && (id.utf8.count >= 8 || source.donor == donor || donor == .zero)
@@ -122,7 +124,7 @@ struct ImportCandidate {
             }
         }
 
-        /// Returns the identity that the preview has given a row.
+        /// Returns the ``LineID`` that the preview has given a row.
         func plannedID(of row: CSVRows.Row, _ reading: RowClassifier.Reading) -> LineID? {
             guard let key, row.line < plan.firstUncountedLine ?? .max,
                 let content = reader.content(of: reading, row.cells ?? [])
@@ -212,7 +214,8 @@ struct ImportCandidate {
             }
         }
 
-        /// Returns the digest that a row got from an import that read it as Windows-1252, if that is another.
+        /// Returns the digest that the row got if an earlier import read it as Windows-1252, unless that digest is
+        /// known.
         private func misread(
             _ cells: [String],
             _ day: CalendarDate,
@@ -233,7 +236,7 @@ struct ImportCandidate {
             return secrets.donorDigest(of: Array(text.utf8), after: donor)
         }
 
-        /// A row that is only unticked, or of another type, changes nothing: a file may be imported in parts.
+        /// Returns nil for a row that is merely unticked or of another type, because staff may import a file in parts.
         private static func action(_ reading: RowClassifier.Reading, _ payment: ImportedPayment) -> Action? {
             if reading.outcome == .gift { return .book }
             guard case .leftOut = reading.outcome, reading.role == .gift || !reading.link.sharesID else { return nil }

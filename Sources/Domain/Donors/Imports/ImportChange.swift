@@ -1,11 +1,12 @@
 internal import DomainCore
 internal import DomainNotifications
 
-/// What one row has changed in the records of others, or one batch in known donors. Undoing reverses these, last first.
+/// What one row has changed in the records of earlier imports, or what one batch has changed in known donors. An undo
+/// reverses these changes, last first.
 ///
-/// The gifts that an import adds need none: they name it.
+/// A gift that the import adds needs no change record, because the gift names its import.
 struct ImportChange: Record, Hashable {
-    /// A change of an ``ImportedRow``. Later imports count in the same rows, so it is a difference.
+    /// A change to an ``ImportedRow``. The count is stored as a difference, because later imports also change it.
     struct Row: Record, Hashable {
         let digest: DonorDigest
         let added: Int64
@@ -34,7 +35,7 @@ struct ImportChange: Record, Hashable {
         }
     }
 
-    /// The row's line, or the one after the batch.
+    /// The row's line or, for a change of donors, the line after the batch.
     let line: Int
     var gift: OfflineGiftID?
     var oldRow: DonorDigest?
@@ -44,7 +45,7 @@ struct ImportChange: Record, Hashable {
     /// The refunds of the replacement, or else of the gift, after the change.
     var refunded: Int64 = 0
     var rows: [Row] = []
-    /// Their earlier details are in their own records, where deleting a donor reaches them.
+    /// The changed donors. Their earlier details are kept in their own records, so that deleting a donor removes them.
     var donors: [DonorID] = []
     /// Set if the gift was corrected in place, which needs ``FeatureLevel/lineDecisions``.
     var oldAmount: Int64?
@@ -91,12 +92,12 @@ extension OfflineGift {
     }
 }
 
-/// What a donor's record said before an import taught it something else.
+/// What a donor's record said before an import changed it.
 struct DonorRevision: Record, Hashable {
     fileprivate static let maxCount = 8
 
     fileprivate let importID: GiftImportID
-    /// Without name and mail address, which no import changes.
+    /// The earlier details without the name and email address, which no import changes.
     fileprivate var details = ContactDetails(name: "")
     fileprivate var addressAt: Instant?
     fileprivate var consentAt: Instant?
@@ -137,7 +138,7 @@ struct DonorRevision: Record, Hashable {
 }
 
 extension DonorRecord {
-    /// Keeps what an import has replaced. Returns whether this is its first change of the record.
+    /// Keeps the details that an import has replaced. Returns whether this is the import's first change to the record.
     mutating func remember(_ old: DonorRecord, before id: GiftImportID) -> Bool {
         let isFirst = revisions.last?.importID != id
         if isFirst { revisions = revisions.suffix(DonorRevision.maxCount - 1) + [DonorRevision(old, before: id)] }
@@ -145,7 +146,7 @@ extension DonorRecord {
         return isFirst
     }
 
-    /// Takes back what an import has taught it, unless somebody has stated something newer.
+    /// Reverses an import's changes to the record, unless somebody has provided newer details.
     mutating func forget(_ id: GiftImportID) {
         guard let index = revisions.firstIndex(where: { $0.importID == id }) else { return }
         var old = revisions.remove(at: index)

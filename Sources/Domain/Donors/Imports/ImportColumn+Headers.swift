@@ -2,7 +2,7 @@ internal import DomainCore
 
 /// The headers that an import with ``ImportRules`` also knows. New ones go here.
 extension ImportColumn {
-    /// Folded and without spaces. Earlier ones are preferred.
+    /// The headers, folded and without spaces, in order of preference.
     private var furtherHeaders: String {
         switch self {
         case .name:
@@ -80,7 +80,7 @@ extension ImportColumn {
         }
     )
 
-    /// They say whose detail a column is, as in `Billing Zip`.
+    /// Words that say whose detail a column holds, as in `Billing Zip`.
     private static let owners = ImportVocabulary.set(
         "donor donors supporter payer customer billing card mailing home primary payeur donateur"
     )
@@ -122,7 +122,7 @@ extension ImportColumn {
             guard let best = free.compactMap({ found[$0]?.rank }).min() else { continue }
             var candidates = free.filter { found[$0]?.rank == best }
             if column == .amount, candidates.count > 1 {
-                // `Amount (total)` beside `Amount (fee)`.
+                // Choose `Amount (total)` rather than `Amount (fee)`.
                 candidates = candidates.filter { ["total", "gross"].contains(headers[$0].searchWords.last) }
             }
             if candidates.count == 1 || column != .amount && column != .date { columns[column] = candidates.first }
@@ -138,7 +138,7 @@ extension ImportColumn {
         return columns
     }
 
-    /// Apart from the others, because those also decide where the header is, and which columns are asked about.
+    /// These headers are separate from the others, which also determine the header row and the questions about columns.
     private static let plannedHeaders: KeyValuePairs<ImportColumn, String> = [
         .fund: """
         fund fundname designation cause campaign campaigntitle campaignname appeal project eventname fonds projekt \
@@ -159,7 +159,7 @@ extension ImportColumn {
         }
     }
 
-    /// Whether one column of a file cannot be both.
+    /// Returns whether one column of a file cannot serve both purposes.
     func excludes(_ other: ImportColumn) -> Bool {
         ![self, other].allSatisfy([Self.reference, .transactionId, .chequeNumber].contains)
     }

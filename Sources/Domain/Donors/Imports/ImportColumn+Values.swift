@@ -2,8 +2,8 @@
 extension ImportColumn {
     /// Returns the columns that ``detectAll(in:)`` finds, corrected by a sample of rows.
     ///
-    /// A guess that most values contradict yields to the next best header. Without one it stays, and ``ColumnCheck``
-    /// asks about it. Only a currency is dropped, because the event has one.
+    /// If most values contradict a guess, the next best header is used. If there is no such header, the guess stays and
+    /// ``ColumnCheck`` asks about it. Only a currency column is dropped instead, because the event has a currency.
     static func detectAll(in headers: [String], checking rows: [[String]]) -> [ImportColumn: Int] {
         var headers = headers
         var columns = detectAll(in: headers)

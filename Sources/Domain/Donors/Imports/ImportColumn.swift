@@ -86,7 +86,8 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
         words.filter { !["in", "en", "utc", "euro", "euros"].contains($0) && Currency($0.uppercased()) == nil }
     }
 
-    /// Returns the columns of a header row. One that two headers name equally well is omitted, and so asked about.
+    /// Returns the columns of a header row. If two headers name the amount or the date equally well, that column is
+    /// omitted, so that staff are asked.
     static func detect(in headers: [String]) -> [ImportColumn: Int] {
         let found = headers.map(recognizing)
         var columns: [ImportColumn: Int] = [:]
@@ -100,7 +101,7 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
         return columns
     }
 
-    /// In `Vorname; Name`, `Prénom; Nom` and `Nombre; Apellidos`, the plain name is the other half.
+    /// Treats a plain name as the missing half, as in `Vorname; Name`, `Prénom; Nom` and `Nombre; Apellidos`.
     static func splitName(_ columns: inout [ImportColumn: Int], isPlain: (Int) -> Bool) {
         guard let name = columns[.name], (columns[.firstName] == nil) != (columns[.lastName] == nil), isPlain(name)
         else { return }

@@ -29,7 +29,7 @@ final class ImportComparison {
     private var key: LineKey?
     private var matcher: MoneyMatcher?
     private var proposals = ProposalList()
-    /// The copies of imported rows that the rows so far have identified, by ``DonorDigest/short``.
+    /// The number of booked copies that the rows so far have matched, by ``DonorDigest/short``.
     private var met: [UInt64: Int] = [:]
 
     init(_ upload: GiftImport, _ context: DonorContext) {
@@ -102,7 +102,8 @@ final class ImportComparison {
         }
     }
 
-    /// A refund or a bounce that staff have recorded must not be deducted again, from another gift in the file.
+    /// Asks about rows that may be refunds. A refund or bounce that staff have already recorded must not be deducted
+    /// again from another gift in the file.
     private func ask(
         about refunds: [(question: ImportPlan.Question, line: LineFacts)],
         _ snapshot: Snapshot
@@ -142,7 +143,7 @@ final class ImportComparison {
         if proposals.lines.count < ProposalList.maxCount { try await propose(unknown, snapshot) }
     }
 
-    /// Finds a bank's lines that pay for tickets, but that a word or a refund in the file would reduce or leave out.
+    /// Finds a bank's lines that pay for tickets, but that a warning word or a refund would otherwise reduce or omit.
     private func findOrderLines(
         among rows: [ImportAnalysis.ReadRow],
         _ lines: LineCounter.Result,
@@ -211,7 +212,7 @@ final class ImportComparison {
             if plan.donors[payer] == nil { question.donor = known.donor }
             return question.donor != nil
         }
-        // Booking the row finds a contact with the same name by itself.
+        // No question is needed if a contact has the same name, because booking the row finds that contact.
         let identity = payment.entry.donor?.identity
         if donors.flatMap(\.records).contains(where: { $0.kind == .contact && $0.details.identity == identity }) {
             return false
@@ -335,13 +336,13 @@ extension GiftImport {
 }
 
 extension Snapshot {
-    /// Its version changes with every offline gift and donor record.
+    /// Returns the contact book, whose version changes with every offline gift and donor record.
     func contactBook(of organization: OrganizationID) async throws -> Stored<ContactBook>? {
         try await record(ContactBook.self, at: DonorKeys.book(of: organization))
     }
 }
 
 extension DonorDigest {
-    /// Enough to tell the rows of one organization apart in memory.
+    /// A prefix that is long enough to distinguish the rows of one organization in memory.
     var short: UInt64 { bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 }

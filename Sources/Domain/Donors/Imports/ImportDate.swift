@@ -73,7 +73,7 @@ package struct ImportDate {
 
     /// Returns the date, or nil if there is no such day.
     ///
-    /// - Parameter thisYear: A year of two digits is the latest that is not after next year.
+    /// - Parameter thisYear: A two-digit year means the latest such year that is not after next year.
     func date(in order: Order, thisYear: Int) -> CalendarDate? {
         let (year, month, day) =
             switch fixedOrder ?? order {

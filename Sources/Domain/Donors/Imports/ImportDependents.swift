@@ -2,7 +2,7 @@ internal import DomainCore
 internal import DomainTickets
 internal import KVStore
 
-/// What relies on some of an import's gifts. Nothing does below ``FeatureLevel/lineDecisions``.
+/// The records that rely on some of an import's gifts. It is empty below ``FeatureLevel/lineDecisions``.
 struct ImportDependents {
     /// The gifts that something other than an import relies on.
     private(set) var reasons: [OfflineGiftID: KeptMoney.Reason] = [:]

@@ -10,7 +10,7 @@ package struct ImportForecast: Record, Hashable {
         package let label: String
         package internal(set) var count = 0
         package internal(set) var sum: Int64 = 0
-        /// The cause that has its name.
+        /// The cause that has the fund's name.
         package internal(set) var suggestion: EventID?
         package var unknownFields = UnknownFields()
 
@@ -37,7 +37,7 @@ package struct ImportForecast: Record, Hashable {
         }
     }
 
-    /// The rows of each standing. ``known`` includes the next two.
+    /// The number of rows with each ``ImportStanding``. ``known`` includes ``ownCharges`` and ``refunding``.
     package internal(set) var new = 0
     package internal(set) var probablyKnown = 0
     package internal(set) var replacing = 0
@@ -47,7 +47,7 @@ package struct ImportForecast: Record, Hashable {
     package internal(set) var refunding = 0
     /// The new rows that pay an invoice or a promise, or may do so.
     package internal(set) var payments = 0
-    /// The gifts that confirming it now would add, without replacements.
+    /// The number of gifts that confirming the import now would add, not counting replacements.
     package internal(set) var bookable = 0
     package internal(set) var bookableSum: Int64 = 0
     /// The days from the first to the last row that is not known.

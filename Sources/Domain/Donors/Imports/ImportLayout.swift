@@ -25,13 +25,14 @@ package struct ImportLayout: Record, Hashable {
     /// The organizer's answers, or what the file's other rows prove.
     package internal(set) var dateOrder: ImportDate.Order?
     package internal(set) var decimalMark: DecimalMark?
-    /// Nil if the file was uploaded below ``FeatureLevel/importRules``. Every node then reads it in the same, basic way.
+    /// Nil if the file was uploaded below ``FeatureLevel/importRules``. Every node then reads the file in the basic
+    /// way.
     package internal(set) var rules: ImportRules?
     /// Nil if the file begins in UTF-8, or is not planned.
     package internal(set) var encoding: LegacyEncoding?
-    /// Only of a statement. See ``textColumns``.
+    /// The columns of text that staff chose for a statement. See ``textColumns``.
     var chosenTextColumns: TextColumns?
-    /// Only of a statement. Needs ``FeatureLevel/bankProof``.
+    /// The column of directions that staff chose for a statement. Needs ``FeatureLevel/bankProof``.
     var chosenDirection: Direction?
     package var unknownFields = UnknownFields()
 
@@ -123,7 +124,7 @@ package struct ImportLayout: Record, Hashable {
             let known = rows.map { row in
                 let cells = row.cells.prefix(maxColumns + 1)
                 let basic = Set(cells.compactMap { ImportColumn.recognizing($0)?.column }).count
-                // Further headers, such as `Credit`, are also values.
+                // In a row with a date, a further header such as `Credit` is more likely a value.
                 return cells.contains { ImportDate($0) != nil }
                     ? basic : max(basic, Set(cells.compactMap(ImportColumn.recognizingAny)).count)
             }

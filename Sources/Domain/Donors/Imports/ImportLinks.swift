@@ -1,6 +1,7 @@
 internal import DomainCore
 
-/// What the rows of a file have to do with each other. It is stored beside the file, which is booked in pieces.
+/// The relations between the rows of a file, such as a refund and its gift. They are stored beside the file, because
+/// each batch reads only a part of the file.
 struct ImportLinks: Record, Hashable {
     static let number = Table.extended(185)
     static let table = TableDeclaration(
@@ -11,12 +12,12 @@ struct ImportLinks: Record, Hashable {
         personalData: .erased("an organization's; deleted with the import's file"),
         references: { DonorKeys.giftImport(GiftImportID(try $0.number(at: 0))) }
     )
-    /// They fit into one value.
+    /// This limit keeps the links within one stored value.
     static let maxCount = 16_000
 
     /// A row that refunds a gift.
     struct Refund: Record, Hashable {
-        /// Recognizes the row in a later file.
+        /// A hash that identifies the row in a later file.
         let id: UInt64
         let amount: Int64
         let day: Int
@@ -43,16 +44,17 @@ struct ImportLinks: Record, Hashable {
 
     struct Link: Record, Hashable {
         let line: Int
-        /// Of a gift: its refunds, and the number of earlier gifts with its transaction id.
+        /// For a gift: its refunds, and the number of earlier gifts with the same transaction id.
         var refunds: [Refund] = []
         var repetition = 0
-        /// Of a refund: the line of its gift, and whether it takes an answer to deduct it.
+        /// For a refund: the line of its gift, and whether staff must confirm the deduction.
         var giftLine = 0
         var isDoubtful = false
-        /// Whether only its donor and amount say that it is one. See ``ImportRules/isPresumedRefund(_:)``.
+        /// Whether only the donor and the amount suggest a refund. See ``ImportRules/isPresumedRefund(_:)``.
         var isPresumed = false
-        /// Of a failed or returned payment: whether a gift has its id, or its donor, day and amount.
-        /// Of the first gift with an id: whether a later one has it.
+        /// For a failed or returned payment, `sharesID` says that a gift has the same id, and `hasTwin` that a gift has
+        /// the same donor, day and amount. For the first gift with an id, `sharesID` says that a later gift has that id
+        /// too.
         var sharesID = false
         var hasTwin = false
         var unknownFields = UnknownFields()

@@ -2,16 +2,16 @@ internal import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// Imports are compared with the books before they are confirmed, and keep what it takes to undo them.
+    /// Imports are compared with the books before they are confirmed, and record their changes for an undo.
     package static let importPlans: FeatureLevel = 5
 }
 
-/// What a row is to the books.
+/// How a row relates to what the books already contain.
 package enum ImportStanding: String, Sendable, CaseIterable {
     case new, known
-    /// Recorded money has its amount, and about its day.
+    /// Recorded money has the row's amount and a nearby day.
     case probablyKnown = "probably-known"
-    /// It contradicts the gift that has its id, or says that a gift was never paid.
+    /// The row contradicts the gift that has its id, or says that a gift was never paid.
     case replacing
 }
 
@@ -19,11 +19,11 @@ package enum ImportStanding: String, Sendable, CaseIterable {
 package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     case skip = 1
     case book, replace, deduct
-    /// It pays the proposed invoice or promise.
+    /// The row pays the proposed invoice or promise.
     case pay
-    /// It is a gift from the proposed or named donor.
+    /// The row is a gift from the proposed or named donor.
     case assign
-    /// These two end the question: they untick the row, or make it a new line.
+    /// These answers end the question: `ignore` unticks the row, and `separate` makes it a new line.
     case ignore, separate
     /// The whole amount pays the proposed invoice, and staff must refund the excess.
     case overpay
@@ -33,20 +33,21 @@ package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     var isPayment: Bool { self == .pay || self == .overpay }
 }
 
-/// What the pages ask before they confirm an import. The API only warns of it. The raw values are persisted.
+/// A kind of question that the pages ask before they confirm an import. The API only warns of these questions. The raw
+/// values are persisted.
 package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
     case columns = 1
     case funds, probablyKnown, replacing, refund, size, giftAid
     case bank, payment, donor, secondPayment
 
-    /// In the order in which their rows are listed.
+    /// The doubts about single rows, in the order in which those rows are listed.
     package static let ofRows: [ImportDoubt] = [
         .probablyKnown, .replacing, .refund, .giftAid, .payment, .donor, .secondPayment,
     ]
 
     package var name: String { "\(self)" }
 
-    /// The answers that all of its rows accept. The first one applies if the API confirms without an answer.
+    /// The answers that every row with this doubt accepts. The first applies if the API confirms without an answer.
     package var choices: [ImportAnswer] {
         switch self {
         case .probablyKnown, .giftAid: [.book, .skip]
@@ -61,12 +62,12 @@ package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
 
 /// What comparing a file with the books has found out about its rows. It is stored with the file's ``ImportLinks``.
 struct ImportPlan: Record, Hashable {
-    /// Both keep it within one value.
+    /// These two limits keep the plan within one stored value.
     static let maxQuestions = 8_000
     static let maxLine = 1_400_000
 
     struct Question: Record, Hashable {
-        /// Reading from here leads to the row.
+        /// A position at or before the row, from which the file can be read.
         let start: CSVRows.Position
         let line: Int
         var doubt: ImportDoubt
@@ -74,7 +75,7 @@ struct ImportPlan: Record, Hashable {
         var match: MoneyReference?
         /// Whether its id, or an answer in an earlier import, says that the row is that gift.
         var isSettled = false
-        /// The members below need ``FeatureLevel/lineDecisions``. This is the likely answer, if there is one.
+        /// The likely answer, if there is one. This member and those below need ``FeatureLevel/lineDecisions``.
         var proposal: ImportAnswer?
         /// The invoice or promise that the row may pay, and the part of the row that is due.
         var due: MoneyReference?
@@ -83,7 +84,7 @@ struct ImportPlan: Record, Hashable {
         var exceedsInvoice = false
         /// The donor who may be its payer.
         var donor: DonorID?
-        /// Groups the lines of one payer. Only a statement's new lines have one.
+        /// A hash that groups the lines of one payer. Only the new lines of a statement have one.
         var payer: UInt64?
         var unknownFields = UnknownFields()
 
@@ -159,10 +160,10 @@ struct ImportPlan: Record, Hashable {
         }
     }
 
-    /// By line.
+    /// The questions by line number.
     var questions: [Int: Question] = [:]
     var known = Lines()
-    /// The charges that this site has made. Nothing says which gift one of them is, or whether it is one.
+    /// The lines that are charges of this site. The plan does not record whether a charge is a gift, or which gift.
     var ownCharges = Lines()
     /// The results of ``LineCounter``.
     var occurrences: [Int: Int] = [:]

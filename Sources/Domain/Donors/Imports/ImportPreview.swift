@@ -5,26 +5,26 @@ package struct ImportPreview: Record, Hashable {
     package static let maxErrors = 100
     package static let maxSamples = 10
 
-    /// The rows that are gifts, and their sum after refunds, in minor units.
+    /// The number of rows that are gifts, and their sum after refunds, in minor units.
     package internal(set) var rows = 0
     package internal(set) var sum: Int64 = 0
-    /// The rows that have errors, and the first of them.
+    /// The number of rows that have errors, and the first few errors.
     package internal(set) var errorCount = 0
     package internal(set) var errors: [LineError] = []
-    /// An import can be confirmed once it has none.
+    /// The open questions. An import can be confirmed only if there are none.
     package internal(set) var questions: [Question] = []
     /// The first gifts as they were read.
     package internal(set) var samples: [Sample] = []
     /// The cells of the first row of data.
     package internal(set) var firstRow: [String] = []
-    /// The rows that are no gifts, without being wrong.
+    /// The number of rows that are valid but are not gifts.
     package internal(set) var leftOut = 0
-    /// Those of them that the API reports as errors, such as failed payments, and the first of these.
+    /// The number of left-out rows that the API reports as errors, such as failed payments, and the first few errors.
     package internal(set) var refusalCount = 0
     var refusals: [LineError] = []
-    /// The refunds that ``sum`` is after.
+    /// The refunds that have been deducted from ``sum``.
     package internal(set) var deducted: Int64 = 0
-    /// Ordered by column, and then the most frequent first.
+    /// The values that staff can tick, ordered by column and then with the most frequent first.
     package internal(set) var values: [ImportValue] = []
     /// Nil unless the import is planned, and its amounts and dates have columns.
     package internal(set) var forecast: ImportForecast?
@@ -109,7 +109,7 @@ extension ImportPreview {
     package struct LineError: Record, Hashable {
         package let line: Int
         package let column: ImportColumn?
-        /// A sentence.
+        /// A sentence that describes the error.
         package let detail: String
         package var unknownFields = UnknownFields()
 
@@ -137,7 +137,7 @@ extension ImportPreview {
     }
 
     package struct Question: Record, Hashable {
-        /// Named like the member that answers it. The raw values are persisted.
+        /// Each case is named after the request member that answers it. The raw values are persisted.
         package enum Topic: UInt64, Hashable, Sendable, CaseIterable {
             case columns = 1
             case dateOrder = 2
@@ -148,7 +148,8 @@ extension ImportPreview {
         }
 
         package let topic: Topic
-        /// The first line that needs the answer, and its value. For columns, the value says which are missing.
+        /// The first line that needs the answer, and that line's value. In a question about columns, the value says
+        /// which columns are missing.
         package let line: Int
         package let value: String
         package let choices: [Choice]

@@ -4,10 +4,10 @@ internal import DomainNotifications
 
 /// What a row says about a payment, whether or not that is a gift.
 struct ImportedPayment {
-    /// Its amount is positive, and before refunds.
+    /// The entry's amount is always positive, and refunds have not been deducted from it.
     var entry: OfflineGiftEntry
     var isNegative = false
-    /// Whether a debit column or a bank says that the money went out. Any other minus sign may be a slip.
+    /// Whether a debit column or a bank says that the money went out. Any other minus sign may be a typing mistake.
     var isDebit = false
     /// The day before any conversion between zones.
     let writtenDate: CalendarDate
@@ -19,12 +19,13 @@ struct ImportedPayment {
     var refundDate: CalendarDate?
     /// Whether the amount is the gift that was added to a purchase.
     var isGiftPart = false
-    /// A bank's text about the payer and the purpose. It is never stored.
+    /// A bank's text about the payer and the purpose. A gift never stores it, but a line may: see ``BankText``.
     var description: String?
     /// The account's running balance.
     var balance: Int64?
 
-    /// The books get a Gift Aid payment from its claim.
+    /// Whether the money came from HMRC, the UK tax authority. A Gift Aid payment is booked on its claim, not as a
+    /// gift.
     var isFromHMRC: Bool {
         !isNegative && (entry.donor?.name ?? description)?.utf8.starts(with: "hmrc".utf8) { $0 | 0x20 == $1 } == true
     }
@@ -101,7 +102,7 @@ extension ImportRowReader {
         let (digits, isNegative) = Self.unsigned(text)
         switch TypedAmount.parse(digits, in: currency) {
         case .amount(let value), .ambiguous(_, let value): return isNegative ? -value : value
-        // Such a row is left out, but its cell is an amount.
+        // A row in another currency is left out, but its cell still holds an amount.
         case .invalid(.otherCurrency): return 0
         case .invalid: return nil
         }
@@ -151,7 +152,8 @@ extension ImportRowReader {
         return text.isEmpty || Self.blanks.contains(text.lowercased()) ? nil : text
     }
 
-    /// The anonymous flag is not read: it hides the name from the public, who see no imported name anyway.
+    /// Reads the donor. The anonymous flag is ignored, because it only hides a name from the public, and the public
+    /// never sees imported names.
     private func details(_ cells: [String]) throws -> ContactDetails? {
         let (first, last) = (cell(.firstName, cells), cell(.lastName, cells))
         let parts = [first, last].filter { !$0.isEmpty }.joined(separator: " ")
@@ -182,7 +184,8 @@ extension ImportRowReader {
         return details
     }
 
-    /// A country alone is no address, and must not replace one.
+    /// Returns an empty text if the row has no street, town or postal code: a country alone must not replace an
+    /// address.
     private func postalAddress(_ cells: [String]) -> String {
         guard [.address, .town, .postalCode].contains(where: { filled($0, cells) != nil }) else { return "" }
         let address = PostalAddress(

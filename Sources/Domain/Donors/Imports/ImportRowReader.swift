@@ -18,16 +18,16 @@ struct ImportRowReader {
     /// The time of the upload.
     let now: Instant
     private let thisYear: Int
-    /// By raw value.
+    /// The index of each column, by the raw value of its ``ImportColumn``.
     private let indexes: [Int?]
     /// A currency other than the event's that the amounts' header names.
     private let foreignCurrency: String?
-    /// The organization's zone, and the one that the header of the date or the time names.
+    /// The organization's time zone, and the zone that the header of the date or the time names.
     let zone: NamedTimeZone?
     let headerZone: ImportTime.Zone?
-    /// A card's name or a display name counts for less than a first and a last name.
+    /// Whether the first and last name take precedence, because the name column holds a card's name or a display name.
     let prefersNameParts: Bool
-    /// A bare `Company` beside a name may be the employer, while `Donating Company` is the donor.
+    /// Whether the company is the donor. `Donating Company` says so, but a bare `Company` may be the employer.
     let prefersCompany: Bool
     /// Whether the postal code goes before the town, judging by the language of the town's header.
     let hasContinentalAddresses: Bool
@@ -47,7 +47,7 @@ struct ImportRowReader {
         hasContinentalAddresses =
             !title(.town).isEmpty && !["city", "town"].contains { title(.town).searchable.contains($0) }
         let header = title(.amount)
-        // Only capitals are a code: `all` and `top` are words too.
+        // Only a word in capitals counts as a currency code, because `all` and `top` are ordinary words too.
         let codes = header.split { !$0.isLetter }.map { String($0) }.filter { $0.count == 3 && $0 == $0.uppercased() }
         let names = codes + header.filter(\.isCurrencySymbol).map { String($0) }
         foreignCurrency = names.first { TypedAmount.parse("1 \($0)", in: currency) == .invalid(.otherCurrency) }
@@ -112,7 +112,7 @@ struct ImportRowReader {
     func checkCurrency(_ cells: [String]) throws {
         let named = cell(.currency, cells).isEmpty ? foreignCurrency ?? "" : cell(.currency, cells)
         if named.isEmpty || named == currency.code { return }
-        // Digits would pass as a part of the amount.
+        // Compare a numeric code separately, because the parser would read its digits as part of the amount.
         let isOwn =
             named.contains(where: \.isNumber)
             ? Int(named).map { $0 == currency.number } == true
@@ -149,7 +149,7 @@ struct ImportRowReader {
 
     func text(_ column: ImportColumn, _ value: String, limit: Int) throws -> String? {
         guard value.utf8.count <= limit || value.count <= limit && value.utf8.count <= 4 * limit else {
-            // Staff cannot shorten a bank's text, so a long one is no error.
+            // Staff cannot shorten a bank's text, so a long text is truncated instead of refused.
             if layout.rules?.reconciles == true { return String(value.unicodeScalars.prefix(limit)) }
             throw invalid(column, value, "must have at most \(limit) characters")
         }

@@ -2,7 +2,7 @@ internal import DomainCore
 
 extension ImportRules {
     private static let maxChoices = 2_000
-    /// These keep an import within one value.
+    /// These two limits keep an import within one stored value.
     static let maxNamedDonors = 500
     private static let maxRecalledLines = 20_000
 
@@ -14,7 +14,7 @@ extension ImportRules {
         func rule(_ choices: [ImportAnswer]) -> String {
             "must be one of " + choices.map(\.name).joined(separator: ", ")
         }
-        // Other choices may have ended a question, and its answer must not meet a later one.
+        // Drop the answers to questions that other choices have ended, so that they cannot apply to a later question.
         let repeated = answers
         answers = answers.filter { questions[$0.key] != nil }
         for (index, (line, answer)) in correction.answers.enumerated() {
@@ -44,7 +44,7 @@ extension ImportRules {
         }
     }
 
-    /// An answer belongs to its line. It extends to the payer's other lines only while all answers for them agree.
+    /// Names the donor of a line. The choice extends to the payer's other lines only while all choices for them agree.
     mutating func name(_ donor: DonorChoice, for line: Int, from payer: UInt64, _ questions: [Int: ImportPlan.Question])
     {
         (donors[UInt64(line)], answers[line]) = (donor, .assign)
@@ -73,7 +73,7 @@ extension ImportRules {
         case .ignored: if !retickedLines.contains(line) { excludedLines.insert(line) }
         case .refund: answers[line] = answers[line] ?? .deduct
         case .unchanged: answers[line] = answers[line] ?? .skip
-        // The books have this refund, so it must not be deducted again.
+        // The books already have this refund, so it must not be deducted again.
         case .recorded where decision.money.amount < 0: answers[line] = .skip
         case .gift, .payment, .recorded, .open: break
         }

@@ -11,27 +11,27 @@ package struct ImportRules: Record, Hashable {
     package static let maxExcludedLines = 2_000
 
     var filters: [ImportFilter] = []
-    /// Whether to include the rows of a value, by ``ImportValue/id``. It has only answers, and changes of a default.
+    /// Whether to include the rows with a value, by ``ImportValue/id``. Only answers and changed defaults are stored.
     var choices: [UInt64: Bool] = [:]
     package internal(set) var excludedLines: Set<Int> = []
     /// The organization's zone. Without one, days are taken as written.
     var timeZone: String?
-    /// In such a file, a refund with a positive amount is money that came in.
+    /// Whether the file has negative amounts. In such a file, a refund with a positive amount is money that came in.
     var hasNegativeAmounts = false
     var hasChosenExtraColumns = false
-    /// Whether every date is a spreadsheet's serial number. A single number among dates is more likely a slip.
+    /// Whether every date is a spreadsheet's serial number. A single number among dates is more likely a mistake.
     var hasSerialDates = false
-    /// Whether it was uploaded at ``FeatureLevel/importPlans``. Only then can the members below be set.
+    /// Whether the file was uploaded at ``FeatureLevel/importPlans`` or later. The members below require this.
     package private(set) var isPlanned = false
-    /// By line.
+    /// Staff's answers, by line number.
     var answers: [Int: ImportAnswer] = [:]
-    /// By ``ImportForecast/Fund/number``. Other rows go to the import's own cause.
+    /// The cause of each fund, by ``ImportForecast/Fund/number``. Other rows go to the import's own cause.
     var funds: [UInt64: EventID] = [:]
-    /// Set by a confirmation on the pages: only an answer lets a row void a gift.
+    /// Whether a row may void a gift only if staff have answered so. A confirmation on the pages sets this.
     var asksFirst = false
     /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. Nil if nobody has said.
     package internal(set) var certifiedElsewhere: Bool?
-    /// Whether it was uploaded at ``FeatureLevel/lineDecisions``. Only then can the members below be set.
+    /// Whether the file was uploaded at ``FeatureLevel/lineDecisions`` or later. The members below require this.
     var keepsDecisions = false
     /// Whether the file is a statement of the organization's bank account. Nil if nobody has said.
     package internal(set) var isBank: Bool?
@@ -39,9 +39,10 @@ package struct ImportRules: Record, Hashable {
     var retickedLines: Set<Int> = []
     /// The lines that staff have said are further payments, although they equal a decided line.
     package internal(set) var separateLines: Set<Int> = []
-    /// The lines that match an order. A word such as `invoice` does not leave them out.
+    /// The lines that match an order. A warning word such as `invoice` does not leave these lines out.
     var orderLines: Set<Int> = []
-    /// By line and, unless its lines disagree, by ``ImportPlan/Question/payer``. Kept until the import is done.
+    /// The donors that staff have named, by line number, and by ``ImportPlan/Question/payer`` if that payer's lines
+    /// agree. They are removed when the import is done.
     var donors: [UInt64: DonorChoice] = [:]
     /// Whether confirming only stores the lines, for staff to decide. Needs ``FeatureLevel/bankLines``.
     var reconciles = false
@@ -54,10 +55,11 @@ package struct ImportRules: Record, Hashable {
         keepsDecisions && answers[line] == .deduct ? true : choices[ImportFilter.Value.possibleRefund.id]
     }
 
-    /// A bank's line is deducted only if an answer confirms it, and another row unless an answer denies it.
+    /// Returns whether to deduct a row that only resembles a refund. A bank's line is deducted only if an answer
+    /// confirms it. Any other row is deducted unless an answer denies it.
     func isPresumedRefund(_ line: Int) -> Bool { isBank == true ? answers[line] == .deduct : answers[line] != .skip }
 
-    /// No other line is deducted from such a line as a refund.
+    /// Returns whether a line pays for tickets. No refund in the file is deducted from such a line.
     func paysForTickets(_ line: Int) -> Bool {
         orderLines.contains(line) && answers[line] != .book && answers[line] != .assign
     }
@@ -117,15 +119,15 @@ package struct ImportRules: Record, Hashable {
     }
 }
 
-/// A column whose values may say that a row is no gift.
+/// A column whose values may show that a row is not a gift.
 struct ImportFilter: Record, Hashable {
     /// The raw values are persisted.
     enum Kind: UInt64 {
         case status = 1
         case type, direction, dispute
-        /// `Paid`, `Captured`: a gift has a yes, a date or an amount.
+        /// A column such as `Paid` or `Captured`, in which a gift has a yes, a date or an amount.
         case confirmation
-        /// `Refunded`, `Cancelled on`: a gift has nothing.
+        /// A column such as `Refunded` or `Cancelled on`, which is empty for a gift.
         case cancellation
         /// Amounts of unknown meaning that only some rows have.
         case amounts
@@ -152,7 +154,7 @@ struct ImportFilter: Record, Hashable {
 
     let column: Int
     let kind: Kind
-    /// It has too many values to list, so they are grouped by their meaning.
+    /// Whether the values are grouped by their meaning, because there are too many to list.
     var isGrouped = false
     var unknownFields = UnknownFields()
 

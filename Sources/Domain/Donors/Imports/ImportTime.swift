@@ -7,7 +7,8 @@ struct ImportTime {
         case offset(minutes: Int)
         case named(NamedTimeZone)
 
-        /// In hours. Those that are common in several parts of the world, such as IST, are omitted; CST is American.
+        /// Offsets in hours. Abbreviations with several common meanings, such as IST, are omitted. CST is the American
+        /// zone.
         private static let abbreviations = [
             "z": 0, "utc": 0, "gmt": 0, "wet": 0, "bst": 1, "west": 1, "cet": 1, "mez": 1, "cest": 2, "mesz": 2,
             "eet": 2,

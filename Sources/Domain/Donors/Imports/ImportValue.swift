@@ -7,13 +7,13 @@ package struct ImportValue: Record, Hashable {
     package let column: Int?
     package let label: String
     package internal(set) var count = 0
-    /// Of the amounts that can be read, with their signs.
+    /// The signed sum of the amounts that can be read.
     package internal(set) var sum: Int64 = 0
-    /// What applies without a choice; nil for an unknown value.
+    /// Whether the rows are included if staff make no choice. Nil for an unknown value.
     let isIncludedByDefault: Bool?
     /// Nil for an unknown value without an answer.
     package let isIncluded: Bool?
-    /// Whether including its rows deducts them from their gifts.
+    /// Whether including the rows deducts them from their gifts.
     package let isRefund: Bool
     /// The first line that depends on an answer. An unknown value has none if other values leave out all its rows.
     var undecidedLine: Int?

@@ -7,7 +7,7 @@ enum ValueMeaning: Hashable {
     case unpaid
     /// Something else: a ticket, a fee, a payout.
     case other
-    /// A gift that has since gone back.
+    /// A gift that has since been refunded.
     case returned
     case partlyReturned
     /// The row is itself a refund.
@@ -17,8 +17,8 @@ enum ValueMeaning: Hashable {
     case unknown
 }
 
-/// The words of statuses and types, folded. A missing word costs a question, while a wrong one books a wrong gift: add
-/// only words with a single meaning.
+/// The folded words of statuses and types. Add only words with a single meaning: a missing word only causes a question,
+/// but a wrong word books a wrong gift.
 enum ImportVocabulary {
     static func set(_ words: String) -> Set<String> { Set(words.split(separator: " ").map { String($0) }) }
 
@@ -40,7 +40,7 @@ enum ImportVocabulary {
         don dons donacion donativo donazione donatie doacao
         """
     )
-    /// They say how or how often somebody paid.
+    /// Words that say how, or how often, somebody paid.
     private static let neutral = set(
         """
         ok payment charge subscription recurring regular monthly quarterly yearly annual weekly one time off once \
@@ -75,7 +75,7 @@ enum ImportVocabulary {
         billet billets billetterie facture loyer interets factura alquiler intereses biglietto
         """
     )
-    /// They mean something only as a type; in a note, they are ordinary words.
+    /// Words that mean something only as a type. In a note, they are ordinary words.
     private static let otherTypes = set("hold memo cart free test authorization purchase sale registration")
     private static let doubtful = set("disputed dispute reversal membership dues storno mitgliedsbeitrag cotisation")
     private static let partly = set("partly partially partial part teilweise parcialmente partiellement")
@@ -85,7 +85,8 @@ enum ImportVocabulary {
         "bank deposit to pp account": .other, "bank charge": .other,
     ]
 
-    /// Words that contradict each other, as in `Ticket and donation` or `Refund failed`, mean nothing.
+    /// Returns the meaning of a cell. It is unknown if the words conflict, as in `Ticket and donation` or `Refund
+    /// failed`.
     static func meaning(of words: [String]) -> ValueMeaning {
         if let known = phrases[words.joined(separator: " ")] { return known }
         let has = { (set: Set<String>) in words.contains(where: set.contains) }
@@ -103,7 +104,7 @@ enum ImportVocabulary {
 
     private static let warnings = [unpaid, returned, refunds, others, doubtful].reduce(Set<String>()) { $0.union($1) }
 
-    /// Returns the word with which a free text suggests that its row is no gift. Later words are prose.
+    /// Returns the word in a free text that suggests that its row is not a gift. Only the first six words count.
     static func warning(in words: [String]) -> String? {
         if let word = words.prefix(6).first(where: warnings.contains) { return word }
         guard words.count > 1 else { return nil }

@@ -1,22 +1,24 @@
 internal import DomainAccounts
 internal import DomainCore
 
-/// How often imports have booked a row. Its key is a digest of the event and the row's transaction id or, without one, of
-/// its donor, day, amount and reference.
+/// Counts how often imports have booked a row. The key is a digest of the event and the row's transaction id or, if
+/// there is no id, of the row's donor, day, amount and reference.
 ///
 /// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
 /// while a file that was corrected, extended or saved in another way adds only what is new.
 struct ImportedRow: Record, Hashable {
-    /// What the last file said about a transaction. The gift cannot tell, because staff may have changed its donor.
+    /// What the last file said about a transaction. The gift cannot serve for this, as staff may have changed its
+    /// donor.
     struct Source: Record, Hashable {
         var gift: OfflineGiftID
         var donor: DonorDigest
         var writtenDate: CalendarDate
         /// The refund rows of all files.
         var refunds: [ImportLinks.Refund] = []
-        /// Only for a gateway's id. Staff may have moved the gift since.
+        /// The event to which the gift was booked, set only for a gateway's id. Staff may have moved the gift since.
         var event: EventID?
-        /// Nil below ``FeatureLevel/lineDecisions``. Staff may have corrected the gift's amount since.
+        /// The amount in the file, which staff may have corrected in the gift. Nil below
+        /// ``FeatureLevel/lineDecisions``.
         var amount: Int64?
         var unknownFields = UnknownFields()
 
@@ -45,7 +47,7 @@ struct ImportedRow: Record, Hashable {
         }
     }
 
-    /// An import whose file has the row. It may have been undone since.
+    /// An import whose file contains the row. That import may have been undone since.
     struct Holder: Hashable {
         let upload: GiftImportID
         let copies: Int
@@ -53,21 +55,21 @@ struct ImportedRow: Record, Hashable {
 
     private static let maxHolders = 24
 
-    /// For a transaction id, see ``TransactionSlots``.
+    /// The number of booked copies. For a row with a transaction id it is a reference count: see ``TransactionSlots``.
     var booked = 0
-    /// The import that met the row last, and the number of copies that it has met.
+    /// The last import that met the row in its file, and the number of copies that this import has met.
     private var lastImport: GiftImportID
     private var seen = 0
     /// Only a row with a transaction id has one.
     var source: Source?
-    /// These two need ``FeatureLevel/lineDecisions``. This is the latest gift of a row without a transaction id.
+    /// The latest gift of a row without a transaction id. This and ``holders`` need ``FeatureLevel/lineDecisions``.
     var gift: OfflineGiftID?
     var holders: [Holder] = []
     var unknownFields = UnknownFields()
 
     init(_ id: GiftImportID) { lastImport = id }
 
-    /// The key under which an import without ``LineDecision`` records that a row is some recorded money.
+    /// The key under which an import without ``LineDecision`` records that a row matches some recorded money.
     static func aliasKey(of content: DonorDigest, for money: UInt64, _ secrets: any SecretMaker) -> DonorDigest {
         secrets.donorDigest(of: Array("same \(money)".utf8), after: content)
     }
@@ -90,10 +92,10 @@ struct ImportedRow: Record, Hashable {
     /// The copies that the import has met.
     func copies(metBy id: GiftImportID) -> Int { lastImport == id ? seen : 0 }
 
-    /// Continues a trial, which stores nothing.
+    /// Restores the count that a trial has reached, because a trial stores nothing between its chunks of rows.
     mutating func resume(_ id: GiftImportID, copies: Int) { (seen, lastImport) = (copies, id) }
 
-    /// Counts a copy, as booked if it is new.
+    /// Counts one more copy in the import's file, and counts it as booked if no earlier import booked that many.
     mutating func meet(in id: GiftImportID) {
         (seen, lastImport) = (copies(metBy: id) + 1, id)
         booked = max(booked, seen)

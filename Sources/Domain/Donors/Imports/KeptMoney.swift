@@ -2,7 +2,7 @@ package import DomainCore
 
 /// A gift or a payment for tickets that undoing its import has left in the books.
 package struct KeptMoney: Record, Hashable {
-    /// What relies on it. The raw values are persisted.
+    /// What relies on the money. The raw values are persisted.
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
         case otherImport = 1
         case deposit

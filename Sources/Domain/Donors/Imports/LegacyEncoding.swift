@@ -13,7 +13,7 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
 
     package var name: String { self == .latin9 ? "iso-8859-15" : "windows-\(rawValue)" }
 
-    /// The characters from 0x80 on. A space stands for a byte without one.
+    /// The characters from 0x80 on. A space stands for a byte that has no character.
     private static let windows1252 =
         Array("€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ".unicodeScalars)
         + (0xA0...0xFF as ClosedRange<UInt8>).map(Unicode.Scalar.init)
@@ -23,7 +23,7 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
     )
     private static let iso885915: [Unicode.Scalar] = {
         let changed = Dictionary(uniqueKeysWithValues: zip("¤¦¨´¸¼½¾".unicodeScalars, "€ŠšŽžŒœŸ".unicodeScalars))
-        // It has only control characters below 0xA0.
+        // ISO 8859-15 has only control characters from 0x80 to 0x9F.
         return Array(repeating: " ", count: 32) + windows1252.dropFirst(32).map { changed[$0] ?? $0 }
     }()
 
@@ -47,7 +47,7 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         return String(String.UnicodeScalarView(scalars))
     }
 
-    /// Guesses from the letters around the bytes that the encodings read differently. Returns nil for UTF-8.
+    /// Guesses the encoding from the letters around the bytes that the encodings read differently. Fails for UTF-8.
     package init?(detectingIn text: [UInt8]) {
         guard text.contains(where: { $0 >= 0x80 }) else { return nil }
         // The first part of a file may end within a character.
@@ -58,7 +58,7 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         where word.contains(where: { $0 >= 0x80 }) && !(isCut && word.endIndex == text.count) {
             guard String(validating: word, as: UTF8.self) == nil else { continue }
             isLegacy = true
-            // The sign € or a word with œ, Š or š, where Windows has ¤, ½, ¦ and ¨.
+            // Latin-9 is suggested by the sign € or a word with œ, Š or š, which Windows-1252 reads as ¤, ½, ¦ and ¨.
             let hasLetter = word.count > 3 && word.contains { [0xBD, 0xA6, 0xA8].contains($0) }
             suggestsLatin9 = suggestsLatin9 || hasLetter || word.contains(0xA4)
             excludesLatin9 = excludesLatin9 || word.contains { (0x80..<0xA0).contains($0) }
@@ -71,8 +71,8 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         self = suggestsLatin9 && !excludesLatin9 ? .latin9 : score > 0 ? .centralEuropean : .western
     }
 
-    /// Positive for a spelling of Polish, Czech, Slovak, Hungarian, Croatian or Romanian, and negative for one of a
-    /// western language. The letters are in lower case.
+    /// Returns a positive score for a spelling of Polish, Czech, Slovak, Hungarian, Croatian or Romanian, and a
+    /// negative score for a spelling of a western language. The letters are in lower case.
     private static func evidence(_ byte: UInt8, after previous: UInt8, before next: UInt8) -> Int {
         let isVowel = "aeiou\u{E1}\u{ED}".unicodeScalars.contains(Unicode.Scalar(next))
         switch byte {

@@ -7,7 +7,7 @@ struct LinkSurvey {
 
     private struct Payment {
         let line: Int
-        /// Hashes; 0 if the row has none.
+        /// Hashes of the transaction id and of the donor. Each is 0 if the row has none.
         let id: UInt64
         let donor: UInt64
         let day: Int
@@ -95,14 +95,15 @@ struct LinkSurvey {
         }
         for refund in refunds {
             let row = refund.row
-            // A refund that names its payment belongs to no other, even if that one is not in the file.
+            // A refund that names its payment is never linked to another payment, even if the named one is not in the
+            // file.
             let named = refund.relatedID == 0 ? indexes[row.id] : indexes[refund.relatedID] ?? []
             guard let index = payment(of: row, among: named ?? indexes[row.donor] ?? [], isNamed: named != nil) else {
                 continue
             }
             let gift = payments[index]
             let isUnexplained = row.role == .outgoing && gift.role == .gift
-            // Each line of a bank gets its own question.
+            // In a bank's file, each line gets its own question.
             let isBank = rules.isBank == true
             let isDoubtful = isUnexplained && !isBank && (refund.hasUnknownValue || gift.amount != row.amount)
             links[row.line].giftLine = gift.line
@@ -118,8 +119,9 @@ struct LinkSurvey {
         }
     }
 
-    /// Prefers the same amount or, if the refund names an id, a payment before it. Then a payment that is marked as
-    /// refunded, then a gift, then the latest.
+    /// Chooses the payment that a refund belongs to. It prefers the same amount or, if the refund names an id, an
+    /// earlier day. After that it prefers a payment that is marked as refunded, then a gift, and then the latest
+    /// payment.
     private func payment(of refund: Payment, among indexes: [Int], isNamed: Bool) -> Int? {
         func rank(_ index: Int) -> (Int, Int, Int) {
             let payment = payments[index]

@@ -7,7 +7,7 @@ internal import DomainNotifications
 /// some row has `12,50` and none has `12.50`.
 struct NotationSurvey {
     private let reader: ImportRowReader
-    /// The orders that can read every date so far.
+    /// The date orders that can read every date so far.
     private var orders = ImportDate.Order.allCases
     /// For each pair of orders, the first date that they read differently.
     private var disputedDates: [(orders: [ImportDate.Order], line: Int, text: String)] = []
@@ -73,11 +73,11 @@ struct NotationSurvey {
             }
             questions.append(.init(topic: .dateOrder, line: disputed.line, value: disputed.text, choices: choices))
         } else if !disputedDates.isEmpty || orders.count == 1 && reader.statement.isStatement {
-            // A bank's next statement may have only ambiguous dates.
+            // Store the proven order, because the bank's next statement may have only ambiguous dates.
             layout.dateOrder = orders.first
         }
         let proven = provenMarks.count == 1 ? provenMarks.first : nil
-        // Beside `12.50`, `1.250` is more likely a slip than 1.25, unless the currency has three decimals.
+        // Beside `12.50`, `1.250` is more likely a mistake than 1.25, unless the currency has three decimals.
         if let disputed = disputedAmounts.first(where: {
             proven == nil || $0.mark == proven && reader.currency.exponent < 3
         }) {

@@ -5,7 +5,7 @@ internal import KVStore
 
 /// Recognizes the rows of a Stripe export that are charges of this site.
 ///
-/// It yields no gift, and treats an anonymous gift like any other charge: the row has the payer's name.
+/// It does not say which gift a charge is. The row has the payer's name, so that would reveal an anonymous donor.
 struct OwnCharges {
     private static let prefixes = ["pi_", "ch_", "py_", "txn_"]
 
@@ -24,7 +24,7 @@ struct OwnCharges {
         if ids.isEmpty { return [] }
         let reconciled = try await snapshot.reconciledCharges(among: ids.map(\.id))
         var lines = Set(ids.filter { reconciled.contains($0.id) }.map(\.line))
-        // Reconciliation follows a charge by hours.
+        // Reconciliation sees a charge only hours later, so look up the remaining intents in the gifts.
         let open = ids.filter { !lines.contains($0.line) && $0.id.hasPrefix("pi_") }
         try await read(Set(open.flatMap { $0.day - 1...$0.day + 1 }).subtracting(days).sorted(), snapshot)
         lines.formUnion(open.filter { intents.contains($0.id) }.map(\.line))

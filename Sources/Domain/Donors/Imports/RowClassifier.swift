@@ -1,10 +1,10 @@
 internal import DomainCore
 
-/// Decides what becomes of each row. The preview and the booking use it alike, so they agree.
+/// Decides what becomes of each row. The preview and the booking both use this type, so they agree.
 ///
-/// A row is a gift only if each of its values is known to mean one, or has been ticked.
+/// A row is a gift only if each of its values is known to mean a gift, or has been ticked by staff.
 struct RowClassifier {
-    /// What a row is by itself.
+    /// What a row is, without regard to the other rows.
     enum Role {
         case gift, unpaid, returned, refund, other
         /// Money went out, and nothing says why.
@@ -21,7 +21,7 @@ struct RowClassifier {
         var unknown: [ImportFilter.Value] = []
         var link: ImportLinks.Link
         var outcome = Outcome.undecided
-        /// The identity of a reconciled line, whose ``payment`` no longer has the file's own texts.
+        /// The identifying facts of a reconciled line, whose ``payment`` no longer has the file's original texts.
         var content: [UInt8]?
 
         init(line: Int) {
@@ -29,7 +29,7 @@ struct RowClassifier {
             link = ImportLinks.Link(line: line)
         }
 
-        /// A file may show one refund both in a column and as a row.
+        /// The refunded amount. A file may show one refund both in a column and as a row, so the larger figure counts.
         var deducted: Int64 {
             guard let payment else { return 0 }
             let rows = link.refunds.reduce(0) { $0 + $1.amount }
@@ -39,10 +39,10 @@ struct RowClassifier {
 
     enum Outcome: Equatable {
         case gift
-        /// With the reason, as a sentence.
+        /// The text is a sentence that gives the reason.
         case leftOut(String)
         case error(ImportPreview.LineError)
-        /// It depends on an answer.
+        /// The outcome depends on an answer.
         case undecided
     }
 
@@ -86,15 +86,16 @@ struct RowClassifier {
         return reading
     }
 
-    /// Returns the error that a row which is left out has without rules. Clients of the API rely on these errors.
+    /// Returns the error that an import without rules would report for a left-out row. Clients of the API rely on these
+    /// errors.
     ///
-    /// A refund, a debit and an unticked row have none.
+    /// A refund, a debit and an unticked row have no such error.
     func refusal(of row: CSVRows.Row, _ reading: Reading) -> ImportPreview.LineError? {
         if reading.payment?.isDebit == true { return nil }
         guard case .leftOut = reading.outcome, let cells = row.cells, reading.role != .refund,
             reading.link.giftLine == 0, reader.layout.rules?.excludedLines.contains(row.line) == false,
             case .failure(let error as ImportRowReader.Invalid) = Result(catching: { try reader.basicPayment(cells) }),
-            // The rules can read more notations.
+            // Other errors do not count, because an import with rules can read more notations.
             error.column == .status || reading.payment?.isNegative != false
         else { return nil }
         return .init(line: row.line, column: error.column, detail: error.detail)
@@ -110,7 +111,7 @@ struct RowClassifier {
             guard var value = found else { continue }
             if filter.kind == .text, rules.orderLines.contains(reading.line) { continue }
             if let payment = reading.payment {
-                // The purchase is not in the amount, and the refund is known.
+                // Ignore values about a purchase that is not in the amount, or about a refund whose amount is known.
                 if payment.isGiftPart, filter.kind == .text || value.meaning == .other { continue }
                 if filter.kind == .cancellation, payment.refunded + payment.disputed > 0 { continue }
                 if filter.kind == .dispute, rules.choices[value.id] ?? (value.meaning != .returned) {
@@ -146,7 +147,7 @@ struct RowClassifier {
             let words = text.searchWords
             if totals.contains(words.joined()) { return .total }
             if words.prefix(2).contains(where: totals.contains) { return .possibleTotal }
-            // Outside the name, the bare word is a payment method.
+            // Outside the name column, the service's name alone is a payment method.
             if words.first.map(services.contains) == true, words.count > 1 || payment.entry.donor != nil {
                 return .payout
             }
@@ -191,7 +192,7 @@ struct RowClassifier {
     private func meaning(of value: ImportFilter.Value, _ rules: ImportRules) -> ValueMeaning {
         guard let isIncluded = rules.choices[value.id] else { return value.meaning }
         if isIncluded { return .gift }
-        // An unticked status that is unknown ends a gift that an earlier import has booked, as a known one does.
+        // An unknown status that staff have unticked voids an earlier import's gift, as a known unpaid status does.
         let isStatus = rules.filters.contains { $0.column == value.column && $0.kind == .status }
         return isStatus && value.meaning == .unknown ? .unpaid : .other
     }

@@ -13,7 +13,7 @@ internal import DomainCore
 /// gap, and slot 0 indicates whether there are others. A row with a new id, or with the day of its id's only gift, reads
 /// only that slot.
 struct TransactionSlots {
-    /// An id with more gifts is no id. Its further rows are recognized by their position or their content.
+    /// The most slots of one id. Further rows with that id are recognized by their position or their content.
     static let maxCount = 512
 
     struct Name: Hashable, Comparable {
@@ -24,7 +24,7 @@ struct TransactionSlots {
     }
 
     let name: Name
-    /// The slots from 0 that have been read.
+    /// The keys of the slots that have been read, beginning with slot 0.
     private(set) var keys: [DonorDigest] = []
 
     init(_ name: Name) { self.name = name }
@@ -34,7 +34,7 @@ struct TransactionSlots {
         secrets.donorDigest(of: Array("id \(event?.description ?? "-") \(index) \(id)".utf8))
     }
 
-    /// Doubles the keys, and returns the new ones.
+    /// Doubles the number of keys, and returns the new keys.
     mutating func extend(_ secrets: any SecretMaker) -> [DonorDigest] {
         let indexes = keys.count..<min(max(4, 2 * keys.count), Self.maxCount)
         let added = indexes.map { Self.key($0, of: name.id, in: name.event, secrets) }

@@ -3,7 +3,7 @@ internal import KVStore
 
 /// Follows the stored decisions of lines, and stores new ones.
 extension BatchPlanner {
-    /// A decision and its index entries.
+    /// The operations that write a decision and its index entries.
     private static let operationsPerDecision = 5
 
     /// Returns the stored decision that accounts for a row's money, unless staff have ticked an ignored row again.
@@ -23,7 +23,7 @@ extension BatchPlanner {
         operations += Self.operationsPerDecision
     }
 
-    /// Stores a decision, unless the row has a final one or no identity.
+    /// Stores a decision, unless the row already has a final decision or has no ``LineID``.
     mutating func decide(
         _ kind: LineDecision.Kind,
         _ candidate: ImportCandidate,
@@ -60,7 +60,7 @@ extension BatchPlanner {
         verdict.addsRefund = addRefunds(of: candidate, to: gift)
     }
 
-    /// Plans a row that no earlier import has, as staff have answered.
+    /// Plans a row that no earlier import contains, according to the answer that staff gave.
     ///
     /// - Parameter transaction: The free slot for its gift.
     mutating func planNew(_ candidate: ImportCandidate, as transaction: DonorDigest?) {

@@ -9,7 +9,7 @@ package struct DonorChoice: Record, Hashable {
 
     package init(id: DonorID?, name: String? = nil) { (self.id, self.name) = (id, name) }
 
-    /// Validates it, and replaces the name or email address of an existing donor by their id.
+    /// Validates the choice, and replaces the name or email address of an existing donor with that donor's id.
     ///
     /// - Parameter pointer: The request's object that has `donorId` and `name`.
     func resolved(under pointer: String, of organization: OrganizationID, _ snapshot: Snapshot) async throws -> Self {

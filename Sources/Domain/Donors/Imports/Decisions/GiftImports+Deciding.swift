@@ -8,9 +8,10 @@ extension GiftImports {
         let kind: LineDecision.Kind
         /// The recorded money that the line is, or the invoice or promise that it pays.
         let target: UInt64?
-        /// A buyer's promise has the id of their order, so the id alone means the invoice.
+        /// The kind of the target. A buyer's promise has the id of their order, so an id without a kind means the
+        /// invoice.
         package var targetKind: MoneyReference.Kind?
-        /// For a gift. Nil keeps the donor of the line's present gift.
+        /// The donor, if the line is a gift. Nil keeps the donor of the line's present gift.
         let donor: DonorChoice?
 
         package init(_ kind: LineDecision.Kind, target: UInt64?, donor: DonorChoice?) {
@@ -18,7 +19,7 @@ extension GiftImports {
         }
     }
 
-    /// Changes a line's decision, and removes what the earlier one has booked. Idempotent.
+    /// Changes a line's decision, and removes what the earlier decision booked. Idempotent.
     ///
     /// Repeating the present decision declines the line's alternatives, so that it is no longer listed as a duplicate.
     ///
@@ -88,7 +89,7 @@ extension GiftImports {
         if old.kind == .recorded, let denied = old.target { decision.declined.append(denied.id) }
         try await planMemory(of: &decision, &batch, snapshot)
         decision.reset(to: new.kind)
-        // The new decision may concern a sale, whose text no erasure would find.
+        // Other kinds of decision may concern a sale, and an erasure would not find the text of a sale's line.
         let keepsText = context.database.level >= .bankProof && (new.kind == .gift || new.kind == .ignored)
         if keepsText { decision.text = old.text }
         let payer = old.gift == nil ? old.text?.payer : nil
@@ -148,7 +149,7 @@ extension GiftImports {
         batch.decisions.append(decision)
     }
 
-    /// Keeps what staff have asked to remember or to forget with a line whose decision is taken back.
+    /// Preserves what staff asked to remember or forget with a line, before the line's decision is taken back.
     private func planMemory(of line: inout LineDecision, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws
     {
         guard context.database.level >= .bankProof else {
@@ -175,7 +176,8 @@ extension GiftImports {
         return gift.id
     }
 
-    /// Receipts, claims and promises follow the removal. Other movements of the same money prevent it.
+    /// Plans the removal of what a decision booked. Receipts, claims and promises adjust to the removal. A refund,
+    /// bounce, deposit or other line that relies on the same money prevents it.
     private func planRemoval(
         of decision: LineDecision,
         _ batch: inout ImportBatch,

@@ -18,7 +18,7 @@ extension GiftImports {
 
     /// Returns a page of an import's decisions, in the file's order.
     ///
-    /// - Parameter search: It is compared with the bank's text and the amount.
+    /// - Parameter search: The text to find in the bank's description or the amount.
     package func decisions(
         of id: GiftImportID,
         matching search: TextSearch = TextSearch(""),
@@ -41,9 +41,10 @@ extension GiftImports {
         return Page(items: lines, places: found.places, next: found.next)
     }
 
-    /// The file is deleted by now, so each line is matched under the name and reference of its money.
+    /// Finds the alternatives to some decisions. The file has been deleted by now, so each line is matched by the name
+    /// and reference of the money that it accounts for.
     ///
-    /// - Parameter decisions: Each is in at least one import.
+    /// - Parameter decisions: Each decision must appear in at least one import.
     func review(_ decisions: [LineDecision], in upload: GiftImport, _ snapshot: Snapshot) async throws -> [DecidedLine]
     {
         guard let firstDay = decisions.map(\.date.daysSince1970).min() else { return [] }
@@ -80,7 +81,7 @@ extension GiftImports {
 }
 
 extension MoneyMatch {
-    /// A line such as `CHEQUE DEPOSIT` has become a donor, which must not hide the deposit.
+    /// A line such as `CHEQUE DEPOSIT` may have been booked as a donor's gift. That name must not hide the deposit.
     fileprivate var isProbableRepetition: Bool { basis < .amount || id.kind == .deposit }
 }
 

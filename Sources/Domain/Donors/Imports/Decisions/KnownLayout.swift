@@ -1,6 +1,7 @@
 internal import DomainCore
 
-/// What staff have answered about files with one header row. Only a bank's layout keeps more than that it is one.
+/// What staff have answered about files with the same header row. For a file that is not from a bank, the record stores
+/// only that fact.
 struct KnownLayout: Record {
     static let table = TableDeclaration(
         .importIndexes,
@@ -12,7 +13,7 @@ struct KnownLayout: Record {
     )
 
     private let isBank: Bool
-    /// Without headers, and without any answer about single rows.
+    /// The bank's layout, without its headers and without answers about single rows.
     private var answered: ImportLayout?
     var unknownFields = UnknownFields()
 
@@ -48,7 +49,8 @@ struct KnownLayout: Record {
         layout.rules?.hasChosenExtraColumns = rules.hasChosenExtraColumns
     }
 
-    /// Supplies the notations that a file leaves ambiguous. A spreadsheet may have changed them, so the rows come first.
+    /// Supplies the notations that a file leaves ambiguous. Evidence in the rows takes precedence, because a
+    /// spreadsheet may have changed the notations.
     func answer(_ questions: [ImportPreview.Question], in layout: inout ImportLayout) {
         let topics = questions.map(\.topic)
         if topics.contains(.dateOrder) { layout.dateOrder = answered?.dateOrder }

@@ -1,9 +1,10 @@
 internal import DomainCore
 internal import KVStore
 
-/// The donor of a payer's latest line. It is read from that line's gift, so it follows merges, undos and erasures.
+/// The donor of a payer's latest line. The donor is read from that line's gift, and so reflects merges, undos and
+/// erasures.
 struct KnownPayer {
-    /// If the latest lines belong to several donors, namesakes share the text, and the payer is unknown.
+    /// The number of latest lines that are compared. If they belong to several donors, the payer counts as unknown.
     fileprivate static let linesCompared = 3
 
     let donor: DonorID

@@ -3,17 +3,17 @@ internal import KVStore
 
 /// Numbers a file's equal lines for its preview, and finds their stored decisions.
 ///
-/// Equal lines are numbered in the file's order. A statement may begin between two of them, or list them in reverse,
-/// so the running balance takes precedence if there is one.
+/// Equal lines are numbered in the file's order. A statement may begin between two equal lines, or list them in
+/// reverse, so the running balance takes precedence if the file has one.
 struct LineCounter {
-    /// Keeps the plan within one value. Later lines have no ``LineID``.
+    /// This limit keeps the plan within one stored value. Lines after the limit is reached have no ``LineID``.
     private static let maxRepetitions = 16_000
     private static let maxEqualLinesByBalance = 100
 
     struct Result {
-        /// By line. Empty if the organization has no decisions.
+        /// The ids by line number. Empty if the organization has no decisions.
         var ids: [Int: LineID] = [:]
-        /// Of the lines, and of equal lines with other balances.
+        /// The decisions of the lines, and of equal lines that have other balances.
         var decisions: [LineID: LineDecision] = [:]
         /// The lines that equal a decided line, except for the balance.
         var doubtful: Set<Int> = []
@@ -31,7 +31,7 @@ struct LineCounter {
     private let organization: OrganizationID
     /// The next occurrence of each content, by its hash.
     private var counts: [UInt64: Int] = [:]
-    /// By line, unless it is 0.
+    /// The occurrence of each line, by line number. An occurrence of 0 is omitted.
     private(set) var occurrences: [Int: Int] = [:]
     private(set) var firstUncountedLine: Int?
 

@@ -134,10 +134,10 @@ extension Snapshot {
         return ids.map { list in list.compactMap { found[$0] } }
     }
 
-    /// Returns the lines of some days: those that have parts, a gift or a payment, latest first, and then the undecided
-    /// ones.
+    /// Returns the lines on some days: first the lines that have parts, a gift or a payment, latest first, and then the
+    /// undecided lines.
     ///
-    /// - Parameter limit: For each of the two kinds.
+    /// - Parameter limit: The most lines to return of each of the two groups.
     func lines(
         on days: ClosedRange<CalendarDate>,
         limit: Int,
@@ -163,7 +163,8 @@ extension Snapshot {
         return try await decisions(under: lists, limit: limit, of: organization)
     }
 
-    /// Returns the decisions that account for each item. An item has about one for each movement and source.
+    /// Returns the decisions that account for each item. An item has about one decision for each of its movements and
+    /// each source of files.
     func claims(of money: [MoneyReference], _ organization: OrganizationID) async throws -> [[LineDecision]] {
         try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, limit: 32, of: organization)
     }

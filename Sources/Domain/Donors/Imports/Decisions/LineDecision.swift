@@ -6,30 +6,31 @@ extension FeatureLevel {
     package static let lineDecisions: FeatureLevel = 6
 }
 
-/// What a line of a file is to the books. The same line in any later file gets the same decision.
+/// The stored decision about what a line of a file means for the books. The same line in any later file gets the same
+/// decision.
 ///
-/// Finding it involves no donor record, so it survives a renaming, a bounce and an erasure.
-/// Outside bank statements, a line that became a gift needs none: ``ImportedRow`` counts it.
+/// A decision is found without any donor record, so it survives a renaming, a bounce and an erasure. Outside bank
+/// statements, a line that became a gift needs no decision, because ``ImportedRow`` counts the line.
 package struct LineDecision: Record, Hashable {
     /// The raw values are persisted.
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         case gift = 1
-        /// It paid an invoice or a promise.
+        /// The line paid an invoice or a promise.
         case payment
         /// The money was already in the books.
         case recorded
-        /// It does not concern donors or guests.
+        /// The line does not concern donors or guests.
         case ignored
         /// Outgoing money that refunds a gift of the same file.
         case refund
-        /// It contradicts an imported gift, which staff chose to keep.
+        /// The line contradicts an imported gift, and staff chose to keep that gift.
         case unchanged
         /// Staff have yet to decide. Needs ``FeatureLevel/bankLines``.
         case open
 
         package var name: String { "\(self)" }
 
-        /// Whether it accounts for the line's money.
+        /// Whether the decision accounts for the line's money.
         package var isFinal: Bool { self != .refund && self != .unchanged && self != .open }
     }
 
@@ -48,34 +49,35 @@ package struct LineDecision: Record, Hashable {
     package let date: CalendarDate
     /// Negative if the money went out.
     package let money: Money
-    /// The ``ImportLayout/fingerprint`` of its first file.
+    /// The ``ImportLayout/fingerprint`` of the first file that contained the line.
     let layout: UInt64
-    /// The gift that the line has booked. Beside the payment of an invoice, that is the excess.
+    /// The gift that the line has booked. If the line also paid an invoice, the gift is the excess.
     var gift: OfflineGiftID?
-    /// The recorded money that it is, the promise that it paid, or the sale that it created.
+    /// The recorded money that the line matches, the promise that it paid, or the sale that it created.
     package internal(set) var target: MoneyReference?
-    /// The id of the order whose invoice it paid.
+    /// The id of the order whose invoice the line paid.
     var order: UInt64?
-    /// A keyed digest of the payer as the bank describes them, and the donor that this meant.
+    /// A keyed digest of the payer as the bank describes them, and the donor whom that description meant.
     var payer: UInt64?
     var donor: DonorID?
-    /// The running balances that statements have shown beside it.
+    /// The running balances that statements have shown beside the line.
     private(set) var balances: [Int64] = []
     /// The ids of recorded money that staff have said is another payment.
     var declined: [UInt64] = []
-    /// The imports that contain it and are not undone, oldest first.
+    /// The imports that contain the line and are not undone, oldest first.
     package internal(set) var appearances: [Appearance] = []
     /// The members below need ``FeatureLevel/bankLines``. A line with parts has no ``target``.
     package internal(set) var parts: [LinePart] = []
     package internal(set) var text: BankText?
-    /// A keyed digest of ``LineFacts/standingOrder``, until the ``PayerMemory`` replaces it by its own.
+    /// A keyed digest of ``LineFacts/standingOrder``, until ``PayerMemory`` replaces it with a digest that includes the
+    /// amount.
     var standingOrder: UInt64?
     /// The timestamp at which staff have said whether to remember the decision for the payer.
     var answeredAt: UInt64?
     var isRemembered = false
     /// The remembered decision, if the line has been decided again since. Needs ``FeatureLevel/bankProof``.
     var formerAnswer: RememberedAnswer?
-    /// The ``LineAnswer/fingerprint(_:)`` of its parts.
+    /// The ``LineAnswer/fingerprint(_:)`` of the answer that produced the parts.
     var answer: UInt64?
     package var unknownFields = UnknownFields()
 
@@ -88,7 +90,7 @@ package struct LineDecision: Record, Hashable {
         }
     }
 
-    /// The recorded money that it accounts for.
+    /// The recorded money that the line accounts for.
     var claims: [MoneyReference] {
         var seen: Set<MoneyReference> = []
         let all = [gift.map { MoneyReference($0) }, target?.kind.isDue == false ? target : nil] + parts.map(\.target)
@@ -98,7 +100,7 @@ package struct LineDecision: Record, Hashable {
     /// The parts that have created a gift or a sale.
     var bookedParts: [LinePart] { parts.filter { ($0.action == .gift || $0.action == .pay) && !$0.isKeepers } }
 
-    /// Returns the gifts or the sales that it has created.
+    /// Returns the gifts or the sales that the line has created.
     func created(_ wanted: MoneyReference.Kind) -> [MoneyReference] {
         let all = !parts.isEmpty ? bookedParts.compactMap(\.target) : kind == .recorded ? [] : claims
         return all.filter { $0.kind == wanted }
@@ -114,8 +116,9 @@ package struct LineDecision: Record, Hashable {
         payer = nil
     }
 
-    /// Removes a booked line's text if it is a placeholder, or if no erasure would find it. Only a donor's erasure
-    /// searches the lines, so a buyer's or a helper's name must not stay. A deposit may hold a buyer's cheque.
+    /// Removes a booked line's text if the text is a placeholder, or if no erasure would find it. Only the erasure of a
+    /// donor searches the lines, so the name of a buyer or a helper must not stay. A deposit's line may name a buyer
+    /// too.
     mutating func dropUnerasableText(at level: FeatureLevel) {
         let namesOthers = parts.contains { part in
             let kind = part.target?.kind

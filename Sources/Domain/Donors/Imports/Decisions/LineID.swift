@@ -3,7 +3,7 @@ internal import DomainCore
 
 /// Identifies a line across an organization's files.
 package struct LineID: Hashable, Sendable {
-    /// Of ``ImportRowReader/content(of:_:)``, under the organization's ``LineKey``.
+    /// The digest of ``ImportRowReader/content(of:_:)``, under the organization's ``LineKey``.
     let digest: UInt64
     /// Numbers the lines that have the same content, from 0.
     var occurrence: Int
@@ -21,8 +21,8 @@ extension LineID: LosslessStringConvertible {
     }
 }
 
-/// An organization's random key for digests of lines and payers. It is created before the first decision is stored, so
-/// an organization without one needs no lookups.
+/// An organization's random key for digests of lines and payers. The key is created before the first decision is
+/// stored, so an organization without a key needs no lookups of decisions.
 struct LineKey {
     private let key: DonorDigest
     private let secrets: any SecretMaker
@@ -36,9 +36,9 @@ struct LineKey {
 }
 
 extension ImportRowReader {
-    /// Returns the facts that identify a row, or nil if it cannot be read. Stored digests depend on this format.
+    /// Returns the facts that identify a row, or nil if the row cannot be read. Stored digests depend on this format.
     ///
-    /// They do not depend on the cause, the file's encoding and notations, or the order of its columns.
+    /// The facts do not depend on the cause, the file's encoding and notations, or the order of its columns.
     func content(of reading: RowClassifier.Reading, _ cells: [String]) -> [UInt8]? {
         reading.content ?? reading.payment.map { content(of: $0, isUnpaid: reading.role == .unpaid, cells) }
     }

@@ -11,12 +11,12 @@ struct LinePayment {
     let entry: OfflineGiftEntry
     /// The payer's record, if it is known.
     let contact: DonorID?
-    /// Whether the rest belongs to the invoice's payment, and is to be returned. Otherwise it is an ordinary gift.
+    /// Whether the excess belongs to the invoice's payment and must be returned. Otherwise the excess is a gift.
     var returnsExcess = false
 
-    /// Returns the completed decision. Returns nil, and writes nothing, if less is due by now.
+    /// Books the payment and returns the completed decision. Returns nil, and writes nothing, if less is due by now.
     ///
-    /// - Parameter book: The caller saves it.
+    /// - Parameter book: The donor book, which the caller saves.
     func write(for upload: GiftImport, in book: DonorBook, _ context: DonorContext) async throws -> LineDecision? {
         guard let event = due.event else { return nil }
         var (decision, entry, contact) = (decision, entry, contact)
@@ -71,7 +71,7 @@ struct LinePayment {
         }
     }
 
-    /// Returns the user's own donor record, which their erasure finds.
+    /// Returns the user's own donor record, which an erasure of the user will find.
     private func record(of user: UserID?, named name: String, in book: DonorBook) async throws -> DonorID? {
         guard let user, try await !book.txn.isErased(user),
             let id = try await book.reader.record(of: user, named: name)

@@ -7,7 +7,7 @@ struct StatementColumns {
         "accountnumber account auftragskonto ibanauftragskonto rekening numerodecompte"
     )
     private static let parties = ImportVocabulary.set("namezahlungsbeteiligter partnername naamtegenpartij")
-    /// Earlier ones are preferred.
+    /// The headers of a description, in order of preference.
     private static let descriptions = """
         transactiondescription description narrative transactiondetails details memo verwendungszweck \
         vorgangverwendungszweck libelle concepto omschrijving
@@ -23,7 +23,8 @@ struct StatementColumns {
     /// Whether staff have said that the file is their bank's or, until they answer, whether its headers suggest it.
     private(set) var isStatement = false
     private(set) var descriptionIndex: Int?
-    /// The other party's name, if ``ImportColumn`` does not know its header. It is no part of a line's identity.
+    /// The column of the other party's name, if ``ImportColumn`` does not know its header. This column is not part of a
+    /// line's identity.
     private(set) var partyIndex: Int?
     private var balanceIndex: Int?
     private var accountIndex: Int?
@@ -48,7 +49,7 @@ struct StatementColumns {
         if descriptionIndex == layout.columns[.name] { descriptionIndex = nil }
     }
 
-    /// Returns the column whose header says that it has the name of the other party, and not of the account's holder.
+    /// Returns the column whose header says that it names the other party rather than the account holder.
     static func otherParty(in layout: ImportLayout) -> Int? {
         layout.headers.firstIndex { parties.contains($0.searchWords.joined()) }
     }

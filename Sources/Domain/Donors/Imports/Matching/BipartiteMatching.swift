@@ -1,4 +1,5 @@
-/// A bipartite matching of rows and gifts, by augmenting paths (Kuhn). A row that has a gift keeps having one.
+/// A bipartite matching of rows and gifts, by augmenting paths (Kuhn). A matched row stays matched, though perhaps to
+/// another gift.
 struct BipartiteMatching {
     /// Bounds the search among a donor's equal gifts.
     private static let maxSteps = 64

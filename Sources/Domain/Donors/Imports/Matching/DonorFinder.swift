@@ -5,7 +5,8 @@ internal import KVStore
 
 /// Finds the donors who have a line's email address or a name that may be its payer's, and their gifts.
 struct DonorFinder {
-    /// Of more donors with one last name, only those with the very same name are compared. An initial needs them all.
+    /// If more donors share a last name, only donors with exactly the same name are compared. A payer with only an
+    /// initial has no exact name, and so gets a higher limit.
     private static let maxNamesakes = 32
     private static let maxNamesakesOfInitial = 256
     private static let maxGiftsNearDay = 100
@@ -35,7 +36,7 @@ struct DonorFinder {
 
     // MARK: Donors
 
-    /// Returns each line's possible donors, beginning with its known one.
+    /// Returns each line's possible donors, beginning with the known donor of its payer.
     func donors(of lines: [LineFacts]) async throws -> [[Donor]] {
         let names = lines.map(\.possibleDonors)
         var found = try await donors(like: Array(names.joined()))[...]
@@ -75,7 +76,8 @@ struct DonorFinder {
         (name.first.searchWords.first, name.spellingsOfLastName)
     }
 
-    /// Most names are two words without an umlaut, and reading them in full would take longer than finding their donors.
+    /// A fast path for the usual name of two words without an umlaut. Parsing such names in full would take longer than
+    /// finding their donors.
     private static func plainParts(of name: String) -> (String?, [String])? {
         guard name.utf8.allSatisfy({ $0 == 32 || (97...122).contains($0 | 0x20) }) else { return nil }
         let words = name.searchWords
@@ -122,7 +124,8 @@ struct DonorFinder {
         }
     }
 
-    /// Rules out most namesakes before their names are read into parts. Spellings of an umlaut differ in `a` and `e`.
+    /// Rules out most namesakes before their names are parsed. It ignores `a` and `e`, in which the spellings of an
+    /// umlaut differ.
     private static func mayHave(_ firstName: String?, _ name: String) -> Bool {
         guard let wanted = firstName?.utf8 else { return true }
         let isKept = { (byte: UInt8) in byte != UInt8(ascii: "a") && byte != UInt8(ascii: "e") }
@@ -143,14 +146,14 @@ struct DonorFinder {
 
     // MARK: Gifts
 
-    /// Returns the part of an index of offline gifts that lines of some days may be.
+    /// Returns the range of an index of offline gifts that holds the possible matches for lines on some days.
     static func range(near days: ClosedRange<Int>, in list: DomainKey) -> KeyRange {
         let last = list.appendingNewestFirst(UInt64(days.upperBound + MoneyMatcher.maxDays))
         let first = list.appendingNewestFirst(UInt64(max(0, days.lowerBound - MoneyMatcher.maxDays)))
         return KeyRange(last.bytes, first.range.upper)
     }
 
-    /// Returns gifts by the id of their donor. They include those near the day of each of the donor's rows.
+    /// Returns gifts by the id of their donor. The result includes the gifts near the day of each of the donor's rows.
     func gifts(of donors: [[Donor]], near days: [Int]) async throws -> [DonorID: [Gift]] {
         var (ranges, seen): ([KeyRange], Set<KeyRange>) = ([], [])
         for (day, donors) in zip(days, donors) {

@@ -9,7 +9,7 @@ struct LineFacts {
         mobile post office einzahlung bareinzahlung gutschrift dauerauftrag virement vir remise transferencia
         """
     )
-    /// With ``bankWords``, they describe a way of paying in, and no payer.
+    /// These words and ``bankWords`` describe a way of paying in, and do not name a payer.
     private static let channelWords = ImportVocabulary.set(
         "remote online electronic atm teller edeposit id number no cr"
     )
@@ -21,11 +21,12 @@ struct LineFacts {
     )
     private static let invoiceWords = ImportVocabulary.set("inv invoice rechnung facture factura")
     private static let numberWords = ImportVocabulary.set("no nr number")
-    /// With the words for refunds and failures in ``ImportVocabulary``, they mark money that goes back.
+    /// These words, and those for refunds and failures in ``ImportVocabulary``, mark money that is returned.
     private static let returnWords = ImportVocabulary.set(
         "bounce nsf return reversal rtd unpd retoure ruckscheck storno"
     )
-    /// They mark card purchases, direct debits, standing orders and the bank's charges. Nobody refunds in these ways.
+    /// Words that mark card purchases, direct debits, standing orders and bank charges. Refunds are not paid in these
+    /// ways.
     private static let expenseWords = ImportVocabulary.set(
         """
         card pos visa mastercard contactless purchase dd directdebit standingorder charge charges kartenzahlung \
@@ -101,7 +102,8 @@ struct LineFacts {
         return (all + zip(all, all.dropFirst()).map { $0 + $1 }).contains(where: Self.expenseWords.contains)
     }
 
-    /// The payer and the purpose, because one payer may have a standing order for each cause. Stored digests depend on it.
+    /// The payer and the purpose, because a payer may have a standing order for each cause. Stored digests depend on
+    /// this text.
     var regularPayment: String? {
         let all = words
         // A bare number that follows another belongs to a date or a time, as in `01/10/26 0213`.
@@ -123,7 +125,7 @@ struct LineFacts {
 
     static func isYear(_ word: String) -> Bool { word.count == 4 && Int(word).map((1990...2099).contains) == true }
 
-    /// Returns whether a word, such as `D0047`, may tell namesakes apart. A bank's own numbers are longer.
+    /// Returns whether a word, such as `D0047`, may distinguish namesakes. A bank's own numbers are longer.
     private static func isMemberNumber(_ word: String) -> Bool {
         let label = String(word.prefix(while: \.isLetter))
         let digits = word.dropFirst(label.count)

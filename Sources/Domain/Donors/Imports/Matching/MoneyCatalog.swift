@@ -4,7 +4,7 @@ internal import KVStore
 
 /// An organization's sales, deposits, invoices and promises in one currency, indexed for matching.
 struct MoneyCatalog {
-    /// How long a line that quotes an invoice, or a deposit of cheques in hand, may follow the record.
+    /// The most days between a record and its line, if the line quotes an invoice or deposits cheques that are in hand.
     static let maxDaysByReference = 31
     /// While an invoice is open, a more distant line is more likely its next instalment.
     private static let maxDaysWhileDue = 14
@@ -18,7 +18,7 @@ struct MoneyCatalog {
     private var dueByName: [String: [MoneyItem]] = [:]
     private var firstDueDay = Int.max
 
-    /// - Parameter day: That of the earliest line.
+    /// - Parameter day: The day of the earliest line.
     init(for upload: GiftImport, from day: Int, _ snapshot: Snapshot, _ context: DonorContext) async throws {
         isStatement = upload.isStatement
         query = MoneyQuery(
@@ -49,9 +49,9 @@ struct MoneyCatalog {
 
     subscript(id: MoneyReference) -> MoneyItem? { items[id] }
 
-    /// Returns the sales and deposits that a line may be.
+    /// Returns the sales and deposits that may match a line.
     ///
-    /// - Parameter donors: The donors who may be its payer.
+    /// - Parameter donors: The donors who may be the line's payer.
     func recorded(like line: LineFacts, from donors: [Donor], payers: MoneyMatcher.Payers = .own) -> [MoneyMatch] {
         guard let items = recordedByAmount[line.entry.amount], !line.isFromGateway else { return [] }
         return items.compactMap { item in
@@ -93,7 +93,7 @@ struct MoneyCatalog {
         let names = Self.names(line, donors)
         let named = names.flatMap(\.keys).flatMap { dueByName[$0] ?? [] }
             .filter { $0.date.daysSince1970 <= latestDay && $0.isPaid(by: names) }
-        // Unlike an invoice's number, a paddle's is reused at every event.
+        // A paddle's number is reused at every event, so unlike an invoice's number it also needs the payer's name.
         let certain = quoted.filter { $0.id.kind == .invoice || $0.isPaid(by: names) }
         var seen: Set<MoneyReference> = []
         return (certain + named + quoted).filter { seen.insert($0.id).inserted }.map { item in

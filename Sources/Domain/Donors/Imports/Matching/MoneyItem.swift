@@ -12,7 +12,7 @@ package struct MoneyReference: Record, Hashable {
         case invoice
         /// One person's commitments, under the id of the promiser.
         case promise
-        /// These need ``FeatureLevel/bankLines``: a payout, and a Gift Aid claim.
+        /// A payout and a Gift Aid claim. Both need ``FeatureLevel/bankLines``.
         case payout, claim
 
         package var isGift: Bool { self == .offlineGift || self == .onlineGift }
@@ -22,7 +22,7 @@ package struct MoneyReference: Record, Hashable {
 
     package let kind: Kind
     package let id: UInt64
-    /// These locate an invoice or a promise.
+    /// The event and the holder locate an invoice or a promise.
     package let event: EventID?
     let holder: UserID?
     package var unknownFields = UnknownFields()
@@ -59,15 +59,15 @@ package struct MoneyItem: Sendable {
     package let id: MoneyReference
     /// The amount received, or the amount still due.
     package let money: Money
-    /// The day on which it was received, or since which it is due.
+    /// The day on which the money was received, or since which it has been due.
     package let date: CalendarDate
-    /// Who may pay it, such as a company and its guest.
+    /// The names of the possible payers, such as a company and its guest.
     package let names: [String]
     package let reference: String?
     let codes: [Code]
-    /// Of an offline gift or sale.
+    /// The payment, if the item is an offline gift or sale.
     let payment: OfflinePayment?
-    /// Of a gift.
+    /// The donor, if the item is a gift.
     private(set) var donor: DonorID?
     var depositedOn: CalendarDate?
     package var isDue: Bool

@@ -1,34 +1,34 @@
 internal import DomainCore
 
-/// Recorded money that has a line's amount, and about its day.
+/// Recorded money that has a line's amount and a nearby day.
 struct MoneyMatch {
-    /// What else they have in common, the strongest first.
+    /// What else the line and the money have in common, the strongest first.
     enum Basis: Comparable {
-        /// These two need no question: a gateway's id, and an answer from before ``LineDecision``.
+        /// A gateway's id, and an answer that was stored without a ``LineDecision``. Neither needs a question.
         case id, alias
         case reference, name
-        /// It is a deposit, and the line is from no known donor.
+        /// The money is a deposit, and the line is not from a known donor.
         case total
-        /// Neither has a name.
+        /// Neither the line nor the money has a name.
         case anonymity
         case amount
     }
 
     let id: MoneyReference
     var basis: Basis
-    /// In days.
+    /// The number of days between the line and the money.
     let distance: Int
     /// The ``DonorDigest/short`` of a gift's imported row.
     var row: UInt64?
-    /// Whether another line with the same day and layout accounts for it.
+    /// Whether another line with the same layout already accounts for the money.
     var isClaimed = false
 
     var isSettled: Bool { basis <= .alias }
-    /// Whether it is strong enough to be preselected.
+    /// Whether the match is strong enough to be preselected.
     var isLikely: Bool { basis <= .total }
 
-    /// A card gift reaches the bank in a payout, and a cheque under its number. A line that only has the payer's name is
-    /// more likely another payment.
+    /// Weakens or drops the match for a line of a bank statement. A card gift reaches the bank in a payout, and a
+    /// cheque under its number, so a line that only has the payer's name is more likely another payment.
     ///
     /// - Parameter payment: Nil for an online gift.
     func onStatement(_ line: LineFacts, _ payment: OfflinePayment?) -> MoneyMatch? {
@@ -49,7 +49,7 @@ struct DueMatch {
     let isQuoted: Bool
 }
 
-/// Everything that a line may be, each list with the likeliest first.
+/// Everything that may match a line. Each list has the likeliest match first.
 struct LineMatches {
     var recorded: [MoneyMatch]
     var due: [DueMatch]

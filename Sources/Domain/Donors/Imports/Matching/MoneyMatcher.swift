@@ -2,21 +2,24 @@ internal import DomainAccounts
 internal import DomainCore
 internal import KVStore
 
-/// Finds the recorded and expected money that lines may be: by reference, and then by amount, name and day.
+/// Finds the recorded and expected money that may match some lines: by reference, and then by amount, name and day.
 ///
-/// It reaches gifts through the line's donors, so its cost does not grow with the history. It cannot find an anonymous
-/// online gift, which is in no donor's list. Offline gifts without a donor take a limited scan of the lines' days.
+/// The matcher reaches gifts through a line's possible donors, so its cost does not grow with the history. It cannot
+/// find an anonymous online gift, which is in no donor's list. It finds offline gifts without a donor by a limited scan
+/// of the lines' days.
 final class MoneyMatcher {
-    /// Whose transfers a statement's line may be, of those that staff have recorded.
+    /// Which of the transfers that staff have recorded may match a statement's line: the payer's own, or anybody's.
     enum Payers {
         case own
-        /// For a booked line. It has made a donor of the bank's name for its payer, which staff may not have used.
+        /// For a booked line. Booking made a donor from the bank's name for the payer, and staff may have used another
+        /// name.
         case any
     }
 
-    /// A transfer takes days. Less than a week, so that a weekly gift does not resemble the one before it.
+    /// The most days between a line and its match. A transfer takes days, but the limit is less than a week, so that a
+    /// weekly gift does not match the previous one.
     static let maxDays = 5
-    /// The offline gifts that one file may scan.
+    /// The most offline gifts that are scanned for one file.
     private static let maxScannedGifts = (statement: 20_000, other: 2_000)
     private static let maxScannedMatches = 16
 
@@ -77,11 +80,11 @@ final class MoneyMatcher {
         var match = MoneyMatch(id: reference, basis: .name, distance: distance, row: gift.offline?.row?.short)
         guard let id = line.transactionID else { return match }
         let isFromGateway = line.isFromGateway
-        // Only a charge that reconciliation has not seen yet can be this site's without being recognized.
+        // ``OwnCharges`` has recognized this site's charges, except a `ch_` id that reconciliation has not seen yet.
         guard let offline = gift.offline else { return isFromGateway && !id.hasPrefix("ch_") ? nil : match }
         guard let other = offline.reference else { return match }
         if other != id { return isFromGateway && TransactionSlots.areDistinct(id, other) ? nil : match }
-        // A standing order.
+        // The same id on another day is the next payment of a standing order.
         if !isFromGateway, distance > 0, offline.importID != nil { return nil }
         if isFromGateway || distance == 0 && upload.layout?.rules?.funds.isEmpty == false { match.basis = .id }
         return match
@@ -90,9 +93,9 @@ final class MoneyMatcher {
     // MARK: Gifts outside the donors' lists
 
     /// Adds void gifts, gifts without a donor, and any gift for a line without a name. A bank may know a donor under
-    /// another name, so its unknown payers also get the transfers that staff have recorded.
+    /// another name, so an unknown payer is also matched with the transfers that staff have recorded.
     ///
-    /// - Returns: For each line, other donors' gifts of its amount.
+    /// - Returns: For each line, the gifts of other donors that have the line's amount.
     private func addScannedGifts(
         to all: inout [LineMatches],
         _ lines: [LineFacts],
@@ -147,7 +150,10 @@ final class MoneyMatcher {
 
     // MARK: Earlier answers
 
-    /// - Parameter unrelated: They count only with an alias: the gift's donor has changed since the answer.
+    /// Adds the matches that earlier answers have confirmed.
+    ///
+    /// - Parameter unrelated: Gifts of other donors. Such a gift matches only through an alias, which means that its
+    ///   donor has changed since the answer.
     private func addAliases(
         to all: inout [LineMatches],
         _ lines: [LineFacts],
@@ -169,8 +175,8 @@ final class MoneyMatcher {
         }
     }
 
-    /// A bank lists each payment once, so money that one of its lines accounts for is no other day's line. On the same
-    /// day, or in a spreadsheet, the line may have been edited.
+    /// Drops or weakens the matches that another line accounts for. A bank lists each payment once, so that money
+    /// cannot match a line of another day. On the same day, or in a spreadsheet, the line may be an edited copy.
     private func applyClaims(to all: inout [LineMatches], _ lines: [LineFacts], _ snapshot: Snapshot) async throws {
         var seen: Set<MoneyReference> = []
         let ids = all.flatMap(\.recorded).map(\.id).filter { seen.insert($0).inserted }
@@ -195,6 +201,6 @@ final class MoneyMatcher {
 }
 
 extension OfflineGift {
-    /// A gift that staff have voided keeps its row.
+    /// Whether an import voided the gift. A gift that staff have voided keeps its row.
     var isVoidedByImport: Bool { isVoid && importID != nil && row == nil }
 }

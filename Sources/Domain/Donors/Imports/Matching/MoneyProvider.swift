@@ -2,7 +2,7 @@ package import DomainCore
 package import DomainTickets
 package import KVStore
 
-/// A capability that records or expects money which a line of an imported file may be, or that depends on imported gifts.
+/// A capability that records or expects money which may match an imported line, or that depends on imported gifts.
 package protocol MoneyProvider: Capability {
     /// Returns at most ``MoneyQuery/limit`` items of each kind, preferring the latest.
     static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem]
@@ -30,10 +30,12 @@ extension MoneyProvider {
 
 /// The capability whose promises an imported gift can pay.
 package protocol PromiseProvider: MoneyProvider {
-    /// - Parameter snapshot: For reading the person's name.
+    /// Returns what is still due of a promise.
+    ///
+    /// - Parameter snapshot: The snapshot from which the person's name is read.
     static func promise(_ id: MoneyReference, in txn: Transaction, _ snapshot: Snapshot) async throws -> OpenPromise?
 
-    /// Deleting or voiding the gift reverses this.
+    /// Applies a gift to a promise. Deleting or voiding the gift reverses this.
     static func apply(_ gift: OfflineGift, to promise: MoneyReference, in txn: Transaction) async throws
 }
 
@@ -44,7 +46,7 @@ package struct MoneyQuery: Sendable {
     package static let limit = 2_000
 
     package let organization: OrganizationID
-    /// Newest first.
+    /// The organization's events, newest first.
     package let events: [EventID]
     /// Money that was received earlier can be omitted.
     package let since: CalendarDate

@@ -5,7 +5,7 @@ internal import DomainCore
 /// Recorded money goes to at most one line, and an amount due is shared among the lines that pay it. Accepting all
 /// proposals therefore never drops a second payment, and money that staff deny one line is offered to the next.
 struct ProposalList {
-    /// Bounds the memory. Rows beyond it count as new, and the file as too large for the pages.
+    /// Bounds the memory. Rows beyond the limit count as new, and the pages report the file as too large.
     static let maxCount = 50_000
 
     struct Line {
@@ -14,7 +14,7 @@ struct ProposalList {
         let due: [DueMatch]
         let day: Int
         let amount: Int64
-        /// After refunds. Nil if the row says that its gift went back in full.
+        /// The amount after refunds. Nil if the row says that its gift was refunded in full.
         let net: Int64?
         /// Whether staff must say whose gift it is.
         let needsDonor: Bool
@@ -24,7 +24,7 @@ struct ProposalList {
     }
 
     var lines: [Line] = []
-    /// The recorded money that other lines of the file are known to be.
+    /// The recorded money that is known to match other lines of the file.
     var taken: Set<MoneyReference> = []
 
     /// Returns the lines that have a question.
@@ -37,7 +37,7 @@ struct ProposalList {
         addWeakMatches(to: &matches, except: payments, offersDeniedAgain: isStatement)
         return lines.indices.compactMap { index in
             var line = lines[index]
-            // A denied match stays visible, so that the answer can be changed, even after another line has got it.
+            // A denied match stays visible even after another line has taken it, so that staff can change the answer.
             let isLost = line.deniesMatch && matches[index].map { taken.contains($0.id) } == true
             if let match = matches[index], !isLost || line.question.due == nil && !line.needsDonor {
                 line.question.match = match.id
@@ -80,7 +80,8 @@ struct ProposalList {
         }
     }
 
-    /// Returns the indexes of the lines that have options: settled ones, then answered ones, then by likelihood.
+    /// Returns the indexes of the lines that have options: first settled lines, then answered lines, then the rest by
+    /// likelihood.
     private func byPriority(_ options: [[MoneyMatch]]) -> [Int] {
         func rank(_ index: Int) -> (Int, MoneyMatch.Basis, Int, Int) {
             let best = options[index][0]

@@ -2,7 +2,7 @@ internal import DomainCalendar
 internal import DomainCore
 internal import KVStore
 
-/// The statements of one bank account. Most files do not name their account, so their lines tell the accounts apart.
+/// The statements of one bank account. Most files do not name their account, so the account is inferred from the lines.
 ///
 /// Files that share lines, or whose balances join, belong to one account. Two such series that run side by side belong
 /// to two accounts. Any other series continues an account after a gap.
@@ -16,7 +16,7 @@ struct AccountStatements {
 
     var statements: [GiftImport] { files.map(\.statement) }
     var lines: [LineDecision] { files.flatMap(\.lines) }
-    /// Whether its last statement leaves no money in it.
+    /// Whether the account's last statement ends with a balance of zero.
     var isEmptied: Bool { files.contains { $0.days.upperBound == days.upperBound && $0.closingBalances.contains(0) } }
 
     /// - Parameter files: At least one.
@@ -27,7 +27,7 @@ struct AccountStatements {
         days = sorted[0].days.lowerBound...lastDay
     }
 
-    /// Divides the statements of one currency among their accounts, which are in the order of their first days.
+    /// Divides the statements of one currency among their accounts. The accounts are ordered by their first days.
     static func accounts(of statements: [GiftImport], _ snapshot: Snapshot) async throws -> [AccountStatements] {
         let lines = try await snapshot.lines(in: statements, limit: GiftImports.maxComparedLines)
         var series: [AccountStatements] = []
@@ -46,7 +46,8 @@ struct AccountStatements {
         return accounts
     }
 
-    /// Consecutive files of one account may overlap by a few days, if one has the value dates.
+    /// Returns whether two series overlap for so long that they must be two accounts. Consecutive files of one account
+    /// may overlap by a few days if one of them uses value dates.
     private func runsBeside(_ other: AccountStatements) -> Bool {
         [self, other].allSatisfy { $0.files.contains { !$0.lines.isEmpty } }
             && days.lowerBound.adding(days: MoneyMatcher.maxDays) < other.days.upperBound
@@ -86,7 +87,8 @@ private struct StatementFile {
         return other.hasMost(of: own) || hasMost(of: others)
     }
 
-    /// One equal line is not enough, because two accounts may pay the same charge on the same day.
+    /// Returns whether the file has most of some lines. One equal line is not enough, because two accounts may pay the
+    /// same charge on the same day.
     private func hasMost(of wanted: [LineDecision]) -> Bool {
         let byMoney = Dictionary(grouping: lines, by: \.money)
         let found = wanted.count { line in
@@ -99,7 +101,8 @@ private struct StatementFile {
     }
 }
 
-/// Banks list a day's lines in either order, so any of them may be its first or its last.
+/// The possible balances at the ends of a day. Banks list a day's lines in either order, so any line may be the first
+/// or the last.
 extension [LineDecision] {
     func balances(after day: CalendarDate) -> Set<Int64> { Set(filter { $0.date == day }.flatMap(\.balances)) }
 

@@ -4,9 +4,10 @@ package import KVStore
 
 /// The capability that keeps the account `bank`, and records the deposits, bounces, refunds and Gift Aid of lines.
 package protocol BankAccountKeeper: MoneyProvider {
-    /// Returns what a bank's lines may be, beyond ``MoneyProvider/money(matching:in:)``.
+    /// Returns the money that may match a bank's lines, in addition to ``MoneyProvider/money(matching:in:)``.
     ///
-    /// - Parameter amounts: A gift that was received elsewhere is returned only if it has a movement of one of these.
+    /// - Parameter amounts: A gift that was received elsewhere is returned only if it has a movement of one of these
+    ///   amounts.
     static func bankMoney(
         matching query: MoneyQuery,
         through end: CalendarDate,
@@ -22,7 +23,8 @@ package protocol BankAccountKeeper: MoneyProvider {
 
     static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws
 
-    /// Checks no permission, because an undo must finish. Returns false if the record has changed since, and stays.
+    /// Reverses a part. It checks no permission, because an undo must finish. Returns false, and keeps the record, if
+    /// the record has changed since the part was booked.
     static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool
 }
 

@@ -10,18 +10,19 @@ package struct BankEntry: Sendable {
     package let action: Action
     package let item: MoneyItem
     package let movement: OfflinePayment.Movement.Kind
-    /// Unless it is a match, the day since which it is possible.
+    /// The day of the movement for a match. For any other action, the first day on which the action is possible.
     package let date: CalendarDate
     /// Negative if the money goes out.
     package fileprivate(set) var money: Money
-    /// Set if it is one item of a deposit, which some banks list singly.
+    /// The deposit, if the entry is one of its items. Some banks list each item on a line of its own.
     fileprivate(set) var deposit: MoneyItem?
 
-    /// Changes with everything that staff have seen and that affects the booking.
+    /// Identifies the entry. It changes whenever something changes that staff have seen and that affects the booking.
     var key: String { "\(action) \(item.id.kind.rawValue) \(item.id.id) \(date) \(money.amount)" }
-    /// Whether a line may take less than all of it.
+    /// Whether a line may take only a part of the amount.
     var isDivisible: Bool { action == .pay || action == .refund }
-    /// Whether the record does not say how it was paid, as in many spreadsheets. A line may be it, but none has to be.
+    /// Whether the record does not say how the money was paid, as in many spreadsheets. Such money may match a line,
+    /// but it is not expected on a statement.
     var isElsewhere: Bool { item.method?.account == .elsewhere }
 
     fileprivate init(
@@ -36,14 +37,14 @@ package struct BankEntry: Sendable {
     }
 }
 
-/// The account `bank` around some days, less what lines have explained.
+/// The movements of the account `bank` around some days, less what decided lines have explained.
 ///
-/// It is derived from the payments and the decisions each time, so a correction of either shows at once.
+/// The book is derived from the payments and the decisions each time, so a correction of either shows at once.
 struct BankBook {
     /// Bounds the reading: a record is offered to the lines within this many days.
     static let maxDays = 183
 
-    /// Everything that a line may be.
+    /// Every entry that a line may still match or record.
     private(set) var entries: [BankEntry] = []
     private(set) var explained: [BankEntry] = []
     /// For each decided line, the amount for which the books have movements.
@@ -55,7 +56,7 @@ struct BankBook {
 
     func lines(explaining item: MoneyItem) -> [LineDecision] { claims[item.id] ?? [] }
 
-    /// - Parameter amounts: Gifts that were received elsewhere are read only if they have one of these.
+    /// - Parameter amounts: A gift that was received elsewhere is read only if it has one of these amounts.
     init(
         of organization: OrganizationID,
         near days: [CalendarDate],
@@ -114,7 +115,7 @@ struct BankBook {
     }
 
     private mutating func addMovements(of item: MoneyItem, _ payment: OfflinePayment) {
-        // A file's refund has a decision that does not name its gift.
+        // Skip the refunds that a file has booked, because their decisions do not name the gift.
         let imported = item.id.kind.isGift ? payment.refunds.filter { !$0.isByHand }.map(\.date) : []
         let movements = payment.movements.filter {
             $0.account != .hand || $0.kind == .bounced && item.depositedOn != nil
@@ -128,14 +129,14 @@ struct BankBook {
         if let day = item.depositedOn, payment.method == .cheque, !payment.isVoid {
             entries.append(BankEntry(.bounce, item, .bounced, -payment.money.amount, on: day))
         }
-        // A cheque in hand is handed back. Money that leaves the bank for it is more likely its bounce.
+        // A cheque in hand is refunded by handing it back. Money that leaves the bank for it is more likely its bounce.
         let isChequeInHand = payment.method == .cheque && item.depositedOn == nil
         if payment.method.finalAccount == .bank, payment.net.amount > 0, !isChequeInHand {
             entries.append(BankEntry(.refund, item, .refunded, -payment.net.amount, on: payment.date))
         }
     }
 
-    /// Returns what no line explains of one record's movements.
+    /// Returns the part of one record's movements that no line explains.
     private mutating func subtractLines(from movements: [BankEntry]) -> [BankEntry] {
         var rest = movements
         for id in movements.first?.item.claimedIDs ?? [] {
@@ -176,12 +177,13 @@ extension Snapshot {
 }
 
 extension BankEntry {
-    /// In days.
+    /// Returns the number of days between the entry and a line.
     func distance(to line: LineDecision) -> Int { abs(date.daysSince1970 - line.date.daysSince1970) }
 }
 
 extension MoneyItem {
-    /// A line may name a deposit's item, or the cheques in hand from which staff later made it.
+    /// The ids under which a line may account for this item. A line may name an item of a deposit, or the cheques in
+    /// hand from which staff later made the deposit.
     fileprivate var claimedIDs: [MoneyReference] {
         [id] + contents + contents.map { MoneyReference(.undeposited, $0.id) }
     }

@@ -6,8 +6,8 @@ extension DonorContext {
 
     /// Removes the bank's text from each line that names a donor, or that accounts for one of their gifts. Idempotent.
     ///
-    /// No index leads from a donor to such lines, so it reads all of the organization's. Call it before deleting the
-    /// record, so that a retry still has the name.
+    /// No index leads from a donor to such lines, so this reads all of the organization's lines. Call it before
+    /// deleting the donor's record, so that a retry still has the name.
     func eraseBankTexts(naming donor: DonorRecord) async throws {
         guard database.level >= .bankLines else { return }
         let organization = donor.organization
@@ -26,7 +26,7 @@ extension DonorContext {
                     line.text = .erased
                     try await txn.save(line, replacing: old)
                 }
-                // The other writers of lines detect conflicts through the book.
+                // The other writers of lines detect conflicts through the contact book.
                 try await txn.touchContactBook(of: organization)
             }
         }
@@ -52,7 +52,7 @@ extension Snapshot {
 private struct NameSearch {
     private let name: PersonName.Comparison
     private let lastNames: [String]
-    /// A name of one word counts only as the whole payer.
+    /// The name and the email address, as runs of words. A name of one word matches only as the whole payer.
     private let phrases: [[String]]
 
     init(_ donor: ContactDetails) {

@@ -8,7 +8,7 @@ package struct BankText: Record, Hashable, CustomStringConvertible {
     let payer: String?
     let purpose: String?
     let reference: String?
-    /// Whether it is a placeholder. Another upload of an open line's file restores the description.
+    /// Whether the text is a placeholder. Uploading an open line's file again restores the description.
     private(set) var isSubstitute = false
     package var unknownFields = UnknownFields()
 

@@ -1,7 +1,7 @@
 internal import DomainCore
 
 extension BatchPlanner {
-    /// Leaves a statement's line to staff, unless it is decided, or an import without decisions has booked it.
+    /// Stores a statement's line as undecided, unless it has a decision or an import without decisions has booked it.
     mutating func planOpenLine(_ candidate: ImportCandidate) async throws {
         let (payment, stored) = (candidate.payment, candidate.id.flatMap { decisions[$0] })
         let day = payment.entry.date

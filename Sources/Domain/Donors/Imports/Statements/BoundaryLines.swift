@@ -12,7 +12,7 @@ struct BoundaryLines {
     private static let maxEqualLines = 100
 
     struct Result {
-        /// By line. They replace those of ``LineCounter``.
+        /// The occurrences by line number. They replace the occurrences from ``LineCounter``.
         var occurrences: [Int: Int] = [:]
         var questions: [ImportPlan.Question] = []
     }
@@ -64,7 +64,7 @@ struct BoundaryLines {
         return result
     }
 
-    /// Returns the imports of some lines that end where this file begins, or begin where it ends.
+    /// Returns the imports that contain one of the known lines, and end where this file begins or begin where it ends.
     private func adjacentImports(
         of known: [LineDecision],
         to upload: GiftImport,
@@ -73,7 +73,8 @@ struct BoundaryLines {
         let keys = Set(known.flatMap(\.appearances).map(\.upload)).sorted().map(DonorKeys.giftImport)
         let others = try await snapshot.optionalRecords(GiftImport.self, at: keys).compactMap(\.self)
         let adjacent = others.filter { other in
-            // Two exports with one equal payment each are identical too.
+            // An equal digest proves a repeated export only if the file has several rows. Two different exports with
+            // one equal payment each are identical too.
             let isSameExport = other.digest == upload.digest && other.preview.rows + other.preview.leftOut > 1
             guard !isSameExport, let days, let span = other.statementDays else { return false }
             return span.upperBound <= days.lowerBound || span.lowerBound >= days.upperBound

@@ -9,10 +9,10 @@ package struct BankRemainders: Sendable {
     package fileprivate(set) var movements: [BankEntry] = []
     /// The decided lines whose money has since been removed from the books, or reduced.
     package fileprivate(set) var outdated: [LineDecision] = []
-    /// The lines of money that went out and was left out, although it may refund a payment under another name.
+    /// The outgoing lines that were left out, although they may refund a payment that was made under another name.
     package fileprivate(set) var possibleRefunds: [LineDecision] = []
     package fileprivate(set) var gaps: [StatementGap] = []
-    /// The statements with unreadable rows, unless another one has brought all of their days without an error.
+    /// The statements with unreadable rows, unless another statement without errors covers all of their days.
     package fileprivate(set) var unreadable: [GiftImport] = []
 }
 
@@ -26,8 +26,8 @@ extension GiftImports {
 
     /// Compares the statements with the books.
     ///
-    /// - Parameter period: Nil for the days from the first statement to the last. If it begins in 1970, no statement
-    ///   is expected before the first one, except in the period's last month.
+    /// - Parameter period: The days to compare, or nil for the days from the first statement to the last. If the period
+    ///   begins in 1970, no statement is expected before the first statement, except in the period's last month.
     package func remainders(
         of organization: OrganizationID,
         days period: ClosedRange<CalendarDate>? = nil,
@@ -63,7 +63,7 @@ extension GiftImports {
         return result
     }
 
-    /// Returns the statements that can show an account or a gap on some days, or all of them if none is near.
+    /// Returns the statements that are near enough to some days to reveal an account or a gap, or all if none is near.
     private static func statements(_ all: [GiftImport], near days: ClosedRange<CalendarDate>) -> [GiftImport] {
         let near = all.filter { statement in
             guard let span = statement.statementDays else { return false }
@@ -86,7 +86,7 @@ extension GiftImports {
 }
 
 extension BankRemainders {
-    /// Adds what the accounts of one currency leave open on some days.
+    /// Adds the unexplained movements, the gaps and the unreadable statements of the accounts in one currency.
     ///
     /// - Parameter isWholePeriod: Whether statements are also expected before the first one and after the last.
     fileprivate mutating func add(

@@ -12,11 +12,11 @@ extension FeatureLevel {
     package static let bankProof: FeatureLevel = 8
 }
 
-/// Reads bank statements. Confirming one only stores its new lines, and staff then decide each of them.
+/// Reads bank statements. ``StatementRow`` has an overview of bank reconciliation.
 extension GiftImports {
-    /// Stores the lines of a statement. A very long one is still running afterwards. Idempotent.
+    /// Confirms a statement and stores its lines. A very long statement is still running when this returns. Idempotent.
     ///
-    /// - Parameter certifiedElsewhere: Nil for the answer of the previous statement.
+    /// - Parameter certifiedElsewhere: Nil repeats the answer that was given for the previous statement.
     package func reconcile(_ id: GiftImportID, certifiedElsewhere: Bool?, by user: UserID) async throws {
         let upload = try await giftImport(id, for: user).record
         guard upload.isReconciled else { throw upload.illegalTransition }
@@ -79,7 +79,7 @@ extension GiftImports {
         let nearby = NearbyLines(others.filter { $0.kind == .open || !$0.parts.isEmpty } + book.explainingLines)
 
         return try zip(lines, donors).map { line, donors in
-            // An erasure deletes the imports first.
+            // The statement is missing only during an erasure, which deletes the imports before their lines.
             guard let upload = statements.first(where: { line.appearances.map(\.upload).contains($0.id) }) else {
                 throw DomainError.notFound
             }
@@ -97,7 +97,8 @@ extension GiftImports {
 extension StatementRow {
     private static let maxOptions = 12
 
-    /// Dues have their own share, because an old invoice ranks below every recent movement.
+    /// Limits the number of options. Invoices and promises have a separate allowance, because an old invoice ranks
+    /// below every recent movement.
     fileprivate mutating func shortenOptions() {
         let useful = options.filter { $0.evidence < .nothing || abs($0.amount) <= abs(money.amount) }
         let rest = useful.dropFirst(Self.maxOptions).filter {
@@ -106,7 +107,7 @@ extension StatementRow {
         options = Array(useful.prefix(Self.maxOptions)) + rest.prefix(Self.maxOptions)
     }
 
-    /// Fills in the remembered donor, or the name of a new one. Only staff choose a known donor by their name.
+    /// Fills in the remembered donor, or the name of a new donor. A name alone never selects a known donor.
     fileprivate mutating func suggestDonor() {
         if case .gift(let known, let event) = remembered {
             if case .sharedText = doubt { return }
@@ -119,7 +120,7 @@ extension StatementRow {
 }
 
 extension [GiftImport] {
-    /// From the first to the last line of these statements, including any gaps between them.
+    /// The days from the first to the last line of these statements, including any gaps between them.
     var days: ClosedRange<CalendarDate>? {
         let all = filter { $0.status == .done }.compactMap(\.statementDays)
         guard let first = all.map(\.lowerBound).min(), let last = all.map(\.upperBound).max() else { return nil }

@@ -4,7 +4,7 @@ extension ImportLayout {
     /// The column that says which of a statement's amounts went out, if they have no sign.
     package struct Direction: Record, Hashable {
         package let column: Int?
-        /// Its values for money that went out, separated by commas. Without any, the usual words apply.
+        /// The column's values that mean outgoing money, separated by commas. If this is nil, the usual words apply.
         package let marks: String?
         package var unknownFields = UnknownFields()
 
@@ -40,7 +40,7 @@ extension ImportLayout {
         chosenDirection ?? Direction(column: rules?.filters.first { $0.kind == .direction }?.column, marks: nil)
     }
 
-    /// Returns whether two statements have the same headers, and the same use is made of their columns.
+    /// Returns whether two statements have the same headers and use their columns in the same way.
     package func readsStatement(like other: ImportLayout) -> Bool {
         fingerprint == other.fingerprint && textColumns == other.textColumns && chosenDirection == other.chosenDirection
             && [ImportColumn.date, .amount, .debit].allSatisfy { columns[$0] == other.columns[$0] }

@@ -1,8 +1,8 @@
 package import DomainCore
 
 extension ImportLayout {
-    /// The columns of a statement that staff see. A line's identity does not depend on them, so choosing others
-    /// never makes a decided line new.
+    /// The columns of a statement that staff see. A line's identity does not depend on this choice, so choosing other
+    /// columns never makes a decided line new.
     package struct TextColumns: Record, Hashable {
         package let payer: Int?
         package let description: Int?
@@ -22,7 +22,7 @@ extension ImportLayout {
     }
 
     private static let sampleRows = 40
-    /// Apart from those of ``StatementColumns``, on which stored digests depend.
+    /// These headers are separate from those of ``StatementColumns``, on which stored digests depend.
     private static let furtherDescriptions = ImportVocabulary.set(
         "buchungstext beschreibung mededelingen mededeling descripcion descrizione causale particulars text"
     )
@@ -38,7 +38,7 @@ extension ImportLayout {
         if let party = StatementColumns.otherParty(in: self) {
             return TextColumns(payer: party, description: description)
         }
-        // Staff, or `prepareAsStatement`, may have taken the description for lack of a column of names.
+        // Staff, or `prepareAsStatement`, may have chosen the description as the name if the file has no names.
         let holdsNames =
             ImportColumn.recognizingAny(headers[name]) == .name || hasChosenColumns && (description ?? name) != name
         return holdsNames ? TextColumns(payer: name, description: description) : .init(payer: nil, description: name)
@@ -48,7 +48,7 @@ extension ImportLayout {
         headers.firstIndex { Self.furtherDescriptions.contains($0.searchWords.joined()) }
     }
 
-    /// Marks the file as a bank statement, and finds the columns that no known header names by their values.
+    /// Marks the file as a bank statement. Columns without a known header are recognized by their values.
     ///
     /// - Parameter head: The beginning of the file.
     @inline(never) mutating func prepareAsStatement(head: [UInt8]) {
@@ -58,7 +58,7 @@ extension ImportLayout {
         let amounts = freeColumns(in: rows) {
             $0.contains(where: \.isNumber) && $0.count(where: \.isLetter) <= 3 && ImportDate($0) == nil
         }
-        // Of two such columns, one may be the balance.
+        // If there are two such columns, one may be the balance, so neither is chosen.
         if columns[.amount] == nil, headers.allSatisfy(\.isEmpty), amounts.count == 1 { columns[.amount] = amounts[0] }
 
         // In `Auftraggeber/Zahlungsempfänger; Empfänger/Zahlungspflichtiger`, the first is the account's holder.
@@ -69,8 +69,8 @@ extension ImportLayout {
         guard columns[.name] ?? columns[.lastName] ?? statement.descriptionIndex ?? statement.partyIndex == nil else {
             return
         }
-        // The text must be a part of each line's identity. As the name, it gives the same digests as an import whose
-        // question for the name was answered with this column.
+        // The text must be part of each line's identity. Using it as the name gives the same digests as an import in
+        // which staff chose this column for the name.
         let letters = { (index: Int) in Set(rows.map { $0[index] }).reduce(0) { $0 + $1.count(where: \.isLetter) } }
         let wordiest = headers.indices.filter { !isUsed($0) && letters($0) > 0 }.max { letters($0) < letters($1) }
         columns[.name] = furtherDescription ?? wordiest

@@ -58,7 +58,7 @@ private struct LineBooking {
     private let user: UserID
     private let context: DonorContext
     private var shares: [(entry: BankEntry, amount: Int64)] = []
-    /// What the shares leave of the line.
+    /// The amount of the line that the shares do not cover.
     private var rest: Int64
 
     private var organization: OrganizationID { line.organization }
@@ -80,7 +80,7 @@ private struct LineBooking {
         guard keys.count == entries.count, !entries.contains(where: { deposits.contains($0.item.id) }) else {
             throw Self.refusal("You have chosen the same money twice.")
         }
-        // Each opens the donor book, which a transaction may do once.
+        // Each bounce or refund opens the donor book, which a transaction may do only once.
         guard entries.count(where: { $0.action == .bounce || $0.action == .refund }) <= 1 else {
             throw Self.refusal(
                 "A line can record one bounce or refund. Record the others on their payments' pages first."
@@ -91,7 +91,8 @@ private struct LineBooking {
         shares.removeAll { $0.amount == 0 }
     }
 
-    /// Returns nil if the line already has the answer with this fingerprint.
+    /// Returns the line if it is undecided, or nil if it already has the answer with this fingerprint. Otherwise
+    /// throws.
     static func pendingLine(_ stored: LineDecision?, _ fingerprint: UInt64?) throws -> LineDecision? {
         if stored?.kind == .open { return stored }
         if let fingerprint, stored?.answer == fingerprint { return nil }
@@ -185,7 +186,7 @@ private struct LineBooking {
         return parts + [LinePart(.deposit, deposit, amount: held.reduce(0) { $0 + $1.amount })]
     }
 
-    /// Returns the record that has the movement.
+    /// Pays an invoice, a promise or a claim, and returns the record that has the movement.
     private func pay(
         _ amount: Int64,
         of due: BankEntry,

@@ -1,17 +1,17 @@
 internal import DomainCore
 
-/// One or several entries that a line, or a part of it, may be.
+/// One or several entries of the ``BankBook`` that may account for a line, or for a part of it.
 package struct LineOption: Sendable {
     /// What the bank's text has in common with the entries, the strongest first.
     enum Evidence: Comparable {
         case reference, name
-        /// Such as `inv 1` from a stranger, or the name on a cheque, which a bank does not read.
+        /// Weak evidence, such as `inv 1` from a stranger, or the name on a cheque, which a bank does not read.
         case hint
         case nothing
     }
 
     package let entries: [BankEntry]
-    /// What it takes of the line if it is the only option chosen.
+    /// The amount that the option takes from the line if no other option is chosen.
     package let amount: Int64
     let evidence: Evidence
     /// Whether the entries have exactly the line's amount.
@@ -23,7 +23,7 @@ package struct LineOption: Sendable {
     var action: BankEntry.Action { entries[0].action }
 
     fileprivate var rank: (Int, Evidence, Int, Int) {
-        // Many gifts have the amount of a bill, and hardly any of them was refunded.
+        // A refund needs evidence, because many gifts have the amount of some bill and hardly any gift is refunded.
         let isLikely = fits && (action != .refund || evidence < .nothing)
         return (
             isLikely && evidence < .nothing ? 0 : isLikely || evidence < .nothing ? 1 : 2, evidence, distance,
@@ -45,7 +45,7 @@ struct OptionFinder {
     private static let maxCombined = 8
     private static let maxItemsOfDeposit = 200
     private static let maxDeposits = 3
-    /// A spreadsheet may date its gifts by the month.
+    /// The most days between a line and a gift that was received elsewhere. A spreadsheet may date gifts by the month.
     private static let maxDaysElsewhere = 31
 
     private let entries: [(entry: BankEntry, label: MoneyLabel)]
@@ -80,7 +80,8 @@ struct OptionFinder {
         }
     }
 
-    /// Finds one transfer for several records, which the text names or which have the same day.
+    /// Finds sets of records that one transfer may pay together. The text must name the records, or they must share a
+    /// day.
     private static func sums(of singles: [LineOption], _ line: LineDecision) -> [LineOption] {
         let smaller = singles.filter { option in
             guard (1..<abs(line.money.amount)).contains(abs(option.amount)), option.entries[0].deposit == nil else {

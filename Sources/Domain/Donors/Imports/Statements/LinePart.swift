@@ -1,12 +1,12 @@
 package import DomainCore
 
-/// A share of a line that staff have decided in the table. A line's parts add up to its amount.
+/// One share of a statement's line, as staff have decided it. A line's parts add up to its amount.
 package struct LinePart: Record, Hashable {
     /// The raw values are persisted.
     package enum Action: UInt64, Hashable, Sendable {
         /// The books had the movement already.
         case match = 1
-        /// It pays an order, a promise or a Gift Aid claim.
+        /// The part pays an order, a promise or a Gift Aid claim.
         case pay
         case deposit, bounce, refund, gift, ignore
     }
@@ -18,7 +18,7 @@ package struct LinePart: Record, Hashable {
     package internal(set) var amount: Int64
     package var unknownFields = UnknownFields()
 
-    /// Whether the ``BankAccountKeeper`` books and reverses it.
+    /// Whether the ``BankAccountKeeper`` books and reverses the part.
     var isKeepers: Bool { [.deposit, .bounce, .refund].contains(action) || action == .pay && target?.kind == .claim }
 
     init(_ action: Action, _ target: MoneyReference?, amount: Int64) {

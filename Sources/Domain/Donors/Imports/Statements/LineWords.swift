@@ -4,7 +4,8 @@ internal import DomainCore
 struct MoneyLabel {
     fileprivate let names: [PersonName.Comparison]
     fileprivate let wordsOfNames: [[String]]
-    /// Empty unless it has a number: many people write `Gift` or `Dinner 2031`.
+    /// The words of the reference. It is empty unless it has a number, because many people write `Gift` or `Dinner
+    /// 2031`.
     fileprivate let reference: [String]
 
     init(_ item: MoneyItem) {
@@ -51,7 +52,7 @@ struct LineWords {
             // A line with the payer's name or invoice is more likely a transfer that replaces the cheque.
             return hasReference(of: label) && !hasCode ? .reference : isNamed || hasCode ? .hint : .nothing
         }
-        // A paddle's number is reused at every event, and a cheque's comes back only with the cheque.
+        // A paddle's number is reused at every event, and a cheque's number indicates a bounce rather than a refund.
         let isUnique = item.id.kind != .promise && !(entry.action == .refund && item.method == .cheque)
         if hasCode && isNamed || isUnique && hasReference(of: label) { return .reference }
         return isNamed ? .name : hasCode ? .hint : .nothing

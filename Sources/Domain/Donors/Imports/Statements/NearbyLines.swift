@@ -2,9 +2,10 @@ internal import DomainCore
 
 /// Compares a line with the other lines of the statements, whether or not those are decided.
 struct NearbyLines {
-    /// A word that most lines have, in more different texts than this, is the bank's own wording and not a name.
+    /// A word is the bank's own wording, and not a name, if most lines have it and it occurs in more texts than this.
     private static let maxTextsOfOneParty = 3
-    /// A weekly standing order that the bank books a day late is still further from the next one.
+    /// The most days between twins. Two payments of a weekly standing order are further apart, even if one is a day
+    /// late.
     private static let maxDaysBetweenTwins = 5
 
     private let byMoney: [Money: [LineDecision]]
@@ -26,13 +27,13 @@ struct NearbyLines {
 
     /// Returns the lines of other files that may be the same payment, because the bank has changed its export.
     ///
-    /// Of two such lines, the one that was uploaded first counts as the original, unless the other has been booked.
+    /// Of two such lines, a booked line counts as the original, and otherwise the line that was uploaded first.
     func originals(of line: LineDecision) -> [LineDecision] {
         let uploads = line.appearances.map(\.upload)
         let words = Self.ownWords(of: line)
         return byMoney[line.money, default: []].filter { other in
             let otherUploads = other.appearances.map(\.upload)
-            // Lines with one digest were told apart when they were read, and so were the lines of one file.
+            // Lines with the same digest, and lines of the same file, were already distinguished when they were read.
             guard other.id.digest != line.id.digest, !otherUploads.contains(where: uploads.contains),
                 other.isInBooks || otherUploads.lexicographicallyPrecedes(uploads)
             else { return false }
@@ -52,7 +53,7 @@ struct NearbyLines {
                 abs(other.date.daysSince1970 - line.date.daysSince1970) <= Self.maxDaysBetweenTwins,
                 other.facts.regularPayment == payment
             else { return false }
-            // A later export's copy of the line has its own doubt.
+            // A later export's copy of this line is not a twin. That copy gets its own doubt.
             return !originals(of: other).contains { $0.id == line.id }
         }
     }
@@ -62,7 +63,8 @@ struct NearbyLines {
         opposites(of: line).contains { $0.kind == .open || $0.claims.contains(where: \.kind.isGift) }
     }
 
-    /// Returns a later payment to the payer of an incoming line that was left out, perhaps before this line was known.
+    /// Returns a later, left-out payment to the payer of an incoming line. Staff may have left that payment out before
+    /// the incoming line was known.
     func overlookedRefund(of line: LineDecision) -> LineDecision? {
         opposites(of: line).first { $0.kind == .ignored && $0.date >= line.date }
     }

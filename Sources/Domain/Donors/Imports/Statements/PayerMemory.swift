@@ -4,9 +4,9 @@ internal import KVStore
 
 /// The decisions that staff have asked to remember, each for one payer, purpose and amount.
 ///
-/// A memory is the latest line under a digest for which staff have ticked a box. Other decisions never change it, not
-/// even a new decision about that line. Below ``FeatureLevel/bankProof`` the digest has no amount, so such a memory
-/// applies only to the amount of its own line.
+/// A memory is stored in a line: it is the latest line with the payer's digest for which staff have ticked a box. No
+/// other decision changes the memory, not even a new decision about that line. Below ``FeatureLevel/bankProof`` the
+/// digest has no amount, so such a memory applies only to the amount of its own line.
 struct PayerMemory {
     private let key: LineKey?
 
@@ -39,7 +39,7 @@ struct PayerMemory {
         of organization: OrganizationID,
         _ snapshot: Snapshot
     ) async throws -> [LineID: LineAnswer.Rest] {
-        // Earlier releases also remembered payees. Such a memory would hide that a line may be a refund.
+        // Ignore the payees that earlier releases remembered. Such a memory would hide that a line may be a refund.
         let candidates = lines.map { line -> [UInt64] in
             line.money.amount < 0 ? [] : [digest(of: line), line.standingOrder].compactMap(\.self)
         }
@@ -56,7 +56,8 @@ struct PayerMemory {
         return answers
     }
 
-    /// Follows the merges of donors, and omits a gift whose donor is erased or whose cause is cancelled.
+    /// Returns the remembered decisions. It follows merges of donors, and omits a gift whose donor is erased or whose
+    /// cause is cancelled.
     private func decisions(
         rememberedWith lines: [LineDecision],
         of organization: OrganizationID,

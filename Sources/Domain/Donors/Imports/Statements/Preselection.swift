@@ -1,6 +1,7 @@
 internal import DomainCore
 
-/// Preselects a decision only if it has a proof, and nothing else is likely. A day never chooses between two options.
+/// Preselects a decision only if there is proof for it and nothing else is likely. A nearer day never decides between
+/// two options.
 ///
 /// | decision | proof |
 /// | --- | --- |
@@ -11,16 +12,18 @@ internal import DomainCore
 /// | leaving out a repeated line | the running balance of a booked line |
 /// | leaving out money that went out | nothing suggests a refund or a bounce |
 struct Preselection {
-    /// A more distant movement may have its own line in a statement that has yet to come.
+    /// The most days between a line and a preselected match. A more distant movement may have its own line in a
+    /// statement that has yet to come.
     private static let maxDaysToMatch = 14
-    /// A movement that is older than all statements by more than this raises no doubt.
+    /// A movement from before the first statement raises no doubt about a line that is more than this many days away.
     private static let maxDaysOfDoubt = 31
 
     /// The day of the first line of all statements.
     let firstDay: CalendarDate?
     /// Whether the cluster's level lets a line be matched with money that was received elsewhere.
     let canMatchElsewhere: Bool
-    /// The days of these rows, if other pages have more. A movement outside them may belong to one of those.
+    /// The days of these rows, if there are other pages. A movement outside these days may belong to another page's
+    /// row.
     var pageDays: ClosedRange<CalendarDate>?
 
     func apply(to rows: inout [StatementRow]) {
@@ -47,7 +50,7 @@ struct Preselection {
         }
     }
 
-    /// - Parameter rivals: The options that the line may be, and that no row has taken.
+    /// - Parameter rivals: The options that may account for the line, and that no row has taken.
     private static func decision(
         about row: StatementRow,
         chosen: LineOption?,
@@ -78,8 +81,8 @@ struct Preselection {
         return quoted.isEmpty ? all : quoted
     }
 
-    /// A name never selects a refund or a donor. Nor does it select money that was received elsewhere: if that were
-    /// another gift, no remainder would show the one that is lost.
+    /// Returns whether the evidence is enough to preselect an option. A name alone never selects a refund, a donor, or
+    /// money that was received elsewhere. If that money were another gift, no remainder would reveal the lost gift.
     private static func isProven(_ option: LineOption, for row: StatementRow) -> Bool {
         if option.evidence == .reference { return true }
         guard row.possibleDonors.count <= 1 else { return false }

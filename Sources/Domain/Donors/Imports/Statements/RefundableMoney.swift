@@ -2,9 +2,9 @@ internal import DomainCore
 
 /// The payments whose payer's account no statement shows, such as cheques and cash.
 ///
-/// Their refund can go to any name and have any smaller amount, so its line looks like a transfer to a supplier. Such a
-/// line is preselected as left out, and listed when its month is closed. The list is derived each time, so it also finds
-/// the refund of a payment that is recorded later.
+/// The refund of such a payment can go to any name and can be partial, so its line looks like a transfer to a supplier.
+/// That line is preselected as left out, and is listed when its month is closed. The list is derived each time, so it
+/// also finds the refund of a payment that is recorded later.
 struct RefundableMoney {
     private let payments: [BankEntry]
     /// The undecided lines that name no payer, which may be deposits of cheques that the books lack.

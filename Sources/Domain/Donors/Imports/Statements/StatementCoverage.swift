@@ -9,7 +9,7 @@ package struct StatementGap: Sendable {
     package let balancesDiffer: Bool
     /// The number of movements that the books have on these days, and that no line explains.
     package internal(set) var movementCount = 0
-    /// The number of accounts in its currency. The gap is in one of them.
+    /// The number of accounts in the currency. The gap is in one of those accounts.
     package internal(set) var accountCount = 1
 }
 
@@ -21,7 +21,7 @@ package struct StatementGap: Sendable {
 ///     1 ─── September ─── 28   ┄┄ balances join ┄┄   2 ─── October ─── 30   ┄┄ gap ┄┄   1 ─── December ─── 29
 struct StatementCoverage {
     private let currency: Currency
-    /// In order, and without overlaps.
+    /// The covered days, in order and without overlaps.
     private var spans: [ClosedRange<CalendarDate>] = []
     private var innerGaps: [StatementGap] = []
 

@@ -8,7 +8,7 @@ struct StatementReader {
         "pending declined reverted failed vorgemerkt ausstehend pendiente attente"
     )
     private static let balanceWords = ImportVocabulary.set("balance saldo anfangssaldo endsaldo kontostand solde")
-    /// Some banks put their whole description under `Name`. These words give it away.
+    /// Words that reveal that a bank has put its whole description in the column `Name`.
     private static let bankWords = ImportVocabulary.set(
         "zelle ach electronic deposit withdrawal pmt payment transfer cheque cheques chq unpaid"
     )
@@ -54,16 +54,18 @@ struct StatementReader {
         let amounts = [ImportColumn.amount, .debit].map { reader.cell($0, cells) }
             .filter { !ImportRowReader.blanks.contains($0) }
         if !amounts.isEmpty { return amounts.contains { TypedAmount.parse($0, in: reader.currency) != .amount(0) } }
-        // Its amount may be in a column that is not read, which staff must learn of.
+        // A dated row without an amount is reported as an error, because its amount may be in a column that is not
+        // read.
         return reader.cell(.date, cells).contains(where: \.isNumber)
             && !cells.flatMap(\.searchWords).contains(where: Self.balanceWords.contains)
     }
 
-    /// The payment has a donor only if the file states the payer's name by itself. Any other text is its description.
+    /// Reads a row. The payment gets a donor only if the file has the payer's name by itself. Any other text becomes
+    /// the description.
     private func entry(_ cells: [String]) throws -> (payment: ImportedPayment, content: [UInt8]) {
         var payment = try reader.payment(cells)
         if reader.layout.columns[.transactionId] == reader.layout.columns[.reference], payment.transactionID != nil {
-            // Stored digests have such an id at the length of a reference.
+            // Stored digests were computed from an id that was truncated like a reference.
             payment.transactionID = payment.entry.reference
         }
         payment.isNegative = payment.isNegative || isMarkedOutgoing(cells)

@@ -2,7 +2,7 @@ internal import DomainCore
 
 /// Finds the facts that allow a second reading of a line.
 extension StatementRow {
-    /// A line that has only the amount of a cheque may be its bounce for this long after the deposit.
+    /// For this many days after a cheque's deposit, a line that only has the cheque's amount may be its bounce.
     private static let maxDaysToBounce = 31
 
     mutating func findDoubt(_ book: BankBook, _ nearby: NearbyLines) {
@@ -19,7 +19,8 @@ extension StatementRow {
         }
     }
 
-    /// The amount of a gift alone does not count, because many bills have it.
+    /// Returns whether an outgoing line may be a refund or a bounce. The amount of a gift alone does not count, because
+    /// many bills have the same amount.
     private func mayReturnMoney(_ book: BankBook, _ nearby: NearbyLines) -> Bool {
         if !possibleDonors.isEmpty || line.facts.mentionsReturn || nearby.mayRefundGift(line) { return true }
         let isOffered = options.contains { option in

@@ -3,10 +3,10 @@ package import DomainCore
 /// Staff's decision about an open line.
 package struct LineAnswer: Hashable, Sendable {
     package enum Rest: Hashable, Sendable {
-        /// Without a donor, it is anonymous.
+        /// A new gift, which is anonymous if it has no donor.
         case gift(DonorChoice?, EventID)
         case ignored
-        /// It belongs to the payment of an invoice, and is to be returned, or it is HMRC's interest on a claim.
+        /// The rest belongs to the payment of an invoice and must be returned, or is HMRC's interest on a claim.
         case overpayment
     }
 
@@ -14,12 +14,13 @@ package struct LineAnswer: Hashable, Sendable {
 
     /// Values of ``LineOption/id``.
     package var options: [String]
-    /// What the options leave of the line is.
+    /// What to do with the amount that the options do not cover.
     package var rest: Rest?
     /// What staff ask of the ``PayerMemory``. It applies only to an answer without options.
     package var memoryChange: MemoryChange?
 
-    /// Distinguishes a retry from a colleague's other decision. It is keyed, because it covers a typed name.
+    /// Distinguishes a retry from a colleague's different decision. The digest is keyed, because it covers a typed
+    /// name.
     func fingerprint(_ key: LineKey) -> UInt64 {
         let remainder =
             switch rest {
@@ -42,7 +43,27 @@ extension DonorChoice {
     fileprivate var newName: String? { id == nil ? name?.foldedWords : nil }
 }
 
-/// An open line, with what it may be.
+/// An undecided line of a bank statement, with the decisions that staff can choose for it.
+///
+/// Bank reconciliation ties each line that the bank reports to the money in the books. Its nouns are:
+///
+/// - A *statement* is a ``GiftImport`` of a bank's file. Confirming a statement stores its new lines and books nothing.
+/// - A *line* is one movement in a statement. Its ``LineID`` stays the same in overlapping statements.
+/// - A *decision* (``LineDecision``) is the stored record of a line. Staff submit a ``LineAnswer``, which divides the
+///   line into ``LinePart`` values: recorded money, a payment, a deposit, a bounce, a refund, a gift or an ignored sum.
+/// - An *option* (``LineOption``) is money in the ``BankBook`` that the line may be. The *preselection* is the answer
+///   that the page fills in. ``Preselection`` requires proof for it, and staff must still confirm it.
+/// - A *remembered payer* (``PayerMemory``) is a decision that staff have asked to reuse for the same text and amount.
+/// - The *coverage* (``StatementCoverage``) is the days for which an account's statements are complete.
+///   ``BankRemainders`` lists the gaps in the coverage, and the other differences between the statements and the books.
+///
+///     open ── staff answer ──▶ gift, payment, recorded or ignored
+///       ▲                                     │
+///       └──────── staff decide again ─────────┘
+///
+/// Each line is booked in its own transaction, with all of its parts or none, and the parts add up to the line's
+/// amount. That transaction checks that no other line has taken the matched money. Rows, options, preselections and
+/// coverage are never stored: each request derives them from the decisions and the books.
 package struct StatementRow: Sendable {
     /// Why a decision is preselected.
     package enum Reason: Sendable { case name, reference, payer, expense, repetition }
@@ -51,19 +72,19 @@ package struct StatementRow: Sendable {
     package enum Doubt: Sendable {
         /// Another file has this line, which may be the same payment.
         case repetition(LineDecision)
-        /// The books have a movement that the line may be.
+        /// The books have a movement that may match the line.
         case recorded
-        /// Several payers may use its amount and its text.
+        /// Several payers may use the line's amount and text.
         case sharedText
-        /// It may be a refund or a bounce.
+        /// The line may be a refund or a bounce.
         case returnedMoney
-        /// This later payment to its payer was left out.
+        /// This later payment to the line's payer was left out.
         case overlookedRefund(LineDecision)
     }
 
     let line: LineDecision
     package internal(set) var options: [LineOption]
-    /// For a new gift.
+    /// The cause and the donor that are suggested for a new gift.
     package internal(set) var cause: EventID
     package internal(set) var donor: DonorChoice?
     /// The known donors whose name the line has.
