@@ -16,7 +16,7 @@ struct AccountStatements {
 
     var statements: [GiftImport] { files.map(\.statement) }
     var lines: [LineDecision] { files.flatMap(\.lines) }
-    /// Whether the account's last statement ends with a balance of zero.
+    /// Whether a line on the account's last day leaves a balance of zero.
     var isEmptied: Bool { files.contains { $0.days.upperBound == days.upperBound && $0.closingBalances.contains(0) } }
 
     /// - Parameter files: At least one.
@@ -87,8 +87,8 @@ private struct StatementFile {
         return other.hasMost(of: own) || hasMost(of: others)
     }
 
-    /// Returns whether the file has most of some lines. One equal line is not enough, because two accounts may pay the
-    /// same charge on the same day.
+    /// Returns whether the file has most of some lines. One equal line among several is not enough, because two
+    /// accounts may pay the same charge on the same day.
     private func hasMost(of wanted: [LineDecision]) -> Bool {
         let byMoney = Dictionary(grouping: lines, by: \.money)
         let found = wanted.count { line in

@@ -4,7 +4,7 @@ internal import DomainCore
 ///
 /// The refund of such a payment can go to any name and can be partial, so its line looks like a transfer to a supplier.
 /// That line is preselected as left out, and is listed when its month is closed. The list is derived each time, so it
-/// also finds the refund of a payment that is recorded later.
+/// also finds the refund of a payment that is recorded later, as long as the line's month is still open.
 struct RefundableMoney {
     private let payments: [BankEntry]
     /// The undecided lines that name no payer, which may be deposits of cheques that the books lack.
