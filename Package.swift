@@ -31,15 +31,21 @@ let capabilities: [Target] = [
         ]
     ),
     .capability(
+        "Imports",
+        uses: ["Accounts", "Calendar", "Donations", "Donors", "Events", "Notifications", "Payments", "Tickets"]
+    ),
+    .capability(
         "Charities",
         uses: [
-            "Accounts", "Calendar", "Configuration", "Donations", "Donors", "Events", "Ledger", "Notifications",
-            "Payments", "RecurringGifts", "Tickets",
+            "Accounts", "Calendar", "Configuration", "Donations", "Donors", "Events", "Imports", "Ledger",
+            "Notifications", "Payments", "RecurringGifts", "Tickets",
         ]
     ),
     .capability(
         "Commitments",
-        uses: ["Accounts", "Donations", "Donors", "Events", "Ledger", "Notifications", "Payments", "Tickets"]
+        uses: [
+            "Accounts", "Donations", "Donors", "Events", "Imports", "Ledger", "Notifications", "Payments", "Tickets",
+        ]
     ),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),
     .capability("Meetings", uses: ["Accounts", "Attachments", "Calendar", "Configuration", "Events", "Notifications"]),

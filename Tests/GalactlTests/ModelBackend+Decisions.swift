@@ -7,6 +7,7 @@ import Testing
 @testable import DomainAccounts
 @testable import DomainCore
 @testable import DomainDonors
+@testable import DomainImports
 
 extension ModelBackend {
     /// Adds the decision of a bank line that became a gift, an open line, and an entry of the security log.

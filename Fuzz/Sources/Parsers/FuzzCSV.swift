@@ -1,6 +1,6 @@
 import FuzzSupport
 
-@testable import DomainDonors
+@testable import DomainImports
 
 /// An import gets its file in chunks and resumes at stored positions; neither may change a row. The first byte is the
 /// size of the chunks.

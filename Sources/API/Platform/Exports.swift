@@ -11,6 +11,7 @@
 @_exported public import DomainDonors
 @_exported public import DomainEvents
 @_exported public import DomainGuests
+@_exported public import DomainImports
 @_exported public import DomainLedger
 @_exported public import DomainNotifications
 @_exported public import DomainPayments

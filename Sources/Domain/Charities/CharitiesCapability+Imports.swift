@@ -1,5 +1,6 @@
 package import DomainCore
 package import DomainDonors
+package import DomainImports
 package import DomainTickets
 package import KVStore
 

@@ -1,5 +1,6 @@
 package import DomainCore
 package import DomainDonors
+package import DomainImports
 internal import DomainTickets
 package import KVStore
 

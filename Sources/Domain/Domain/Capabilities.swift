@@ -14,6 +14,7 @@
 @_exported public import DomainDonors
 @_exported public import DomainEvents
 @_exported public import DomainGuests
+@_exported public import DomainImports
 @_exported public import DomainLedger
 @_exported public import DomainMeetings
 @_exported public import DomainNotifications
@@ -44,6 +45,7 @@ package enum Capabilities {
         TicketsCapability.self,
         GuestsCapability.self,
         DonorsCapability.self,
+        ImportsCapability.self,
         CharitiesCapability.self,
         CommitmentsCapability.self,
         AttachmentsCapability.self,

@@ -1,20 +1,21 @@
-internal import DomainAccounts
+package import DomainAccounts
 internal import DomainConfiguration
-internal import DomainCore
+package import DomainCore
 internal import DomainEvents
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+package import DomainNotifications
+package import DomainTickets
+package import KVStore
 
 /// The dependencies and permission checks that the capability's services share.
-final class DonorContext: Sendable {
-    let services: Services
+package final class DonorContext: Sendable {
+    package let services: Services
     let organizers: any Organizers
-    let secrets: any SecretMaker
+    package let secrets: any SecretMaker
     let settings: ClusterSettings
-    let notifications: NotificationSettings
-    let orders: StaffOrders
-    let bookObservers: [any DonorBookObserver.Type]
+    package let notifications: NotificationSettings
+    package let orders: StaffOrders
+    package let bookObservers: [any DonorBookObserver.Type]
+    let mentionErasers: [any DonorMentionEraser.Type]
 
     init(
         services: Services,
@@ -23,7 +24,7 @@ final class DonorContext: Sendable {
         settings: ClusterSettings,
         notifications: NotificationSettings,
         orders: StaffOrders,
-        bookObservers: [any DonorBookObserver.Type]
+        capabilities: [any Capability.Type]
     ) {
         self.services = services
         self.organizers = organizers
@@ -31,28 +32,29 @@ final class DonorContext: Sendable {
         self.settings = settings
         self.notifications = notifications
         self.orders = orders
-        self.bookObservers = bookObservers
+        bookObservers = capabilities.compactMap { $0 as? any DonorBookObserver.Type }
+        mentionErasers = capabilities.compactMap { $0 as? any DonorMentionEraser.Type }
     }
 
-    var database: Database { services.database }
+    package var database: Database { services.database }
 
     /// Donors' data is for managers and owners. Not even admins see it.
     ///
     /// - Throws: `forbidden` for door staff, and `not-found` for everybody else.
-    func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
+    package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
         if try await organizers.mayOrganize(user, for: organization, in: view) { return }
         let isMember = try await organizers.isMember(user, of: organization, in: view)
         throw isMember ? DomainError.forbidden : DomainError.notFound
     }
 
     /// Returns a snapshot in which the user may see the organization's donors.
-    func snapshot(for user: UserID, of organization: OrganizationID) async throws -> Snapshot {
+    package func snapshot(for user: UserID, of organization: OrganizationID) async throws -> Snapshot {
         let snapshot = try await database.snapshot()
         try await authorize(user, for: organization, in: snapshot)
         return snapshot
     }
 
-    @inline(never) func requireLevel() throws {
+    @inline(never) package func requireLevel() throws {
         guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
     }
 
@@ -67,7 +69,7 @@ final class DonorContext: Sendable {
 
 extension Snapshot {
     /// Reads records that may be missing, in the order of their keys.
-    func optionalRecords<R: Record>(_ type: R.Type, at keys: [DomainKey]) async throws -> [R?] {
+    package func optionalRecords<R: Record>(_ type: R.Type, at keys: [DomainKey]) async throws -> [R?] {
         try zip(keys, await entries(at: keys)).map { key, entry in
             try entry.map { try Stored<R>($0, at: key.bytes).record }
         }
@@ -80,15 +82,17 @@ extension Snapshot {
 }
 
 extension RecordReader {
-    mutating func day(_ field: Int) throws(RecordError) -> CalendarDate {
+    package mutating func day(_ field: Int) throws(RecordError) -> CalendarDate {
         guard let date = CalendarDate(try text(field)) else { throw RecordError("field \(field) is not a date") }
         return date
     }
 
     /// Reads a count that is omitted if it is 0.
-    mutating func tally(_ field: Int) throws(RecordError) -> Int { Int(clamping: try number(ifPresent: field) ?? 0) }
+    package mutating func tally(_ field: Int) throws(RecordError) -> Int {
+        Int(clamping: try number(ifPresent: field) ?? 0)
+    }
 }
 
 extension RecordWriter {
-    mutating func tally(_ field: Int, _ value: Int) { number(field, value == 0 ? nil : UInt64(value)) }
+    package mutating func tally(_ field: Int, _ value: Int) { number(field, value == 0 ? nil : UInt64(value)) }
 }

@@ -25,10 +25,6 @@ extension DonorsCapability: PersonalDataProvider {
                 "noTaxReceipt": .init(!gift.terms.isDeductible),
             ]
         },
-        // First, so that a running import creates no more contacts.
-        .each("gift-imports", under: { DonorKeys.imports(of: .personal($0)) }, deleteImport),
-        .each("line-decisions", under: { DecisionKeys.all(of: .personal($0)) }, deleteDecision),
-        .delete(under: { DonorKeys.rows(.importIndexes, of: .personal($0)) }),
         .each("offline-gift-texts", under: offlineGifts(of:)) { (stored: Stored<OfflineGift>, context) in
             var gift = stored.record
             (gift.reference, gift.note) = (nil, nil)
@@ -39,7 +35,7 @@ extension DonorsCapability: PersonalDataProvider {
         .step("own-donor-records") { context in
             let page = try await context.snapshot.donorRecords(of: context.user, recordPage(context))
             let donors = context.registry[DonorDirectory.self].context
-            for record in page.items { try await donors.eraseBankTexts(naming: record) }
+            for record in page.items { try await donors.eraseMentions(of: record) }
             return try await delete(page, context)
         },
         .step("donor-records") { context in
@@ -95,25 +91,6 @@ extension DonorsCapability: PersonalDataProvider {
         context.change { txn in
             txn.delete(DonorKeys.contact(contact.id, of: organization))
             txn.delete(DonorKeys.identity(identity, of: organization))
-        }
-    }
-
-    /// A decision has an index entry for each import that contains it, so each has its own commit.
-    @Sendable private static func deleteDecision(
-        _ stored: Stored<LineDecision>,
-        _ context: inout ErasureContext
-    ) async throws {
-        _ = try await context.registry.services.database.transact { try await $0.remove(stored.record) }
-    }
-
-    /// A file has more parts than a page of an erasure allows for, so each import has its own commit.
-    @Sendable private static func deleteImport(
-        _ entry: Stored<DonorReference>,
-        _ context: inout ErasureContext
-    ) async throws {
-        let key = DonorKeys.giftImport(GiftImportID(entry.record.id))
-        _ = try await context.registry.services.database.transact { txn in
-            if let found = try await txn.record(GiftImport.self, at: key) { try await txn.discard(found.record) }
         }
     }
 }

@@ -12,13 +12,11 @@ extension DonorsCapability: CarryOverProvider {
 
     package static let tablesToSetUpAgain = [
         "offline-gifts": "offline and imported gifts", "donor-contacts": "donor records",
-        "donor-records": "donor records", "import-layouts": "saved column layouts",
+        "donor-records": "donor records",
     ]
 
     package static let droppedTables = [
-        "contact-identities", "gift-imports", "import-files", "import-changes", "imported-files", "imported-rows",
-        "organizer-message-recipients", "organizer-messages", "import-upload-usage", "organizer-mail-usage",
+        "contact-identities", "organizer-message-recipients", "organizer-messages", "organizer-mail-usage",
         "organizer-message-usage", "indexed-donations", "offline-revisions", "offline-gift-sums", "moved-gifts",
-        "import-links", "line-decisions",
     ]
 }

@@ -7,7 +7,5 @@ extension DonorsCapability: RightsProvider {
         Grant("offline-receipts", endsWith: [.hiding], jobs: [OfflineReceiptJob.kind]),
     ]
 
-    package static let unconditionalJobs: [JobKind] = [
-        ImportJob.kind, ImportExpiry.kind, GiftsReceived.kind, DonorRenamed.kind,
-    ]
+    package static let unconditionalJobs: [JobKind] = [GiftsReceived.kind, DonorRenamed.kind]
 }

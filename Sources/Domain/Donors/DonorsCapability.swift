@@ -17,9 +17,9 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
             settings: registry[ClusterSettings.self],
             notifications: registry[NotificationSettings.self],
             orders: registry[StaffOrders.self],
-            bookObservers: registry.capabilities.compactMap { $0 as? any DonorBookObserver.Type }
+            capabilities: registry.capabilities
         )
-        let (imports, messages) = (GiftImports(context: context), OrganizerMessages(context: context))
+        let messages = OrganizerMessages(context: context)
         let receipts = OfflineReceiptJob.handler(Notifier(settings: context.notifications))
         registry.add(DonorLists(context: context, receipts: registry.giftReceipts))
         registry.add(DonorContacts(context: context))
@@ -32,7 +32,6 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
             jobHandlers: [GiftsReceived.handler(context, among: registry.capabilities), DonorRenamed.handler(context)]
         )
         registry.add(OfflineGifts(context: context), jobHandlers: [receipts])
-        registry.add(imports, jobHandlers: imports.handlers)
         registry.add(messages, jobHandlers: [messages.handler])
     }
 
@@ -42,11 +41,11 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
         [OfflineGiftRule(), OfflineSumRule(), DonorRecordRule()]
     }
 
-    /// All of these can be deleted, and most are stored under an organization, which a request record does not name.
+    /// These subjects can be deleted, and are stored under an organization, which a request record does not name. So
+    /// their rules accept any subject, and the key is only a placeholder.
     package static let requestSubjects = [
-        RequestSubject.Kind.offlineGift, .changedOfflinePayment, .contact, .giftImport, .changedImport,
-        .organizerMessage,
-    ].map { RequestSubjectRule(deletable: $0, at: DonorKeys.giftImport) }
+        RequestSubject.Kind.offlineGift, .changedOfflinePayment, .contact, .organizerMessage,
+    ].map { RequestSubjectRule(deletable: $0) { DonorKeys.rows(.offlineGifts, of: $0) } }
 
     package static let settings: [any AnySetting] = [Setting.organizerMailsPerDay]
 
@@ -90,15 +89,11 @@ extension RequestSubject.Kind {
     static let offlineGift = RequestSubject.Kind(184)
     package static let changedOfflinePayment = RequestSubject.Kind(185, isPreexisting: true)
     static let contact = RequestSubject.Kind(186)
-    static let giftImport = RequestSubject.Kind(187)
-    static let changedImport = RequestSubject.Kind(188, isPreexisting: true)
     static let organizerMessage = RequestSubject.Kind(189)
 }
 
 extension ActivityAction {
     static let offlineGiftRecorded = ActivityAction("offline-gift-recorded", "recorded an offline gift")
     static let contactDeleted = ActivityAction("contact-deleted", "deleted a contact")
-    static let giftsImported = ActivityAction("gifts-imported", "imported gifts")
-    static let importUndone = ActivityAction("import-undone", "undid an import")
     static let messageSent = ActivityAction("message-sent", "sent a message")
 }

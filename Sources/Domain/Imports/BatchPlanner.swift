@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// Plans the ``ImportBatch`` for some rows. It compares each row with what earlier imports have booked, and finds that
@@ -107,7 +108,7 @@ struct BatchPlanner {
     }
 
     mutating func loadRows(_ digests: [DonorDigest]) async throws {
-        let keys = digests.map { DonorKeys.row($0, of: upload.organization) }
+        let keys = digests.map { ImportKeys.row($0, of: upload.organization) }
         let rows = try await snapshot.optionalRecords(ImportedRow.self, at: keys)
         for case (let digest, var row?) in zip(digests, rows) {
             if let copies = met?[digest.short] { row.resume(upload.id, copies: copies) }

@@ -1,12 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
+package import DomainDonors
 internal import KVStore
-
-package struct GiftImportID: Identifier {
-    package let rawValue: UInt64
-
-    package init(_ rawValue: UInt64) { self.rawValue = rawValue }
-}
 
 /// One uploaded file, and the progress of importing it. ``GiftImports`` describes the steps.
 ///
@@ -83,7 +78,7 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var days: ClosedRange<CalendarDate>?
     package var unknownFields = UnknownFields()
 
-    var key: DomainKey { DonorKeys.giftImport(id) }
+    var key: DomainKey { ImportKeys.giftImport(id) }
     var linksKey: DomainKey { DomainKey(ImportLinks.number, in: Bucket(of: id)).appending(id) }
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
     package var isPlanned: Bool { layout?.rules?.isPlanned == true }
@@ -172,7 +167,7 @@ package struct GiftImport: Record, Hashable {
 
 extension Transaction {
     func deleteFile(of upload: GiftImport) {
-        for index in 0..<upload.partCount { delete(DonorKeys.part(index, of: upload.id)) }
+        for index in 0..<upload.partCount { delete(ImportKeys.part(index, of: upload.id)) }
         save(ImportLinks(), of: upload)
     }
 
@@ -221,7 +216,7 @@ struct ImportFile {
 
     /// - Throws: `not-found` if the file has been deleted.
     static func part(_ index: Int, of upload: GiftImport, _ database: Database) async throws -> [UInt8] {
-        let entry = try await database.snapshot().get(DonorKeys.part(index, of: upload.id).bytes)
+        let entry = try await database.snapshot().get(ImportKeys.part(index, of: upload.id).bytes)
         guard case .bytes(let bytes)? = entry?.content else { throw DomainError.notFound }
         return bytes
     }

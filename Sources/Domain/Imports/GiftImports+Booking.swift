@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// Continues an import that is running or being undone.
@@ -54,7 +55,7 @@ extension GiftImports {
                     let delay = Backoff.delay(after: run.attempt, first: .seconds(1), of: JobIdentity(of: job))
                     return .again(after: min(delay, .seconds(60)))
                 }
-                if let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(job.id))?.record,
+                if let upload = try await txn.record(GiftImport.self, at: ImportKeys.giftImport(job.id))?.record,
                     upload.isBusy
                 {
                     try txn.schedule(ImportJob(upload, after: job), at: run.home, due: context.services.now)
@@ -112,7 +113,7 @@ extension GiftImports {
         of organization: OrganizationID?,
         _ snapshot: Snapshot
     ) async throws -> (Stored<GiftImport>, ContactBook)? {
-        let key = DonorKeys.giftImport(id)
+        let key = ImportKeys.giftImport(id)
         let found = try await snapshot.entries(at: [key] + (organization.map { [DonorKeys.book(of: $0)] } ?? []))
         guard let stored = try found[0].map({ try Stored<GiftImport>($0, at: key.bytes) }), stored.record.isBusy else {
             return nil
@@ -132,7 +133,7 @@ extension GiftImports {
     /// erasure deletes the book of a personal organization.
     private func dropIfOrphaned(_ id: GiftImportID) async throws {
         _ = try await context.database.transact { txn in
-            guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record,
+            guard let upload = try await txn.record(GiftImport.self, at: ImportKeys.giftImport(id))?.record,
                 upload.isBusy,
                 try await txn.get(DonorKeys.book(of: upload.organization).bytes) == nil
             else { return }
@@ -164,7 +165,7 @@ extension GiftImports {
         guard upload.status == .done else { return }
         txn.deleteFile(of: upload)
         // Staff may upload the file again if it has rows that this import has not booked.
-        if upload.skipped + upload.updated + upload.unpaid > 0 { txn.delete(DonorKeys.file(upload)) }
+        if upload.skipped + upload.updated + upload.unpaid > 0 { txn.delete(ImportKeys.file(upload)) }
     }
 
     /// Plans the next batch. The batch after the last row is empty, which leaves room in its commit to delete the file.

@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 internal import KVStore
 
 /// A row of a file, and what confirming the import would do with it.

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import DomainNotifications
 internal import DomainTickets
 internal import KVStore
@@ -131,7 +132,7 @@ extension GiftImports {
 
     private func planReversal(_ upload: GiftImport, count: Int, _ snapshot: Snapshot) async throws -> ImportBatch {
         var batch = ImportBatch(upload: upload)
-        let list = snapshot.all(ImportChange.self, under: DonorKeys.changes(of: upload))
+        let list = snapshot.all(ImportChange.self, under: ImportKeys.changes(of: upload))
         let listed = try await list.collect(limit: count).items.map(\.record)
         // A change of donors was made by a whole batch, so reversing it also takes a whole batch.
         let ofGifts = listed.prefix(while: \.donors.isEmpty)
@@ -176,7 +177,7 @@ extension GiftImports {
         }
         // Only the import's last change to a gift or a row shows the state in which the import left it.
         var (seenGifts, seenRows): (Set<OfflineGiftID>, Set<DonorDigest>) = ([], [])
-        var pages = snapshot.all(ImportChange.self, under: DonorKeys.changes(of: upload))
+        var pages = snapshot.all(ImportChange.self, under: ImportKeys.changes(of: upload))
         while let changes = try await pages.nextPage()?.items.map(\.record) {
             let rows = try await snapshot.importedRows(changes.flatMap(\.rows).map(\.digest), of: upload)
             let gifts = try await snapshot.gifts(of: changes, upload, and: rows.values.compactMap(\.source?.gift))
@@ -256,13 +257,13 @@ extension GiftImports {
         than upload: GiftImport,
         _ snapshot: Snapshot
     ) async throws -> GiftImport? {
-        let all = snapshot.all(GiftImport.byOrganization, under: DonorKeys.imports(of: upload.organization))
+        let all = snapshot.all(GiftImport.byOrganization, under: ImportKeys.imports(of: upload.organization))
         var booker: GiftImport?
         for other in try await all.collect().map(\.record) where other.id != upload.id && other.status == .done {
             guard other.confirmedAt ?? other.createdAt >= upload.confirmedAt ?? upload.createdAt else { continue }
             if other.id == gift.importID { booker = other }
             guard other.changeCount > 0 else { continue }
-            for try await change in snapshot.all(ImportChange.self, under: DonorKeys.changes(of: other))
+            for try await change in snapshot.all(ImportChange.self, under: ImportKeys.changes(of: other))
             where change.record.gift == gift.id || change.record.replacement == gift.id {
                 return other
             }
@@ -280,7 +281,7 @@ extension Snapshot {
         _ digests: [DonorDigest],
         of upload: GiftImport
     ) async throws -> [DonorDigest: ImportedRow] {
-        let keys = digests.map { DonorKeys.row($0, of: upload.organization) }
+        let keys = digests.map { ImportKeys.row($0, of: upload.organization) }
         let found = zip(digests, try await optionalRecords(ImportedRow.self, at: keys))
         return Dictionary(found.compactMap { digest, row in row.map { (digest, $0) } }) { first, _ in first }
     }

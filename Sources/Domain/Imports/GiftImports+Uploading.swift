@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+internal import DomainDonors
 internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
@@ -63,7 +64,7 @@ extension GiftImports {
         do {
             _ = try await context.database.transact { txn in
                 if txn.level < .quotas {
-                    let allowance = Allowance(key: DonorKeys.uploads(of: user), limit: Self.bytesPerDay)
+                    let allowance = Allowance(key: ImportKeys.uploads(of: user), limit: Self.bytesPerDay)
                     guard try await allowance.take(GiftImport.partBytes, at: txn.now(), txn) else {
                         throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.")
                     }
@@ -77,7 +78,7 @@ extension GiftImports {
                 } else {
                     try await txn.insert(upload)
                 }
-                txn.put(part, at: DonorKeys.part(upload.partCount - 1, of: upload.id).bytes)
+                txn.put(part, at: ImportKeys.part(upload.partCount - 1, of: upload.id).bytes)
             }
         } catch TransactionError.unknown, TransactionError.refused {
             // Whether or not the part arrives, the request has no visible effect.
@@ -149,7 +150,7 @@ struct ImportExpiry: Job {
 
     static let handler = JobHandler.commit(Self.self) { job, _ in
         { txn in
-            guard let upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(job.id))?.record,
+            guard let upload = try await txn.record(GiftImport.self, at: ImportKeys.giftImport(job.id))?.record,
                 upload.status == .uploading || upload.status == .preview
             else { return }
             try await txn.discard(upload)

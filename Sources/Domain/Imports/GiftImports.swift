@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+package import DomainDonors
 internal import DomainEvents
 package import KVStore
 
@@ -115,7 +116,7 @@ package struct GiftImports: Sendable {
     }
 
     private static func earlierImport(ofSameFile upload: GiftImport, _ txn: Transaction) async throws -> GiftImportID? {
-        try await txn.record(DonorReference.self, at: DonorKeys.file(upload)).map { GiftImportID($0.record.id) }
+        try await txn.record(DonorReference.self, at: ImportKeys.file(upload)).map { GiftImportID($0.record.id) }
     }
 
     /// Returns the earlier import that this one duplicates. The same file is not a duplicate if staff have ticked other
@@ -123,7 +124,7 @@ package struct GiftImports: Sendable {
     static func duplicate(of upload: GiftImport, _ txn: Transaction) async throws -> GiftImportID? {
         guard !upload.isReconciled, let id = try await earlierImport(ofSameFile: upload, txn) else { return nil }
         guard let rules = upload.layout?.rules else { return id }
-        guard let earlier = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record.layout?.rules
+        guard let earlier = try await txn.record(GiftImport.self, at: ImportKeys.giftImport(id))?.record.layout?.rules
         else {
             return upload.preview.leftOut > 0 || upload.preview.deducted > 0 ? nil : id
         }
@@ -144,11 +145,11 @@ package struct GiftImports: Sendable {
     ) async throws -> Page<Stored<GiftImport>> {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let request = PageRequest(limit: min(page.limit, PageRequest.usualLimit), after: page.after)
-        return try await snapshot.page(GiftImport.byOrganization, under: DonorKeys.imports(of: organization), request)
+        return try await snapshot.page(GiftImport.byOrganization, under: ImportKeys.imports(of: organization), request)
     }
 
     func find(_ id: GiftImportID, _ user: UserID, _ view: some RecordView) async throws -> Stored<GiftImport> {
-        guard let found = try await view.record(GiftImport.self, at: DonorKeys.giftImport(id)),
+        guard let found = try await view.record(GiftImport.self, at: ImportKeys.giftImport(id)),
             found.record.status != .uploading
         else { throw DomainError.notFound }
         try await context.authorize(user, for: found.record.organization, in: view)
@@ -219,7 +220,7 @@ package struct GiftImports: Sendable {
             try await txn.releaseStorage(at: upload.key)
         } else {
             (upload.status, upload.position) = (.running, upload.layout?.start ?? upload.position)
-            if !upload.isReconciled { txn.put(DonorReference(id), at: DonorKeys.file(upload)) }
+            if !upload.isReconciled { txn.put(DonorReference(id), at: ImportKeys.file(upload)) }
             let preview = upload.preview
             let sum = Money(preview.forecast?.bookableSum ?? preview.sum, upload.currency)
             try await start(
@@ -312,7 +313,7 @@ package struct GiftImports: Sendable {
             guard upload.status == .done else { throw upload.illegalTransition }
             (upload.status, upload.undoesInAllCauses) = (.undoing, txn.level >= .importPlans)
             if upload.hasDecisions { upload.actor = user }
-            if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(DonorKeys.file(upload)) }
+            if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(ImportKeys.file(upload)) }
             let sum = Money(upload.bookedSum, upload.currency)
             try await start(upload, .importUndone, sum, count: upload.booked, by: user, txn)
             try await txn.save(upload, replacing: found.record)

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
@@ -72,7 +73,7 @@ struct ImportBatch {
         try await writeDecisions(for: &upload, added: gifts, in: book, context)
         try await book.save()
         for (digest, row) in rows.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
-            let key = DonorKeys.row(digest, of: upload.organization)
+            let key = ImportKeys.row(digest, of: upload.organization)
             if row.booked > 0 { txn.put(row, at: key) } else { txn.delete(key) }
         }
         return upload

@@ -1,5 +1,5 @@
 internal import DomainCore
-internal import DomainNotifications
+internal import DomainDonors
 
 /// What one row has changed in the records of earlier imports, or what one batch has changed in known donors. An undo
 /// reverses these changes, last first.
@@ -54,7 +54,7 @@ struct ImportChange: Record, Hashable {
     init(line: Int) { self.line = line }
 
     func key(in upload: GiftImport) -> DomainKey {
-        DonorKeys.changes(of: upload).appendingNewestFirst(UInt64(2 * line + (donors.isEmpty ? 1 : 0)))
+        ImportKeys.changes(of: upload).appendingNewestFirst(UInt64(2 * line + (donors.isEmpty ? 1 : 0)))
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -89,82 +89,5 @@ extension OfflineGift {
         var corrected = payment
         corrected.money = Money(amount, money.currency)
         setPayment(corrected, at: recordedAt)
-    }
-}
-
-/// What a donor's record said before an import changed it.
-struct DonorRevision: Record, Hashable {
-    fileprivate static let maxCount = 8
-
-    fileprivate let importID: GiftImportID
-    /// The earlier details without the name and email address, which no import changes.
-    fileprivate var details = ContactDetails(name: "")
-    fileprivate var addressAt: Instant?
-    fileprivate var consentAt: Instant?
-    /// The ``ContactDetails/taught`` that the import left.
-    fileprivate var result: UInt64 = 0
-    var unknownFields = UnknownFields()
-
-    fileprivate init(_ record: DonorRecord, before id: GiftImportID) {
-        (importID, details, addressAt, consentAt) = (id, record.details, record.addressAt, record.consentAt)
-        (details.name, details.email) = ("", nil)
-    }
-
-    init(from reader: inout RecordReader) throws(RecordError) {
-        importID = try reader.id(1)
-        details.address = try reader.text(ifPresent: 2)
-        details.firstName = try reader.text(ifPresent: 3)
-        details.lastName = try reader.text(ifPresent: 4)
-        details.isCompany = try reader.flag(5)
-        details.consent = try reader.flag(ifPresent: 6)
-        details.language = try reader.text(ifPresent: 7).flatMap(Language.init(rawValue:))
-        addressAt = try reader.instant(ifPresent: 8)
-        consentAt = try reader.instant(ifPresent: 9)
-        result = try reader.number(10)
-    }
-
-    func write(to writer: inout RecordWriter) {
-        writer.id(1, importID)
-        writer.text(2, details.address)
-        writer.text(3, details.firstName)
-        writer.text(4, details.lastName)
-        writer.flag(5, details.isCompany)
-        writer.flag(6, details.consent)
-        writer.text(7, details.language?.rawValue)
-        writer.instant(8, addressAt)
-        writer.instant(9, consentAt)
-        writer.number(10, result)
-    }
-}
-
-extension DonorRecord {
-    /// Keeps the details that an import has replaced. Returns whether this is the import's first change to the record.
-    mutating func remember(_ old: DonorRecord, before id: GiftImportID) -> Bool {
-        let isFirst = revisions.last?.importID != id
-        if isFirst { revisions = revisions.suffix(DonorRevision.maxCount - 1) + [DonorRevision(old, before: id)] }
-        revisions[revisions.count - 1].result = details.taught
-        return isFirst
-    }
-
-    /// Reverses an import's changes to the record, unless somebody has provided newer details.
-    mutating func forget(_ id: GiftImportID) {
-        guard let index = revisions.firstIndex(where: { $0.importID == id }) else { return }
-        var old = revisions.remove(at: index)
-        if index < revisions.count {
-            guard revisions[index].details.taught == old.result else { return }
-            revisions[index].details = old.details
-            (revisions[index].addressAt, revisions[index].consentAt) = (old.addressAt, old.consentAt)
-        } else if details.taught == old.result {
-            (old.details.name, old.details.email) = (details.name, details.email)
-            (details, addressAt, consentAt) = (old.details, old.addressAt, old.consentAt)
-        }
-    }
-}
-
-extension ContactDetails {
-    /// A hash of the details that an import can change.
-    fileprivate var taught: UInt64 {
-        let texts = [address, firstName, lastName, "\(isCompany)", consent.map { "\($0)" }, language?.rawValue]
-        return texts.map { $0 ?? "" }.joined(separator: "\t").donorHash
     }
 }

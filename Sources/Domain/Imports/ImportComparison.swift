@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+internal import DomainDonors
 package import DomainEvents
 internal import KVStore
 

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 
@@ -32,7 +33,7 @@ struct ImportDependents {
         }
         let others =
             rows.values.flatMap(\.allHolders).map(\.upload) + found.joined().flatMap(\.appearances).map(\.upload)
-        let keys = Set(others).subtracting([upload.id]).sorted().map(DonorKeys.giftImport)
+        let keys = Set(others).subtracting([upload.id]).sorted().map(ImportKeys.giftImport)
         for case let other? in try await snapshot.optionalRecords(GiftImport.self, at: keys) where other.status == .done
         {
             imports[other.id] = other.confirmedAt ?? other.createdAt

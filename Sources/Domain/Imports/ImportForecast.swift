@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonors
 
 /// The figures of an ``ImportPlan``, for the preview.
 package struct ImportForecast: Record, Hashable {

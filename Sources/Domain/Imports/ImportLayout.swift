@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// How a file is read: what was detected, and what the organizer has corrected or answered.

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 
 /// The relations between the rows of a file, such as a refund and its gift. They are stored beside the file, because
 /// each batch reads only a part of the file.
@@ -10,7 +11,7 @@ struct ImportLinks: Record, Hashable {
         key: "import",
         value: .record(ImportLinks.self),
         personalData: .erased("an organization's; deleted with the import's file"),
-        references: { DonorKeys.giftImport(GiftImportID(try $0.number(at: 0))) }
+        references: { ImportKeys.giftImport(GiftImportID(try $0.number(at: 0))) }
     )
     /// This limit keeps the links within one stored value.
     static let maxCount = 16_000

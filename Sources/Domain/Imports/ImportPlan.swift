@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 package import KVStore
 
 extension FeatureLevel {

@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonors
 
 /// What confirming an import would book.
 package struct ImportPreview: Record, Hashable {

@@ -1,5 +1,6 @@
 internal import DomainCalendar
 internal import DomainCore
+internal import DomainDonors
 internal import DomainNotifications
 
 /// What a row says about a payment, whether or not that is a gift.

@@ -1,6 +1,7 @@
 internal import DomainAccounts
 internal import DomainCalendar
 internal import DomainCore
+internal import DomainDonors
 
 /// Reads the cells of a row.
 struct ImportRowReader {

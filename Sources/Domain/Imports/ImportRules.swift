@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonors
 package import KVStore
 
 extension FeatureLevel {

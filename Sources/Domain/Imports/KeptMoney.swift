@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonors
 
 /// A gift or a payment for tickets that undoing its import has left in the books.
 package struct KeptMoney: Record, Hashable {

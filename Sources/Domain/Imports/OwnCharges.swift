@@ -1,5 +1,6 @@
 internal import DomainCore
 internal import DomainDonations
+internal import DomainDonors
 internal import DomainPayments
 internal import KVStore
 

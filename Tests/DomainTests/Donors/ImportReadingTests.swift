@@ -3,7 +3,7 @@ import Raft
 import TestAssertions
 import Testing
 
-@testable import DomainDonors
+@testable import DomainImports
 
 @Suite struct ImportReadingTests {
     private static let sample = """

@@ -20,8 +20,6 @@ extension DonorsCapability: PageProvider {
             covering: [root + "/offline-gifts", root + "/offline-payments"]
         ),
         MenuEntry("Record a gift", root + "/offline-gifts/new", in: .donors, rank: 20),
-        MenuEntry("Import", root + "/imports", in: .donors, rank: 30),
         MenuEntry("Messages", root + "/messages", in: .donors, rank: 40),
-        MenuEntry("Bank", BankPages.path, in: .money, rank: 5),
     ]
 }

@@ -1,7 +1,8 @@
 internal import DomainCalendar
 package import DomainCore
 internal import DomainDonations
-package import DomainDonors
+internal import DomainDonors
+package import DomainImports
 internal import DomainLedger
 internal import DomainPayments
 internal import DomainTickets

@@ -95,7 +95,7 @@ package struct ReceivedGift: Sendable {
 
     var record: DonorGift? { origin?.record }
     /// Holds the donor even of an anonymous gift.
-    var online: Donation? { if case .online(let stored, _) = record { stored.record } else { nil } }
+    package var online: Donation? { if case .online(let stored, _) = record { stored.record } else { nil } }
     var namedDonation: Donation? { isAnonymous ? nil : online }
 
     init(_ record: DonorGift, cause: String, in zone: NamedTimeZone) {

@@ -31,7 +31,7 @@ package struct TaxFacts: Hashable, Sendable {
 package struct TaxTerms: Record, Hashable {
     package static let plain = TaxTerms()
     package static let benefitCharacters = 200
-    static let unnamedBenefit = "Goods or services"
+    package static let unnamedBenefit = "Goods or services"
 
     /// The goods or services that the payer received in return, and their value in minor units.
     package var benefit: String?

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+package import DomainCore
+package import KVStore
 
 /// A contact as feature level 3 stores it. It is read as a ``DonorRecord``.
 struct DonorContact: Record, Hashable {
@@ -56,24 +56,24 @@ extension DonorRecord {
 }
 
 /// Guards an organization's donor records and offline gifts. See ``DonorBook``.
-struct ContactBook: Record {
+package struct ContactBook: Record {
     /// The import that is being booked or undone. There is at most one, which ``ImportedRow`` relies on.
-    var activeImport: GiftImportID?
+    package var activeImport: GiftImportID?
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
     var firstDay: CalendarDate?
     /// See ``LineKey``.
-    var lineKey: [UInt8]?
-    var unknownFields = UnknownFields()
+    package var lineKey: [UInt8]?
+    package var unknownFields = UnknownFields()
 
-    init() {}
+    package init() {}
 
-    init(from reader: inout RecordReader) throws(RecordError) {
+    package init(from reader: inout RecordReader) throws(RecordError) {
         activeImport = try reader.id(ifPresent: 1)
         firstDay = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
         lineKey = try reader.bytes(ifPresent: 6)
     }
 
-    func write(to writer: inout RecordWriter) {
+    package func write(to writer: inout RecordWriter) {
         writer.id(1, activeImport)
         writer.text(5, firstDay?.description)
         writer.bytes(6, lineKey)
@@ -81,7 +81,7 @@ struct ContactBook: Record {
 }
 
 extension Transaction {
-    func touchContactBook(of organization: OrganizationID) async throws(TransactionError) {
+    package func touchContactBook(of organization: OrganizationID) async throws(TransactionError) {
         let key = DonorKeys.book(of: organization)
         put(try await record(ContactBook.self, at: key)?.record ?? ContactBook(), at: key)
     }

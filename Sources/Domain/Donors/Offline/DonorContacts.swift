@@ -76,7 +76,7 @@ package struct DonorContacts: Sendable {
     package func delete(_ id: DonorID, of organization: OrganizationID, by user: UserID) async throws {
         let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
         try await reader.load([id])
-        if let record = reader.records[id], record.kind == .contact { try await context.eraseBankTexts(naming: record) }
+        if let record = reader.records[id], record.kind == .contact { try await context.eraseMentions(of: record) }
         _ = try await context.database.transact { txn in
             txn.allowDiskReserve()
             try await context.authorize(user, for: organization, in: txn)

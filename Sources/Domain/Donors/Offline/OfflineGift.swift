@@ -14,7 +14,7 @@ package struct OfflineGift: Record, Hashable {
     /// A million such gifts still fit into a counter.
     package static let maxAmount: Int64 = 1_000_000_000_000
     /// An event's total accepts gifts up to this sum. One running import may add to it, and cannot overflow it.
-    static let maxTotal: Int64 = 4_000_000_000_000_000_000
+    package static let maxTotal: Int64 = 4_000_000_000_000_000_000
     package static let noteCharacters = 500
     package static let referenceCharacters = 100
 
@@ -26,26 +26,26 @@ package struct OfflineGift: Record, Hashable {
     package private(set) var date: CalendarDate
     package private(set) var method: Method
     /// Its donor record, which may have been merged or deleted since. Nil for an anonymous gift.
-    package internal(set) var contact: DonorID?
+    package var contact: DonorID?
     /// A cheque's number, or the gift's id on another platform.
     package internal(set) var reference: String?
     package internal(set) var note: String?
     package let recordedAt: Instant
     /// When its bounce or its removal was recorded.
-    package internal(set) var voidedAt: Instant?
+    package var voidedAt: Instant?
     /// Counts only while it is void. Belongs to feature level 6.
     private var bouncedOn: CalendarDate?
     /// Whether staff have changed its receipt or its donor. Belongs to feature level 6.
     package internal(set) var isCorrected = false
-    package internal(set) var importID: GiftImportID?
+    package var importID: GiftImportID?
     /// Whether it got a tax receipt, or was claimed for Gift Aid, before its import. Nil if nobody has said.
-    package internal(set) var certifiedElsewhere: Bool?
+    package var certifiedElsewhere: Bool?
     /// The key of its ``ImportedRow``, or zero if only a ``LineDecision`` identifies its line.
-    var row: DonorDigest?
-    package internal(set) var refunds: [OfflineRefund]
+    package var row: DonorDigest?
+    package var refunds: [OfflineRefund]
     /// Whether the cause's public pages may show the donor's name.
-    package internal(set) var showsName: Bool
-    package internal(set) var terms: TaxTerms
+    package var showsName: Bool
+    package var terms: TaxTerms
     /// Whether the stored ``OfflineSums`` include it.
     var isSummed = false
     /// The first day of the books, if the gift is older. It and its refunds before that day are not in the books.
@@ -67,7 +67,7 @@ package struct OfflineGift: Record, Hashable {
         return payment
     }
 
-    mutating func setPayment(_ payment: OfflinePayment, at now: Instant) {
+    package mutating func setPayment(_ payment: OfflinePayment, at now: Instant) {
         (money, date, method, reference) = (payment.money, payment.date, payment.method, payment.reference)
         (refunds, bouncedOn, terms.postmarkedOn) = (payment.refunds, payment.bouncedOn, payment.postmarkedOn)
         voidedAt = payment.isVoid ? voidedAt ?? now : nil
@@ -80,7 +80,7 @@ package struct OfflineGift: Record, Hashable {
         setPayment(voided, at: now)
     }
 
-    init(
+    package init(
         _ id: OfflineGiftID,
         _ entry: OfflineGiftEntry,
         from contact: DonorID?,
@@ -186,10 +186,10 @@ package struct OfflineGiftEntry: Hashable, Sendable {
         self.note = note
     }
 
-    static let dateRule = "must be a day from 1970 to today"
+    package static let dateRule = "must be a day from 1970 to today"
 
     /// Tomorrow in UTC is accepted, because it is today in some time zones.
-    static func isPlausible(_ date: CalendarDate, at now: Instant) -> Bool {
+    package static func isPlausible(_ date: CalendarDate, at now: Instant) -> Bool {
         date.year >= 1970 && date.daysSince1970 <= now.utcDay.daysSince1970 + 1
     }
 

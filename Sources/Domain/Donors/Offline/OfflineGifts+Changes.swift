@@ -50,7 +50,7 @@ extension OfflineGifts {
 
 extension DonorBook {
     /// Loads the donor that a request's `contactId` names.
-    func prepareForGift(_ id: DonorID) async throws {
+    package func prepareForGift(_ id: DonorID) async throws {
         guard let donor = try await reader.donors([id])[0], donor.name != nil else {
             throw DomainError.invalid("/contactId", "unknown-contact", "must be a donor of the organization")
         }

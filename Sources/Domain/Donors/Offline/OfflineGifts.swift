@@ -9,6 +9,8 @@ package import KVStore
 package struct OfflineGifts: Sendable {
     let context: DonorContext
 
+    package init(context: DonorContext) { self.context = context }
+
     package struct Draft: Sendable {
         package var event: EventID
         package var entry: OfflineGiftEntry
@@ -202,7 +204,11 @@ extension Snapshot {
 
 extension DonorContext {
     /// Returns an event that gifts may be imported to. A closed one may, because cheques arrive late.
-    func eventForGifts(_ id: EventID, of organization: OrganizationID, in view: some RecordView) async throws -> Event {
+    package func eventForGifts(
+        _ id: EventID,
+        of organization: OrganizationID,
+        in view: some RecordView
+    ) async throws -> Event {
         let event = try await event(id, of: organization, in: view)
         guard event.status != .cancelled else {
             throw DomainError(.conflict, "event-closed", "The event is cancelled.")

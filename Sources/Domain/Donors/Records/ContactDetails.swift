@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+package import DomainAccounts
+package import DomainCore
 package import DomainNotifications
 
 /// What an organization knows about a donor.
@@ -34,17 +34,17 @@ package struct ContactDetails: Hashable, Sendable {
     }
 
     /// The folded mail address and name. The address alone does not identify a donor: a couple may share one.
-    var identity: String { "\(email.map { FoldedAddress($0).text } ?? "")\n\(name.foldedWords)" }
+    package var identity: String { "\(email.map { FoldedAddress($0).text } ?? "")\n\(name.foldedWords)" }
 
     /// Sources order the parts of one address differently.
     var addressWords: [Substring]? { address?.foldedWords.split(separator: " ").sorted() }
 
-    var personName: PersonName {
+    package var personName: PersonName {
         guard let firstName, let lastName, !isCompany else { return PersonName(name) }
         return PersonName(first: firstName, last: lastName)
     }
 
-    func identity(_ secrets: any SecretMaker) -> DonorDigest { secrets.donorDigest(of: Array(identity.utf8)) }
+    package func identity(_ secrets: any SecretMaker) -> DonorDigest { secrets.donorDigest(of: Array(identity.utf8)) }
 
     func validate(under pointer: String, _ errors: inout ValidationErrorCollector) {
         for (member, text) in [("/name", name), ("/firstName", firstName), ("/lastName", lastName)] {
@@ -67,7 +67,7 @@ package struct ContactDetails: Hashable, Sendable {
 
 extension String {
     /// The form in which names and postal addresses are compared.
-    var foldedWords: String {
+    package var foldedWords: String {
         let words = searchWords
         return words.isEmpty ? self : words.joined(separator: " ")
     }

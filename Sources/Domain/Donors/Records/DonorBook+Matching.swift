@@ -1,5 +1,5 @@
 internal import DomainAccounts
-internal import DomainCore
+package import DomainCore
 internal import KVStore
 
 /// Decides which records are the same donor without asking: those with the same name and mail address or, without a
@@ -51,14 +51,14 @@ extension DonorBook {
         return reader.contact(at: details, among: known)
     }
 
-    func createContact(_ id: DonorID, _ details: ContactDetails, statedAt time: Instant) {
+    package func createContact(_ id: DonorID, _ details: ContactDetails, statedAt time: Instant) {
         self[id] = DonorRecord(id, details, of: organization, user: nil, at: now)
         self[id]?.learn(details, at: time)
         join(id)
     }
 
     /// Stores what users' records have learned. New ones join the donor with their name and mail address.
-    func enroll(_ ids: [DonorID]) async throws {
+    package func enroll(_ ids: [DonorID]) async throws {
         let all = enrolled(ids)
         let new = all.filter { reader.stored[$0.id] == nil }
         try await loadCandidates(for: new.map(\.details))

@@ -3,7 +3,7 @@ internal import KVStore
 
 extension DonorBook {
     /// Estimates the operations for adding a gift from a new donor. A change of a known donor can take more.
-    static func operations(for gift: OfflineGift, from donor: ContactDetails?) -> Int {
+    package static func operations(for gift: OfflineGift, from donor: ContactDetails?) -> Int {
         // The gift, its lists, and the observers' rows.
         let base = 6 + gift.wordCount
         guard let donor else { return base }
@@ -13,7 +13,7 @@ extension DonorBook {
 
     /// Adds gifts, and finds or creates the contact of each that has a `donor`.
     @discardableResult
-    func add(_ entries: [(gift: OfflineGift, donor: ContactDetails?)]) async throws -> [OfflineGift] {
+    package func add(_ entries: [(gift: OfflineGift, donor: ContactDetails?)]) async throws -> [OfflineGift] {
         let named = entries.compactMap(\.donor)
         try await loadCandidates(for: named)
         try await reader.load(entries.compactMap(\.gift.contact))
@@ -43,7 +43,10 @@ extension DonorBook {
 
     /// Returns the changed gifts, without unknown ids.
     @discardableResult
-    func update(ids: [OfflineGiftID], _ change: (inout OfflineGift) throws -> Void) async throws -> [OfflineGift] {
+    package func update(
+        ids: [OfflineGiftID],
+        _ change: (inout OfflineGift) throws -> Void
+    ) async throws -> [OfflineGift] {
         try await gifts(ids).map { old in
             var gift = old
             try change(&gift)
@@ -56,7 +59,7 @@ extension DonorBook {
     ///
     /// - Parameter kept: Contacts that stay in any case, as do those whose details staff have entered.
     @discardableResult
-    func remove(ids: [OfflineGiftID], keeping kept: Set<DonorID>) async throws -> [OfflineGift] {
+    package func remove(ids: [OfflineGiftID], keeping kept: Set<DonorID>) async throws -> [OfflineGift] {
         let found = try await gifts(ids)
         for gift in found {
             replace(gift.id, gift, with: nil)

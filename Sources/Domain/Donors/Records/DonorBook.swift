@@ -1,17 +1,17 @@
 internal import DomainAccounts
-internal import DomainCore
+package import DomainCore
 internal import DomainEvents
-internal import KVStore
+package import KVStore
 
 /// The only writer of an organization's donor records and offline gifts, for one transaction.
 ///
 /// The transaction reads and rewrites the organization's ``ContactBook``, which serializes all writers. Everything
 /// else can therefore be read in batches from a snapshot, without counting towards the transaction's size.
-final class DonorBook {
-    let txn: Transaction
-    let reader: DonorReader
+package final class DonorBook {
+    package let txn: Transaction
+    package let reader: DonorReader
     /// Whether donor records are stored. Until then there are only contacts, in the format of feature level 3.
-    let storesRecords: Bool
+    package let storesRecords: Bool
     /// Nil in the backfill, which changes no gift and no row of that format.
     let context: DonorContext?
     var offlineGifts: [OfflineGiftID: (old: OfflineGift?, new: OfflineGift?)] = [:]
@@ -24,9 +24,10 @@ final class DonorBook {
     private var changed: Set<DonorID> = []
 
     var organization: OrganizationID { reader.organization }
-    var now: Instant { reader.snapshot.timestamp.instant }
+    package var now: Instant { reader.snapshot.timestamp.instant }
 
-    convenience init(of organization: OrganizationID, in txn: Transaction, _ context: DonorContext) async throws {
+    package convenience init(of organization: OrganizationID, in txn: Transaction, _ context: DonorContext) async throws
+    {
         try await self.init(of: organization, in: txn, context.database, context)
     }
 
@@ -55,7 +56,7 @@ final class DonorBook {
     }
 
     /// Serializes a transaction with the other writers of some books, and returns the snapshot to read them from.
-    static func open(
+    package static func open(
         _ organizations: [OrganizationID],
         in txn: Transaction,
         _ database: Database
@@ -67,7 +68,7 @@ final class DonorBook {
     }
 
     /// A record that has been read. Setting it stores or deletes it.
-    subscript(id: DonorID) -> DonorRecord? {
+    package subscript(id: DonorID) -> DonorRecord? {
         get { reader.records[id] }
         set {
             reader.records[id] = newValue
@@ -88,7 +89,7 @@ final class DonorBook {
     func keep(_ id: DonorID) { changed.insert(id) }
 
     /// Writes the changes, and reports them to the observers. The book must not be used afterwards.
-    func save() async throws {
+    package func save() async throws {
         let records = changed.sorted().filter { self[$0] != reader.stored[$0] }
         let gifts = offlineGifts.sorted { $0.key < $1.key }.map(\.value).filter { $0.old != $0.new }
         let isReported = !gifts.isEmpty || !movedOnlineGifts.isEmpty || !regroupedDonors.isEmpty

@@ -26,7 +26,7 @@ package struct DonorProfile: Sendable {
 
 /// What managers and owners do with their organization's donors. ``DonorLists`` lists them.
 package struct DonorDirectory: Sendable {
-    let context: DonorContext
+    package let context: DonorContext
     let recurring: RecurringGifts
     let bounces: Bounces
 

@@ -28,12 +28,12 @@ package enum DonorGift: Sendable {
 }
 
 /// One cause's share of a donation that an organization may connect with its donor.
-struct DonorShare: Sendable {
+package struct DonorShare: Sendable {
     let stored: Stored<Donation>
-    let leg: Donation.Leg
+    package let leg: Donation.Leg
 
-    var donation: Donation { stored.record }
-    var givenAt: Instant { stored.paidAt }
+    package var donation: Donation { stored.record }
+    package var givenAt: Instant { stored.paidAt }
     var nameHash: UInt64 { (donation.guest?.name ?? "").foldedWords.donorHash }
 
     /// Returns nil if the donation is anonymous or not paid.

@@ -1,6 +1,6 @@
 internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
+package import DomainCalendar
+package import DomainCore
 internal import DomainDonations
 internal import DomainEvents
 internal import KVStore
@@ -38,7 +38,7 @@ extension DonorReader {
     }
 
     /// Visits the online gifts of some donors, each user's newest first, and then those that were moved to them.
-    func visitShares(
+    package func visitShares(
         from donors: [Donor],
         firstLimit: Int = 32,
         until isDone: (UserID) -> Bool = { _ in false },
@@ -68,7 +68,7 @@ extension DonorReader {
         return try await shares(of: donations).filter { transfers.remove($0.leg.transfer) != nil }
     }
 
-    func zone() async throws -> NamedTimeZone {
+    package func zone() async throws -> NamedTimeZone {
         NamedTimeZone(storedOrUTC: try await snapshot.identity(of: organization)?.profile.timeZone)
     }
 

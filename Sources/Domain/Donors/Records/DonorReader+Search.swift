@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+package import DomainCore
+package import KVStore
 
 extension DonorReader {
     /// A word with fewer index entries spares a ``WordSearch`` the lists of the other words.
@@ -72,11 +72,11 @@ extension DonorRecord {
 
 extension Snapshot {
     /// Returns the first keys of each list.
-    func firstKeys(under lists: [DomainKey], limit: Int) async throws -> [[[UInt8]]] {
+    package func firstKeys(under lists: [DomainKey], limit: Int) async throws -> [[[UInt8]]] {
         try await firstKeys(in: lists.map(\.range), limit: limit)
     }
 
-    func firstKeys(in lists: [KeyRange], limit: Int) async throws -> [[[UInt8]]] {
+    package func firstKeys(in lists: [KeyRange], limit: Int) async throws -> [[[UInt8]]] {
         var all: [[[UInt8]]] = []
         for start in stride(from: 0, to: lists.count, by: 256) {
             let ranges = Array(lists[start...].prefix(256))

@@ -1,21 +1,21 @@
 internal import DomainAccounts
-internal import DomainCore
+package import DomainCore
 internal import DomainDonations
-internal import KVStore
+package import KVStore
 
 /// Reads an organization's donors from one snapshot, in batches, and each record once.
 ///
 /// A job stores a record after the gift's commit. Until then, and below feature level 4, the reader derives the same
 /// record from the gifts. Names and addresses of accounts are always the current ones.
-final class DonorReader {
-    let snapshot: Snapshot
+package final class DonorReader {
+    package let snapshot: Snapshot
     let organization: OrganizationID
     /// The records as they are stored.
-    private(set) var stored: [DonorID: DonorRecord] = [:]
+    package private(set) var stored: [DonorID: DonorRecord] = [:]
     /// Those of them that are stored only as a ``DonorContact``.
     private(set) var unmigrated: Set<DonorID> = []
     /// The stored and derived records, up to date.
-    var records: [DonorID: DonorRecord] = [:]
+    package var records: [DonorID: DonorRecord] = [:]
     /// The user behind each payer: for a guest user whom an account has claimed, that account.
     private(set) var owners: [UserID: Stored<User>] = [:]
     /// Whether an event is the organization's.
@@ -25,7 +25,7 @@ final class DonorReader {
     private var derivedUsers: Set<UserID> = []
     private var knownToHaveMoves: Bool?
 
-    init(of organization: OrganizationID, in snapshot: Snapshot) {
+    package init(of organization: OrganizationID, in snapshot: Snapshot) {
         self.snapshot = snapshot
         self.organization = organization
     }
@@ -50,7 +50,7 @@ final class DonorReader {
     }
 
     /// Returns the donor of a record that has been read.
-    func donor(_ id: DonorID) -> Donor? {
+    package func donor(_ id: DonorID) -> Donor? {
         guard let root = records[id].flatMap({ records[$0.root] }) else { return nil }
         return Donor(
             [root] + root.members.compactMap { records[$0] },
@@ -85,7 +85,7 @@ final class DonorReader {
     // MARK: Stored records
 
     /// Reads stored records, and all others of their trees.
-    func load(_ ids: [DonorID]) async throws {
+    package func load(_ ids: [DonorID]) async throws {
         let unread = ids.filter { readIDs.insert($0).inserted }
         if unread.isEmpty { return }
         let keys = unread.map { DonorKeys.record($0, of: organization) }
@@ -161,7 +161,7 @@ final class DonorReader {
     }
 
     /// Returns the record that a user's own gift would get under a name, or nil if the user is erased.
-    func record(of user: UserID, named name: String) async throws -> DonorID? {
+    package func record(of user: UserID, named name: String) async throws -> DonorID? {
         try await loadOwners(of: [user])
         guard owners[user] != nil else { return nil }
         try await load([DonorID(user: user)])

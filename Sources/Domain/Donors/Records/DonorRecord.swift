@@ -25,7 +25,7 @@ package struct DonorRecord: Record, Hashable {
     /// Their sums, less refunds.
     package internal(set) var given = DonorSums()
     /// The import that created it, which also deletes it if it is undone. Nil once staff have corrected it.
-    var importID: GiftImportID?
+    package var importID: GiftImportID?
     /// What later imports have replaced, oldest first, for undoing them.
     var revisions: [DonorRevision] = []
     /// The guest's visit that created it.
@@ -38,7 +38,7 @@ package struct DonorRecord: Record, Hashable {
     /// The record that it was merged into.
     var parent: DonorID?
     /// The root of its tree, which may be itself.
-    var root: DonorID
+    package var root: DonorID
     /// In a root, all other records of its tree.
     var members: [DonorID] = []
     /// Records that staff have said are other people.
@@ -68,7 +68,7 @@ package struct DonorRecord: Record, Hashable {
     }
 
     /// Takes over what was stated with an offline gift, unless something later is known.
-    mutating func learn(_ stated: ContactDetails, at time: Instant) {
+    package mutating func learn(_ stated: ContactDetails, at time: Instant) {
         if let address = stated.address, time >= addressAt ?? time { (details.address, addressAt) = (address, time) }
         if let consent = stated.consent, time >= consentAt ?? time { (details.consent, consentAt) = (consent, time) }
         details.firstName = details.firstName ?? stated.firstName

@@ -1,5 +1,6 @@
 internal import DomainCalendar
 package import DomainCore
+internal import DomainDonors
 internal import DomainEvents
 internal import KVStore
 
@@ -166,7 +167,7 @@ extension Snapshot {
         let all = try await claims(of: money, organization)
         let uploads = Set(all.joined().filter(\.parts.isEmpty).flatMap(\.appearances).map(\.upload)).sorted()
         if uploads.isEmpty { return all }
-        let imports = try await optionalRecords(GiftImport.self, at: uploads.map(DonorKeys.giftImport))
+        let imports = try await optionalRecords(GiftImport.self, at: uploads.map(ImportKeys.giftImport))
         let lists = Set(imports.compactMap(\.self).filter { !$0.isStatement }.map(\.id))
         return all.map { lines in
             lines.filter {

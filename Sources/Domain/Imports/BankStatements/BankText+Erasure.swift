@@ -1,21 +1,21 @@
 internal import DomainCore
-internal import KVStore
+package import DomainDonors
+package import KVStore
 
-extension DonorContext {
+extension ImportsCapability: DonorMentionEraser {
     private static let linesPerErasure = 20
 
     /// Removes the bank's text from each line that names a donor, or that accounts for one of their gifts. Idempotent.
     ///
-    /// No index leads from a donor to such lines, so this reads all of the organization's lines. Call it before
-    /// deleting the donor's record, so that a retry still has the name.
-    func eraseBankTexts(naming donor: DonorRecord) async throws {
+    /// No index leads from a donor to such lines, so this reads all of the organization's lines.
+    package static func eraseMentions(of donor: DonorRecord, in database: Database) async throws {
         guard database.level >= .bankLines else { return }
         let organization = donor.organization
         let keys = try await database.snapshot().linesWithText(about: donor).map {
             DecisionKeys.decision($0, of: organization)
         }
-        for start in stride(from: 0, to: keys.count, by: Self.linesPerErasure) {
-            let batch = Array(keys[start...].prefix(Self.linesPerErasure))
+        for start in stride(from: 0, to: keys.count, by: linesPerErasure) {
+            let batch = Array(keys[start...].prefix(linesPerErasure))
             _ = try await database.transact { txn in
                 txn.allowDiskReserve()
                 for key in batch {

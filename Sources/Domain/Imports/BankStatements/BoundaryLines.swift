@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// Identifies the lines of a statement's first and last day, of which the file may have only a part.
@@ -70,7 +71,7 @@ struct BoundaryLines {
         to upload: GiftImport,
         _ snapshot: Snapshot
     ) async throws -> Set<GiftImportID> {
-        let keys = Set(known.flatMap(\.appearances).map(\.upload)).sorted().map(DonorKeys.giftImport)
+        let keys = Set(known.flatMap(\.appearances).map(\.upload)).sorted().map(ImportKeys.giftImport)
         let others = try await snapshot.optionalRecords(GiftImport.self, at: keys).compactMap(\.self)
         let adjacent = others.filter { other in
             // An equal digest proves a repeated export only if the file has several rows. Two different exports with

@@ -1,5 +1,6 @@
 internal import DomainCalendar
 package import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// The differences between the statements and the books, each list oldest first.

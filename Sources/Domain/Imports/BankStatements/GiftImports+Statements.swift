@@ -1,5 +1,6 @@
 internal import DomainCalendar
 package import DomainCore
+package import DomainDonors
 package import KVStore
 
 extension FeatureLevel {
@@ -135,7 +136,7 @@ extension Snapshot {
     }
 
     func statements(of organization: OrganizationID) async throws -> [GiftImport] {
-        let imports = try await all(GiftImport.byOrganization, under: DonorKeys.imports(of: organization)).collect()
+        let imports = try await all(GiftImport.byOrganization, under: ImportKeys.imports(of: organization)).collect()
         return imports.map(\.record).filter(\.isStatement)
     }
 }

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+internal import DomainDonors
 internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
@@ -137,7 +138,7 @@ private struct LineBooking {
         let stored = try await snapshot.decisions([line.id], of: organization)[line.id]
         guard let old = try Self.pendingLine(stored, fingerprint),
             let id = old.appearances.last?.upload,
-            var upload = try await txn.record(GiftImport.self, at: DonorKeys.giftImport(id))?.record
+            var upload = try await txn.record(GiftImport.self, at: ImportKeys.giftImport(id))?.record
         else { return }
         let matches = shares.map(\.entry).filter { $0.action == .match }
         if txn.level < .bankProof, matches.contains(where: \.isElsewhere) { throw DomainError.upgradeNotFinished }
@@ -230,7 +231,7 @@ extension Transaction {
     /// Adds the gifts and payments of a line's parts to the figures of a statement.
     func count(_ decision: LineDecision, in id: GiftImportID, sign: Int) async throws {
         guard !decision.bookedParts.isEmpty,
-            let old = try await record(GiftImport.self, at: DonorKeys.giftImport(id))?.record
+            let old = try await record(GiftImport.self, at: ImportKeys.giftImport(id))?.record
         else { return }
         var upload = old
         let gifts = decision.bookedParts.filter { $0.action == .gift }

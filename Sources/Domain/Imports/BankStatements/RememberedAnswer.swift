@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// What the ``PayerMemory`` preselects: a gift, or leaving the line out.

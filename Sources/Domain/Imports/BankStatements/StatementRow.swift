@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 
 /// Staff's decision about an open line.
 package struct LineAnswer: Hashable, Sendable {

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// Follows the stored decisions of lines, and stores new ones.

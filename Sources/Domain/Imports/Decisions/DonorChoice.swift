@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 internal import KVStore
 
 /// The donor that staff have named for a line: an existing one, or the name of a new one.

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 package import DomainCore
+package import DomainDonors
 internal import DomainTickets
 internal import KVStore
 

@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 internal import DomainNotifications
 internal import KVStore
 

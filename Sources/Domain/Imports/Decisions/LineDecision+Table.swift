@@ -1,4 +1,5 @@
 package import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// The prefixes of decisions and their indexes. Every key ends with a ``LineID``.

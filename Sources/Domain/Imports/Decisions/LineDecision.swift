@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 package import KVStore
 
 extension FeatureLevel {

@@ -1,4 +1,5 @@
 internal import DomainCore
+internal import DomainDonors
 internal import DomainTickets
 internal import KVStore
 

@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 
 /// Identifies money that an organization has recorded or expects.
 package struct MoneyReference: Record, Hashable {

@@ -1,5 +1,6 @@
 internal import DomainAccounts
 internal import DomainCore
+internal import DomainDonors
 internal import KVStore
 
 /// Finds the recorded and expected money that may match some lines: by reference, and then by amount, name and day.
@@ -165,7 +166,7 @@ final class MoneyMatcher {
             guard let content = line.content else { continue }
             for match in all[index].recorded + unrelated[index] where !match.isSettled {
                 let alias = ImportedRow.aliasKey(of: content, for: match.id.id, context.secrets)
-                lookups.append((index, match, DonorKeys.row(alias, of: organization)))
+                lookups.append((index, match, ImportKeys.row(alias, of: organization)))
             }
         }
         for (lookup, entry) in zip(lookups, try await snapshot.entries(at: lookups.map(\.key))) where entry != nil {

@@ -1,4 +1,5 @@
 package import DomainCore
+package import DomainDonors
 package import DomainTickets
 package import KVStore
 

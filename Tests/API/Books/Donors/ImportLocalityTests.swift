@@ -7,6 +7,7 @@ import Testing
 @testable import APITestSupport
 @testable import DomainCore
 @testable import DomainDonors
+@testable import DomainImports
 
 @Suite struct ImportLocalityTests {
     @Test(arguments: [1, 8])

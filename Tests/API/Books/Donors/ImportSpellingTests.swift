@@ -2,7 +2,7 @@ import TestAssertions
 import Testing
 
 @testable import APITestSupport
-@testable import DomainDonors
+@testable import DomainImports
 
 /// The sample files, as other programs would save them.
 @Suite struct ImportSpellingTests {

@@ -7,6 +7,7 @@ import Testing
 @testable import APIPlatform
 @testable import APITestSupport
 @testable import DomainDonors
+@testable import DomainImports
 
 /// Fills in the table of the page Bank. The service only tells the clerk which line and records a row stands for.
 extension Clerk {

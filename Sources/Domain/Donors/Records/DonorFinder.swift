@@ -1,15 +1,12 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import KVStore
+package import DomainCore
+package import KVStore
 
-/// Finds the donors who have a line's email address or a name that may be its payer's, and their gifts.
-struct DonorFinder {
-    /// If more donors share a last name, only donors with exactly the same name are compared. A payer with only an
+/// Finds the donors who may be a given person: those with the person's email address or with a similar name.
+package struct DonorFinder {
+    /// If more donors share a last name, only donors with exactly the same name are compared. A person with only an
     /// initial has no exact name, and so gets a higher limit.
     private static let maxNamesakes = 32
     private static let maxNamesakesOfInitial = 256
-    private static let maxGiftsNearDay = 100
 
     private struct Person {
         let details: ContactDetails
@@ -18,39 +15,16 @@ struct DonorFinder {
         var donors: [Donor] = []
     }
 
-    struct Gift {
-        let id: UInt64
-        let day: Int
-        let money: Money
-        let offline: OfflineGift?
-    }
+    package let reader: DonorReader
 
-    let reader: DonorReader
+    package var snapshot: Snapshot { reader.snapshot }
+    package var organization: OrganizationID { reader.organization }
 
-    private var snapshot: Snapshot { reader.snapshot }
-    private var organization: OrganizationID { reader.organization }
-
-    init(of organization: OrganizationID, in snapshot: Snapshot) {
+    package init(of organization: OrganizationID, in snapshot: Snapshot) {
         reader = DonorReader(of: organization, in: snapshot)
     }
 
-    // MARK: Donors
-
-    /// Returns each line's possible donors, beginning with the known donor of its payer.
-    func donors(of lines: [LineFacts]) async throws -> [[Donor]] {
-        let names = lines.map(\.possibleDonors)
-        var found = try await donors(like: Array(names.joined()))[...]
-        try await reader.load(lines.compactMap(\.knownDonor))
-        return zip(lines, names).map { line, names in
-            defer { found.removeFirst(names.count) }
-            if names.count == 1, line.knownDonor == nil { return found[found.startIndex] }
-            var seen: Set<DonorID> = []
-            let known = line.knownDonor.flatMap(reader.donor).map { [$0] } ?? []
-            return (known + found.prefix(names.count).joined()).filter { seen.insert($0.id).inserted }
-        }
-    }
-
-    func donors(like all: [ContactDetails]) async throws -> [[Donor]] {
+    package func donors(like all: [ContactDetails]) async throws -> [[Donor]] {
         var (people, known): ([Person], [ContactDetails: Int]) = ([], [:])
         let indexes = all.map { details in
             if let index = known[details] { return index }
@@ -142,51 +116,5 @@ struct DonorFinder {
         for (list, keys) in zip(distinct, try await snapshot.firstKeys(under: distinct, limit: limit)) {
             found[list] = keys.map { DonorID(endOf: $0) }
         }
-    }
-
-    // MARK: Gifts
-
-    /// Returns the range of an index of offline gifts that holds the possible matches for lines on some days.
-    static func range(near days: ClosedRange<Int>, in list: DomainKey) -> KeyRange {
-        let last = list.appendingNewestFirst(UInt64(days.upperBound + MoneyMatcher.maxDays))
-        let first = list.appendingNewestFirst(UInt64(max(0, days.lowerBound - MoneyMatcher.maxDays)))
-        return KeyRange(last.bytes, first.range.upper)
-    }
-
-    /// Returns gifts by the id of their donor. The result includes the gifts near the day of each of the donor's rows.
-    func gifts(of donors: [[Donor]], near days: [Int]) async throws -> [DonorID: [Gift]] {
-        var (ranges, seen): ([KeyRange], Set<KeyRange>) = ([], [])
-        for (day, donors) in zip(days, donors) {
-            for record in donors.flatMap(\.records) where record.giftCount > 0 {
-                let range = Self.range(near: day...day, in: DonorKeys.gifts(from: record.id, of: organization))
-                if seen.insert(range).inserted { ranges.append(range) }
-            }
-        }
-        let listed = try await snapshot.firstKeys(in: ranges, limit: Self.maxGiftsNearDay).joined()
-        let keys = Set(try listed.map { try DonorKeys.listed($0).gift }).sorted().map {
-            DonorKeys.gift($0, of: organization)
-        }
-        var found: [DonorID: [Gift]] = [:]
-        for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) {
-            guard let root = gift.contact.flatMap({ reader.records[$0]?.root }) else { continue }
-            found[root, default: []].append(Gift(gift))
-        }
-        var roots: Set<DonorID> = []
-        let distinct = donors.joined().filter { roots.insert($0.id).inserted }
-        guard !distinct.isEmpty else { return found }
-        let zone = try await reader.zone()
-        try await reader.visitShares(from: distinct) { root, share in
-            let (day, money) = (zone.date(at: share.givenAt), Money(share.leg.amount, share.donation.currency))
-            found[root, default: []].append(
-                Gift(id: share.leg.transfer.rawValue, day: day.daysSince1970, money: money, offline: nil)
-            )
-        }
-        return found
-    }
-}
-
-extension DonorFinder.Gift {
-    init(_ gift: OfflineGift) {
-        self.init(id: gift.id.rawValue, day: gift.date.daysSince1970, money: gift.money, offline: gift)
     }
 }
