@@ -38,7 +38,7 @@ package final class DonorContext: Sendable {
 
     package var database: Database { services.database }
 
-    /// Donors' data is for managers and owners. Not even admins see it.
+    /// Checks that the user is a manager or an owner of the organization. Not even admins may see donors' data.
     ///
     /// - Throws: `forbidden` for door staff, and `not-found` for everybody else.
     package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
@@ -75,7 +75,7 @@ extension Snapshot {
         }
     }
 
-    /// Returns the name under which an organization writes: its own, or that of the user whose personal one it is.
+    /// Returns the sender's name for an organization's emails. A personal organization has the name of its user.
     func senderName(of organization: OrganizationID) async throws -> String {
         try await displayName(of: organization) ?? ""
     }

@@ -1,7 +1,7 @@
 internal import DomainAccounts
 package import DomainCore
 
-/// 128 bits that stand for a text or a file in a key, so that keys are short and hold no names.
+/// A 128-bit digest that replaces a text or a file in a key, so that keys are short and contain no names.
 package struct DonorDigest: Hashable, Sendable {
     package let bytes: [UInt8]
 

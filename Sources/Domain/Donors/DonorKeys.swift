@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// Each key is in the bucket of the organization that it begins with.
+/// The keys of offline gifts, contacts and messages. Each key is in the bucket of its organization.
 package enum DonorKeys {
     static let marker: [UInt8] = [1]
 

@@ -24,7 +24,7 @@ extension Notices {
         ]
     )
 
-    /// The organizer's text is read when the mail is sent, so that it is not stored once for each recipient.
+    /// The organizer's text is read when the email is sent, so that it is not stored once for each recipient.
     private static func message(_ number: UInt64, _ name: String, because reasons: [Language: String]) -> Notice {
         Notice(number, name, .events, reasons.mapValues { .init("{subject}", $0, mail: "{text}\n\n" + $0) })
     }

@@ -101,7 +101,8 @@ extension OfflineGift: TableRecord {
         record: DonorKeys.gift(listedIn:)
     )
 
-    /// Undoing their import would lose money that has really left.
+    /// The imported gifts with a refund that staff have recorded by hand. Undoing the import of such a gift would lose
+    /// the record of money that has really left.
     package static let refundedByHand = TableIndex<OfflineGift>(
         .giftsRefundedByHand,
         "imported-gifts-refunded-by-hand",

@@ -4,7 +4,8 @@ internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
-/// Contacts and messages belong to an organization. A user's own are those of their personal organization.
+/// Contacts and messages belong to an organization. A user's own contacts and messages are those of their personal
+/// organization.
 extension DonorsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("contacts") { context in
@@ -75,7 +76,7 @@ extension DonorsCapability: PersonalDataProvider {
         PageRequest(limit: 10, after: context.cursor)
     }
 
-    /// A record's deletion may change the others of its donor, so each has its own commit.
+    /// Deletes each record in its own commit, because a deletion may change the other records of the same donor.
     private static func delete(_ page: Page<DonorRecord>, _ context: ErasureContext) async throws -> [UInt8]? {
         try await context.registry[DonorDirectory.self].context.change(page.items) { book, id in book.delete(id) }
         return page.next

@@ -7,7 +7,26 @@ internal import DomainRecurringGifts
 internal import DomainTickets
 internal import KVStore
 
-/// An organization's lists of gifts and donors, its offline gifts and their import, and its messages.
+/// An organization's view of its donors and gifts, the gifts that it received outside the platform, and its messages.
+///
+/// - A ``DonorRecord`` is one source of gifts: an account, a guest, or a *contact* from a form or an import.
+///   A ``Donor`` is the records of one person, merged. ``DonorDirectory`` corrects, merges and separates donors.
+/// - An ``OfflineGift`` is money that the platform never held, such as a cheque. ``OfflineGifts`` records it.
+/// - A ``ReceivedGift`` is an offline gift or one cause's share of an online donation. It is not stored:
+///   ``GiftReader`` builds it from the ledger and the offline gifts. ``DonorLists`` lists gifts and donors.
+/// - An ``OrganizerMessage`` is an email to an organization's donors or ticket holders. ``OrganizerMessageJob`` queues
+///   its emails, one page of recipients at a time.
+///
+/// An organization's donor records and offline gifts are in the organization's bucket, and ``DonorBook`` writes them. A
+/// donation's own commit writes nothing here. Jobs do that afterwards:
+///
+///     donation is paid ─▶ job in the donor's home ─▶ GiftsReceived in the organization's home
+///                         (IndexedDonation)          (donor records, receipts)
+///
+/// Until those jobs have run, ``DonorReader`` derives the missing records from the donations.
+///
+/// Only an organization's managers and owners may see its donors, and an anonymous donation is never connected with a
+/// donor. Higher capabilities follow changes as a ``DonorBookObserver`` or a ``ReceivedGiftObserver``.
 package enum DonorsCapability: NotificationProvider, SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let context = DonorContext(

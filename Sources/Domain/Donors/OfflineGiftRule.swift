@@ -2,7 +2,7 @@ internal import DomainCore
 internal import DomainEvents
 internal import KVStore
 
-/// Verifies the memo accounts:
+/// Verifies the totals of offline gifts, which are kept outside the ledger:
 ///
 /// - An event's offline total is the net sum and the number of its gifts that are not void.
 /// - A contact has sums only if it has gifts.
@@ -17,10 +17,11 @@ struct OfflineGiftRule: GlobalVerificationRule {
         var count: Int128 = 0
     }
 
-    /// The gifts less the counters.
+    /// For each event, the sum of its gifts minus its counters.
     private var differences: [EventID: Difference] = [:]
     private var bucket: Bucket?
-    /// Of the current bucket: a wrapping sum of hashes, which cancel out if both sides agree.
+    /// A wrapping sum of the hashes of the current bucket's contacts and identity entries. The hashes cancel out if
+    /// both sides agree.
     private var identityBalance: UInt64 = 0
     private var count = 0
 
@@ -108,7 +109,8 @@ struct OfflineGiftRule: GlobalVerificationRule {
 }
 
 extension OfflineGift {
-    /// Below feature level 6, a void also took the refunds out of the books. An import passes them to the replacement.
+    /// Below feature level 6, voiding a gift also took its refunds out of the books. An import passes the refunds to
+    /// the gift's replacement.
     fileprivate var hasUnbookedRefunds: Bool {
         refunds.contains(where: \.isByHand) && payment.status == .removed && (importID == nil || row != nil)
     }

@@ -2,7 +2,22 @@ internal import DomainAccounts
 package import DomainCore
 internal import DomainDonors
 
-/// Imports of gifts from spreadsheets, and the reconciliation of bank statements.
+/// Turns the rows of spreadsheets and bank statements into an organization's offline gifts and payments.
+///
+/// The service ``GiftImports`` handles two kinds of files, and each uploaded file is a ``GiftImport``:
+///
+/// - A *list of gifts* is booked as a whole, in batches, after staff have confirmed its preview. ``GiftImports``
+///   describes the steps.
+/// - In a *reconciled* bank statement, staff decide what each line is. ``StatementRow`` describes the reconciliation.
+///
+/// A line may be money that is already recorded or expected. ``MoneyMatcher`` finds that money, and a ``LineDecision``
+/// stores what staff decided, so that the same line in a later file is not booked again.
+///
+/// Gifts and donor records belong to `DonorsCapability`, and an import writes them through `DonorBook`. Invoices,
+/// deposits and promises belong to higher capabilities, which take part as a ``MoneyProvider``, a ``BankAccountKeeper``
+/// or a ``PromiseProvider``. Each of those must also be a `DonorBookObserver`, because it is looked up among them.
+///
+/// ``ImportJob`` books or undoes an import, and ``ImportExpiry`` deletes an upload that was not confirmed.
 package enum ImportsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         let imports = GiftImports(context: registry[DonorDirectory.self].context)

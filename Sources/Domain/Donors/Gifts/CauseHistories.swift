@@ -3,9 +3,9 @@ internal import DomainEvents
 internal import DomainLedger
 internal import KVStore
 
-/// The ledger histories of some causes in all of their homes, merged newest first.
+/// The ledger histories of some causes in all of their homes (key shards), merged newest first.
 struct CauseHistories: Sendable {
-    /// A card gift has an entry of its own, and up to two for fees, which come later and in batches.
+    /// A card gift has its own entry, and up to two entries for fees, which are posted later and in batches.
     private static let entriesPerGift = 4
 
     private let snapshot: Snapshot
@@ -20,8 +20,8 @@ struct CauseHistories: Sendable {
         }
     }
 
-    /// Returns up to a page of donations. Fees fill half of a history or more, and entries are far cheaper to read than
-    /// the donations of a second, larger page.
+    /// Returns up to a page of donations. Fees fill half of a history or more, so this reads a second page of entries
+    /// to fill the result. Entries are far cheaper to read than the donations of another, larger page.
     func donations(_ page: PageRequest) async throws -> Page<Posting> {
         let first = try await donations(among: page)
         let missing = page.limit - first.items.count

@@ -4,10 +4,10 @@ internal import DomainNotifications
 internal import KVStore
 
 extension DonorLists {
-    /// The most gifts that ``sum(of:_:for:)`` reads.
+    /// The maximum number of gifts that ``sum(of:_:for:)`` reads.
     private static let maxSummed = 2_000
 
-    /// Returns a page of gifts, latest first. With a filter, it may be short or empty and still have a next page.
+    /// Returns a page of gifts, latest first. A filtered page may be short or empty and still have a next page.
     package func gifts(
         of organization: OrganizationID,
         _ filter: ReceivedGiftFilter,

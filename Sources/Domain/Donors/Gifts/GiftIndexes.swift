@@ -21,7 +21,8 @@ extension Backfill {
 }
 
 extension IndexedDonation: TableRecord {
-    /// For all organizations together, so that the job's commit stays within the limits of a transaction.
+    /// The limit is shared by all of a donation's organizations, so that the job's commit stays within the limits of a
+    /// transaction.
     private static let maxWordEntries = 128
 
     static let byWord = TableIndex<IndexedDonation>(
@@ -96,7 +97,8 @@ extension IndexedDonation: TableRecord {
 }
 
 extension OfflineGift {
-    /// A reference up to this length is also found by its end, as a cheque's number is without its leading zeros.
+    /// A reference up to this length is also found by its end, so that a cheque's number is found without its leading
+    /// zeros.
     private static let shortReferenceBytes = 10
     private static let maxWordEntries = 96
 
@@ -113,7 +115,8 @@ extension OfflineGift {
         record: key(endingIn:)
     )
 
-    /// A donor's own list has no void gifts, but a search for their name finds them.
+    /// The void gifts of each donor. The donor's own list omits void gifts, but a search for the donor's name finds
+    /// them.
     static let voidByDonor = TableIndex<OfflineGift>(
         .voidGifts,
         "void-offline-gifts",

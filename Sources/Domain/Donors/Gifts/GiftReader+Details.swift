@@ -16,14 +16,14 @@ package struct GiftDetails: OptionSet, Sendable {
     package static let donor = GiftDetails(rawValue: 1)
     /// The gateway's fee and id, and the whole charge.
     package static let payment = GiftDetails(rawValue: 2)
-    /// The dates and states of refunds and chargebacks. Their sums are always read.
+    /// The dates and states of refunds and chargebacks. The sums of both are read even without this option.
     package static let returns = GiftDetails(rawValue: 4)
     package static let receipt = GiftDetails(rawValue: 8)
     package static let publicName = GiftDetails(rawValue: 16)
     package static let all: GiftDetails = [.donor, .payment, .returns, .receipt, .publicName]
 }
 
-/// The capability that numbers the receipts of gifts. It is never asked about an anonymous donation.
+/// The capability that numbers the receipts of gifts. It is never called for an anonymous donation.
 package protocol GiftReceiptProvider: Capability {
     /// Returns the number of each gift's current receipt, or nil if it has none.
     static func receiptNumbers(
@@ -90,7 +90,8 @@ extension GiftReader {
         }
     }
 
-    /// An online donor has agreed to the name that they gave, not to one that the organization has recorded.
+    /// Adds the names that may be shown in public. An online donor has agreed to show the name that they gave, not a
+    /// name that the organization has recorded.
     private func addPublicNames(to gifts: inout [ReceivedGift]) async throws {
         let names = try await snapshot.publicNames(of: gifts.compactMap(\.namedDonation))
         try await addDonors(to: &gifts) { $0.offline?.showsName == true }

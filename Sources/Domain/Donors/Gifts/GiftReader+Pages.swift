@@ -5,7 +5,7 @@ extension GiftReader {
     /// One page reads this many batches of up to a thousand gifts, and then returns a cursor.
     private static let maxScans = 24
 
-    /// Returns a page of gifts, latest first. With a filter, it may be short or empty and still have a next page.
+    /// Returns a page of gifts, latest first. A filtered page may be short or empty and still have a next page.
     package func page(_ filter: ReceivedGiftFilter, _ page: PageRequest) async throws -> Page<ReceivedGift> {
         let search = try await GiftSearch(filter.search, filter.searchMode, self)
         let read = try await source(for: filter, search, after: page.after)
@@ -35,7 +35,7 @@ extension GiftReader {
         ListCursor(pageSize: 500) { try await page(filter, $0) }
     }
 
-    /// Chooses the shortest list that has all results. A cursor continues the list that made it.
+    /// Chooses the shortest list that contains all results. A cursor continues the list that it came from.
     private func source(
         for filter: ReceivedGiftFilter,
         _ search: GiftSearch?,

@@ -12,7 +12,7 @@ package import KVStore
 ///                                              ├─▶ ReceivedGift ◀─ donor, fee, returns, receipt
 ///     offline gifts ───────────────────────────┘
 ///
-/// It has no copy of the money. Its indexes only find gifts, and without them it scans.
+/// The reader keeps no copy of the amounts. Its indexes only find gifts, and it scans while they are not readable.
 package struct GiftReader: Sendable {
     package let zone: NamedTimeZone
 
@@ -20,7 +20,7 @@ package struct GiftReader: Sendable {
     let organization: OrganizationID
     let details: GiftDetails
     let receipts: (any GiftReceiptProvider.Type)?
-    /// The names of the events.
+    /// The name of each event that the reader covers.
     let causes: [EventID: String]
 
     /// - Parameter event: Limits the reader to one event.
@@ -64,7 +64,7 @@ package struct GiftReader: Sendable {
     /// - Parameter id: The id of a transaction or an offline gift.
     package func gift(_ id: UInt64) async throws -> ReceivedGift? { try await gifts(withIDs: [id]).first }
 
-    /// Returns gifts in the order of their ids, without the unknown ones.
+    /// Returns gifts in the order of `ids`, and omits unknown ids.
     package func gifts(withIDs ids: [UInt64]) async throws -> [ReceivedGift] {
         try await completed(rows(withIDs: ids))
     }
@@ -115,7 +115,8 @@ package struct GiftReader: Sendable {
         return ids.compactMap { known[$0] }.filter { causes[$0.event] != nil }
     }
 
-    /// A donation's transfer is in one of its cause's homes, and its id does not say which.
+    /// Returns the donations of some transfers. A transfer is in one of its cause's homes, and its id does not say
+    /// which.
     private func donations(behind ids: [TransferID]) async throws -> [Stored<Donation>] {
         if ids.isEmpty { return [] }
         let homes = Set(try await snapshot.homes(of: causes.keys.sorted()).flatMap(\.all)).sorted()

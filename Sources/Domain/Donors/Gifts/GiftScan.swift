@@ -6,15 +6,15 @@ package import KVStore
 
 /// Reads an organization's gifts in bulk, for queries.
 ///
-/// A ledger entry has most columns of a report, and reading a donation for each would take several times as long. The
-/// scan therefore asks its ``GiftReader`` only for the gifts that need more.
+/// A ledger entry has most columns of a report, and reading the donation of each entry would take several times as
+/// long. The scan therefore uses its ``GiftReader`` only for the gifts that need more than their entry.
 package actor GiftScan {
     /// What the caller uses beyond a gift's id, amount, method and message.
     package struct Needs: Sendable {
         package var details: GiftDetails = []
         /// The sums of refunds and chargebacks.
         package var returned = false
-        /// The time and the day. A card gift's entry has only those of its settlement.
+        /// The time and the day of the gift. A card gift's entry has only the time of its settlement.
         package var dates = false
         /// Any other member.
         package var records = false
@@ -22,7 +22,7 @@ package actor GiftScan {
         package init() {}
     }
 
-    /// Which gifts of an event may have returns.
+    /// Which gifts of an event may have refunds or chargebacks.
     private struct Returns {
         let event: EventID
         /// The ids of the refunded donations; nil if there are too many to keep.
@@ -36,12 +36,13 @@ package actor GiftScan {
     private let needs: Needs
     private let cachedRefunds: Int
     private var returns: Returns?
-    /// The donor of all gifts of an account, other than the moved ones. Its consent is that of one gift.
+    /// For each account, the donor of its gifts that staff have not moved. The consent is copied from one of these
+    /// gifts.
     private var donors: [UserID: ListedDonor] = [:]
     /// The keys of the gifts that staff have moved to another donor; nil until they are read.
     private var moves: Set<[UInt8]>?
 
-    /// - Parameter cachedRefunds: The most refunds of an event to keep in memory.
+    /// - Parameter cachedRefunds: The maximum number of an event's refunds to keep in memory.
     package init(
         of organization: OrganizationID,
         in snapshot: Snapshot,
@@ -84,7 +85,8 @@ package actor GiftScan {
         return gifts
     }
 
-    /// Returns the account that decides each gift's donor. A guest's depends on the name that they typed.
+    /// Returns the account that determines each gift's donor. The result is nil for a moved gift, and for a guest,
+    /// whose donor depends on the name that they typed.
     private func accounts(behind postings: [Posting]) async throws -> [UserID?] {
         guard needs.details.contains(.donor) else { return postings.map { _ in nil } }
         if moves == nil {

@@ -5,14 +5,15 @@ internal import KVStore
 
 /// Finds gifts by one of their numbers, or by words.
 ///
-/// Each word must be in the donor's details or in the gift's own texts. So for any subset of the words, a result has one
-/// of them in its texts, or all of them in its donor. The search takes the words that are rare in texts, and reads both
-/// groups from their indexes. If there are too many candidates, results are common enough for a scan.
+/// Each word must be in the donor's details or in the gift's own texts. So for any subset of the words, a result has
+/// one of those words in its texts, or all of them in its donor's details. The search takes the words that are rare in
+/// texts, and reads both groups of gifts from their indexes. If there are too many candidates, results are common
+/// enough for a scan to find them.
 struct GiftSearch {
     private static let rareWordGifts = 32
     private static let maxGifts = 2_000
     private static let maxDonors = 200
-    /// The latest donations are always candidates, because a job indexes them.
+    /// This many of the latest donations are always candidates, because the job that indexes them may not have run.
     private static let unindexedGifts = 10
 
     private let reader: GiftReader
@@ -39,8 +40,9 @@ struct GiftSearch {
 
     /// Returns nil if the indexes are not readable or do not narrow the search.
     ///
-    /// - Parameter isContinued: Whether the first page used the indexes. Later ones have room for new gifts.
-    /// - Throws: `invalid` if that room does not suffice.
+    /// - Parameter isContinued: Whether the first page used the indexes. Later pages accept more candidates, because
+    ///   new gifts may have arrived.
+    /// - Throws: `invalid` if a later page exceeds even that limit.
     func candidates(isContinued: Bool) async throws -> GiftCandidates? {
         if words.matchesNothing { return GiftCandidates([]) }
         guard let indexed = try await indexedGifts(scale: isContinued ? 4 : 1) else {
@@ -77,7 +79,8 @@ struct GiftSearch {
         return nil
     }
 
-    /// Returns the ids of the donations and offline gifts whose texts may have a word, or nil if there are more.
+    /// Returns the ids of the donations and offline gifts whose texts may contain a word, or nil if there are more than
+    /// `limit`.
     private func records(containing word: String, limit: Int) async throws -> [UInt64]? {
         let scopes = [Table.donationWords, .offlineGiftWords].map { DonorKeys.rows($0, of: reader.organization) }
         guard let index = try await WordSearch(TextSearch(word), scopes: scopes, in: snapshot) else { return nil }
@@ -106,7 +109,7 @@ struct GiftSearch {
 
 /// The gifts that may match a search, latest first. A cursor is a marker, and the day, time and id of a gift.
 struct GiftCandidates {
-    /// No cursor of a ``GiftTimeline`` begins with it.
+    /// The first byte of each cursor. No cursor of a ``GiftTimeline`` begins with this byte.
     private static let marker: UInt8 = 0xFF
 
     private let sorted: [(place: [UInt8], gift: ReceivedGift)]
@@ -134,7 +137,8 @@ struct GiftCandidates {
 }
 
 extension GiftReader {
-    /// Returns the gifts that have a number: of a transaction, donation, payment, refund or receipt, or the gateway's.
+    /// Returns the gifts with a number: the id of a transaction, donation, payment or refund, the number of a receipt,
+    /// or the gateway's id.
     fileprivate func rows(numbered number: String) async throws -> [ReceivedGift] {
         guard (1...100).contains(number.utf8.count) else { return [] }
         var (own, donations): ([ReceivedGift], [UInt64]) = ([], [])

@@ -4,13 +4,14 @@ internal import DomainEvents
 internal import DomainLedger
 internal import KVStore
 
-/// The causes' ledger histories and offline gifts, merged latest first, and cut to about a period.
+/// The causes' ledger histories and offline gifts, merged latest first, and limited roughly to the filter's period.
 ///
-/// Offline gifts are indexed by day. Ledger entries are in the order of their ids, which follows the time of settlement,
-/// so a binary search finds the period's end. A card gift is dated by its charge: the search therefore starts after the
-/// last settlement of a gift of the period, which ``IndexedDonation/late`` knows.
+/// Offline gifts are indexed by day. Ledger entries are in the order of their ids, which follows the time of
+/// settlement, so a binary search finds the period's end. A card gift is dated by its charge, which can be much earlier
+/// than its settlement. The search therefore starts after the last settlement of a gift of the period, which the index
+/// ``IndexedDonation/late`` provides.
 ///
-/// A cursor is the length of the cursor in the ledger, that cursor, and the one among offline gifts.
+/// A cursor has three parts: the length of the ledger's cursor, the ledger's cursor, and the offline gifts' cursor.
 struct GiftTimeline {
     /// Far more than the time between minting an entry's id and committing it.
     private static let skew = Duration.seconds(600)
@@ -96,7 +97,7 @@ struct GiftTimeline {
         )
     }
 
-    /// Returns a cursor in the ledger that has passed no gift of the period; empty for the beginning.
+    /// Returns a ledger cursor that skips later entries but no gift of the period. An empty cursor is the beginning.
     private func seek(endOf day: CalendarDate) async throws -> [UInt8] {
         guard !histories.isEmpty, try await snapshot.state(of: .giftSearch) == .readable else { return [] }
         let settled = try await snapshot.lastSettlement(
@@ -137,7 +138,7 @@ extension [UInt8] {
 }
 
 extension Snapshot {
-    /// Merges any number of lists, a few hundred to a request.
+    /// Merges any number of lists, and reads a few hundred of them in each request.
     func merged(_ lists: [DomainKey], _ page: PageRequest) async throws -> Page<EntryPage.Entry> {
         var found: [(place: [UInt8], entry: EntryPage.Entry)] = []
         // Entries after this cursor may be preceded by some that have not been read.

@@ -5,10 +5,10 @@ internal import DomainLedger
 internal import DomainPayments
 internal import KVStore
 
-/// What finds a settled donation, other than its donor and its ids. It has no amounts.
+/// The values by which a settled donation can be found, other than its donor and its ids. The record has no amounts.
 ///
-/// The job after the settlement writes it, so the donation's own commit pays for no index. A wallet gift without a text
-/// has none, and an anonymous gift has at most a ``delay``.
+/// The job after the settlement writes the record, so the donation's own commit writes no index. A wallet gift without
+/// a text has no record, and the record of an anonymous gift has only a ``delay``.
 struct IndexedDonation: Record {
     /// A card gift that is settled within this time needs no ``delay``.
     static let usualDelay = Duration.seconds(1_800)
@@ -90,8 +90,8 @@ extension IndexedDonation {
         if !stored.record.texts.isEmpty { context.replace(stored, with: record) }
     }
 
-    /// The job and the backfill may both add a record. They write the same rows, unless the donor's erasure has begun in
-    /// between; then the one with texts is refused.
+    /// The job and the backfill may both add a record. They write the same rows, unless the donor's erasure has begun
+    /// in between. In that case, the write that still has the texts is refused.
     private func add(in txn: Transaction) async throws {
         if !texts.isEmpty { txn.requireNotErased(donor) }
         try await txn.save(self, replacing: nil)

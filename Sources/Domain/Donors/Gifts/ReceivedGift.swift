@@ -6,9 +6,10 @@ package import DomainPayments
 package import DomainRecurringGifts
 internal import KVStore
 
-/// A gift as its organization sees it: one cause's share of a donation, or an offline gift. ``GiftReader`` makes them.
+/// A gift as its organization sees it: one cause's share of a donation, or an offline gift. ``GiftReader`` creates
+/// these values.
 ///
-/// An anonymous donation has no number but ``id``, because the others lead to its donor.
+/// An anonymous donation shows no number except ``id``, because its other numbers would identify the donor.
 package struct ReceivedGift: Sendable {
     package enum Source: String, Hashable, Sendable, CaseIterable {
         case online, offline
@@ -34,7 +35,7 @@ package struct ReceivedGift: Sendable {
     package let money: Money
     /// In the organization's time zone.
     package let date: CalendarDate
-    /// When it was paid or, for an offline gift, recorded.
+    /// When the gift was paid or, for an offline gift, recorded.
     package let createdAt: Instant
     /// One of ``methods``. It is `card` for every payment through the gateway; see ``exactMethod``.
     package let method: String
@@ -43,13 +44,13 @@ package struct ReceivedGift: Sendable {
     package let message: String?
     /// Includes refunds in progress.
     package let refunded: Int64
-    /// What the cause bears of chargebacks.
+    /// The part of the chargebacks that the cause bears.
     package internal(set) var chargedBack: Int64 = 0
-    /// What the platform bore of them below feature level 3.
+    /// The part of the chargebacks that the platform bore, below feature level 3.
     var absorbed: Int64 = 0
     /// Oldest first.
     package internal(set) var returns: [GiftReturn] = []
-    /// Its share of the gateway's fee, whoever bears it; nil until the gateway has reported it.
+    /// The gift's share of the gateway's fee, whoever bears the fee. Nil until the gateway has reported the fee.
     package internal(set) var fee: Int64?
     package internal(set) var gatewayID: String?
     /// The whole card charge. It may include money for other organizations, so only receipts state it.
@@ -61,14 +62,15 @@ package struct ReceivedGift: Sendable {
     package internal(set) var publicName: String?
     /// Nil for a single gift, and for every anonymous one.
     package internal(set) var recurring: RecurringGift.Status?
-    /// Whether a declaration covers it, and staff have not excluded it. Only exports look this up.
+    /// Whether a Gift Aid declaration covers the gift, and staff have not excluded the gift. Only exports read this.
     package internal(set) var hasGiftAid = false
     private let origin: Origin?
 
-    /// The gross amount less refunds and chargebacks. Totals are sums of it, so fees are not deducted.
+    /// The gross amount less refunds and chargebacks. Totals add up this amount, so fees are not deducted.
     package var net: Money { Money(isVoid ? 0 : max(0, money.amount - refunded - chargedBack), money.currency) }
 
-    /// What the donor has got back, whoever bore it. Tax documents deduct this. It needs ``GiftDetails/returns``.
+    /// The amount that went back to the donor, whoever bore it. Tax documents deduct this amount. It is complete only
+    /// with ``GiftDetails/returns``.
     package var returnedToDonor: Int64 { min(money.amount, money.amount - net.amount + absorbed) }
 
     package var offline: OfflineGift? { if case .offline(let gift) = record { gift } else { nil } }
@@ -78,7 +80,7 @@ package struct ReceivedGift: Sendable {
     package var gatewayMethod: GatewayMethod? { online?.gatewayMethod }
     package var exactMethod: String { gatewayMethod?.name ?? method }
     package var fulfillsPledge: Bool { online?.options.fulfillsPledge ?? false }
-    /// Whether it was made for commitments.
+    /// Whether the gift pays promises from a paddle raise.
     package var paysCommitments: Bool { namedDonation?.options.party != nil }
     package var donation: DonationID? { namedDonation?.id }
     package var payment: PaymentID? { namedDonation?.payment }
@@ -86,7 +88,7 @@ package struct ReceivedGift: Sendable {
     package var guestName: String? { namedDonation?.guest?.name }
     package var recurringGift: RecurringGiftID? { namedDonation?.recurringGift }
 
-    /// Its share of what the donor added for the card fee.
+    /// The gift's share of the amount that the donor added to cover the card fee.
     package var coveredFee: Int64 {
         guard let online, online.options.coveredFee > 0 else { return 0 }
         let shares = LargestRemainder.divide(online.options.coveredFee, by: online.legs.map(\.amount))
@@ -94,7 +96,7 @@ package struct ReceivedGift: Sendable {
     }
 
     var record: DonorGift? { origin?.record }
-    /// Holds the donor even of an anonymous gift.
+    /// The whole donation, which names the donor even of an anonymous gift.
     package var online: Donation? { if case .online(let stored, _) = record { stored.record } else { nil } }
     var namedDonation: Donation? { isAnonymous ? nil : online }
 
@@ -121,7 +123,7 @@ package struct ReceivedGift: Sendable {
         }
     }
 
-    /// A gift without returns, as far as its ledger entry describes it. See ``GiftScan``.
+    /// A gift without refunds or chargebacks, as far as its ledger entry describes it. See ``GiftScan``.
     init(_ posting: Posting, to event: EventID, cause: String, in zone: NamedTimeZone) {
         (id, source, origin) = (posting.transfer.rawValue, .online, nil)
         self.event = event
@@ -132,7 +134,7 @@ package struct ReceivedGift: Sendable {
     }
 }
 
-/// Money that went back to a donor. A dispute that was won leaves none.
+/// Money that went back to a donor. A dispute that was won does not count.
 package struct GiftReturn: Hashable, Sendable {
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case refund, chargeback

@@ -17,7 +17,7 @@ package struct ReceivedGiftFilter: Sendable {
     /// The first and the last day.
     package var from: CalendarDate?
     package var to: CalendarDate?
-    /// What was given, before refunds: one of these.
+    /// The gift's amount before refunds must be one of these.
     package var amounts: [Money]?
     /// Words of the donor's details or the gift's texts, or one of the gift's numbers.
     package var search = ""
@@ -25,7 +25,7 @@ package struct ReceivedGiftFilter: Sendable {
 
     package init() {}
 
-    /// Applies everything but the donor and the search.
+    /// Applies all conditions except the donor and the search.
     func admits(_ gift: ReceivedGift) -> Bool {
         gift.event == event ?? gift.event && gift.source == source ?? gift.source && gift.date >= from ?? gift.date
             && gift.date <= to ?? gift.date && amounts?.contains(gift.money) != false

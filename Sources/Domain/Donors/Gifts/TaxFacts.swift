@@ -2,7 +2,7 @@ package import DomainCore
 package import DomainDonations
 package import DomainTickets
 
-/// What tax documents may state about a payment besides its amount. Every way to pay yields them:
+/// What tax documents may state about a payment besides its amount. Each way to pay has these facts:
 ///
 /// | payment        | payer                                | terms              | day                  |
 /// | -------------- | ------------------------------------ | ------------------ | -------------------- |
@@ -10,7 +10,7 @@ package import DomainTickets
 /// | offline gift   | its donor's record                   | its own            | postmark, or arrival |
 /// | tickets        | its `BillingDetails`, or the buyer   | its ticket types'  | that of the last sum |
 ///
-/// The language belongs to the payer, who may change it: see `Snapshot.language(of:in:)`.
+/// The language is not among the facts, because the payer may change it: see `Snapshot.language(of:in:)`.
 package struct TaxFacts: Hashable, Sendable {
     package struct Payer: Hashable, Sendable {
         package let name: String?
@@ -21,7 +21,7 @@ package struct TaxFacts: Hashable, Sendable {
 
     package let payer: Payer
     package let terms: TaxTerms
-    /// The Gift Aid declaration that was made with the payment. An earlier one may cover it too.
+    /// The Gift Aid declaration that was made with the payment. An earlier declaration may also cover the payment.
     package var declaration: GiftAidChoice.Scope?
     /// In the organization's time zone.
     package let paidOn: CalendarDate
@@ -51,7 +51,7 @@ package struct TaxTerms: Record, Hashable {
         self.isDeductible = isDeductible
     }
 
-    /// The value may exceed the amount: a lot can go for less than it is worth.
+    /// The value received may exceed the amount, because an auction lot can sell for less than it is worth.
     func validate(_ errors: inout ValidationErrorCollector) {
         if let benefit { errors.check("/benefit", benefit, characters: 1...Self.benefitCharacters) }
         if !(0...OfflineGift.maxAmount).contains(valueReceived) {
@@ -86,12 +86,12 @@ extension ReceivedGift {
         stated?.giftAid.flatMap { $0.event == event && recurringGift == nil ? $0.scope : nil }
     }
 
-    /// Whether it can count as a person's own money, given for nothing in return, as Gift Aid requires.
+    /// Whether the gift can count as a person's own money, given for nothing in return, as Gift Aid requires.
     package var isOutrightGift: Bool { terms.isPlain && stated?.company == nil }
 
     private var stated: TaxDetails? { online?.options.taxDetails }
 
-    /// Returns the facts as the organization knows them. What the payer has typed wins over their record.
+    /// Returns the facts as the organization knows them. Details that the payer has typed override the donor record.
     package func taxFacts(donor: Donor?) -> TaxFacts {
         let details = donor?.details
         return taxFacts(of: .init(name: donor?.name, address: details?.address, isCompany: details?.isCompany ?? false))

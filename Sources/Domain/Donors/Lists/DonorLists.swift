@@ -9,7 +9,7 @@ package struct DonorLists: Sendable {
     /// Reads the next rows of an export, and returns the cursor after them or nil at the end.
     package typealias Export<Row> = @Sendable (_ after: [UInt8]?) async throws -> Page<Row>
 
-    /// A search examines this many thousand rows for one page, and then returns a cursor.
+    /// A search examines this many batches of a thousand rows for one page, and then returns a cursor.
     private static let maxScans = 20
 
     let context: DonorContext

@@ -11,7 +11,7 @@ extension DonorScope {
         case offline = 1
         /// All results of a search, in the order of the list.
         case sortedHits = 2
-        /// Too many results to sort, newest donor first.
+        /// The results of a search that has too many to sort, newest donor first.
         case hits = 3
         /// For a search of common words: the donors with exactly that name, and then the other results.
         case namesakes = 4
@@ -26,10 +26,10 @@ extension DonorScope {
         }
     }
 
-    /// Sorting reads the gifts of every result, so it is limited to this many or one page.
+    /// Sorting reads the gifts of every result, so it is limited to this many results or one page, whichever is more.
     private static let maxSortedHits = 50
 
-    /// A page ends at this cursor, because the further results cost an intersection of long lists.
+    /// A page ends at this cursor, because finding the further results needs an intersection of long lists.
     static let afterNamesakes = [Section.otherHits.rawValue]
 
     /// Examines one page of an index or of the ledger, and returns the donors in it that match.
@@ -98,7 +98,7 @@ extension DonorScope {
         return Page(items: rows, places: rows.map(\.sortKey), next: nil).prefix(page.limit)
     }
 
-    /// A donor is listed at their latest gift, so that the list needs no memory of earlier pages.
+    /// Lists each donor at the position of their latest gift, so that a page need not know the earlier pages.
     private func onlineDonors(
         _ search: TextSearch,
         _ page: PageRequest,

@@ -8,7 +8,7 @@ internal import KVStore
 /// The events of an organization in one snapshot, from which its lists are read.
 ///
 /// There is no index of donations by organization. The lists merge the ledger histories of the causes, so they include
-/// the gifts of every release and cost a donation nothing.
+/// the gifts that any release has stored, and add no write to a donation.
 struct DonorScope: Sendable {
     let snapshot: Snapshot
     let organization: OrganizationID

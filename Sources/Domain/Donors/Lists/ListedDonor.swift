@@ -17,7 +17,7 @@ package struct ListedDonor: Hashable, Sendable {
     package let address: String?
     /// Whether they have agreed to messages, and have not unsubscribed since.
     package internal(set) var allowsContact: Bool
-    /// Tells an operator account from an erased user. It is set only for the donor of a gift.
+    /// Distinguishes an operator account from an erased user. It is set only for the donor of a gift.
     package internal(set) var isOperator = false
     /// The names and addresses of all their records.
     let searchTexts: [String?]
@@ -29,13 +29,13 @@ package struct ListedDonor: Hashable, Sendable {
     }
 }
 
-/// A row of an organization's list of donors. Anonymous gifts have no part in it.
+/// A row of an organization's list of donors. Anonymous gifts are not counted.
 package struct DonorSummary: Sendable {
     package internal(set) var donor: ListedDonor
     /// The same donor with all their records, and regardless of unsubscribing.
     package internal(set) var whole: Donor
     package internal(set) var giftCount = 0
-    /// Less refunds and chargebacks.
+    /// The sums of the donor's gifts, less refunds and chargebacks.
     package internal(set) var given = DonorSums()
     package internal(set) var lastGift: CalendarDate?
     /// The most active status among their recurring gifts to the organization.
@@ -44,6 +44,6 @@ package struct DonorSummary: Sendable {
     var lastOnlineGift: UInt64?
     /// One donation of each recurring gift.
     var series: [Donation] = []
-    /// With the amount that goes to the organization.
+    /// The donor's recurring gifts, each with the amount that goes to the organization.
     var recurringGifts: [(gift: RecurringGift, share: Money)] = []
 }

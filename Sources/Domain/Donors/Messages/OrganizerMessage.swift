@@ -6,7 +6,7 @@ package struct OrganizerMessageID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A mail from an organization to many people.
+/// An email from an organization to many people.
 package struct OrganizerMessage: Record, Hashable {
     /// The raw values are persisted.
     package enum Audience: UInt64, Hashable, Sendable, CaseIterable {
@@ -20,9 +20,9 @@ package struct OrganizerMessage: Record, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case sending = 1
-        /// The organization's daily limit is used up. Sending continues by itself.
+        /// The organization's daily limit is used up. Sending resumes automatically.
         case waiting = 2
-        /// All mails are handed to the mail queue.
+        /// All emails are in the mail queue.
         case sent = 3
         /// Its author could no longer send it, or an organizer stopped it.
         case stopped = 4
@@ -63,7 +63,7 @@ package struct OrganizerMessage: Record, Hashable {
     package let author: UserID
     package let createdAt: Instant
     package internal(set) var status = Status.sending
-    /// The number of mails so far.
+    /// The number of emails that have been queued so far.
     package internal(set) var recipients = 0
     /// When a waiting message continues.
     package internal(set) var resumesAt: Instant?

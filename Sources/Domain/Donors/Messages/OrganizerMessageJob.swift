@@ -6,9 +6,9 @@ internal import DomainNotifications
 internal import DomainTickets
 internal import KVStore
 
-/// Queues the mails of a message for one page of its audience, and schedules the next page.
+/// Queues the emails of a message for one page of its audience, and schedules the next page.
 ///
-/// A marker for each address is written in the commit that queues its mail, so that a person gets the message once
+/// The commit that queues an email also writes a marker for its address, so that a person gets the message once,
 /// however many gifts they have made. The last steps delete the markers.
 struct OrganizerMessageJob: Job {
     static let kind = JobKind(186, "organizer-message")
@@ -84,7 +84,7 @@ extension OrganizerMessages {
         let queue = try await Notifier(settings: context.notifications).notify(mails, run.group)
         let (changed, markers) = (message, batch.map(\.marker))
         return { txn in
-            // If the message was stopped or another one has used the quota, the next step decides anew.
+            // If the message was stopped, or another message has used the quota, the next step decides again.
             var isCurrent = try await txn.get(key.bytes)?.version == stored.version
             if isCurrent, !markers.isEmpty {
                 isCurrent = try await allowance.take(markers.count, at: run.now, txn)
@@ -143,7 +143,7 @@ extension OrganizerMessages {
         return (found.filter { !unsubscribed.contains($0.address) }, next)
     }
 
-    /// Omits users who have turned off mail about events, and addresses that bounce.
+    /// Omits users who have turned off emails about events, and addresses that bounce.
     private func recipients(_ users: [UserID], _ snapshot: Snapshot) async throws -> [Recipient] {
         let accounts = try await snapshot.users(users)
         let preferences = try await snapshot.noticePreferences(of: users)

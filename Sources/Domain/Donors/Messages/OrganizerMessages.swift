@@ -5,9 +5,9 @@ internal import DomainEvents
 internal import DomainNotifications
 internal import KVStore
 
-/// Bulk mail from organizations that an admin has approved.
+/// Sends and stops the bulk emails of organizations that an admin has approved.
 package struct OrganizerMessages: Sendable {
-    /// Each message walks a whole list, however few recipients it finds.
+    /// Messages are limited because each one scans a whole list, however few recipients it finds.
     package static let messagesPerDay = 20
 
     let context: DonorContext
@@ -84,7 +84,7 @@ package struct OrganizerMessages: Sendable {
         throw DomainError.dailyLimitReached("The organization has used its \(what) for today. Try again tomorrow.")
     }
 
-    /// Stops a message. Mails that the mail server has not taken yet are dropped. Idempotent.
+    /// Stops a message. Emails that the mail server has not accepted yet are dropped. Idempotent.
     package func stop(_ id: OrganizerMessageID, of organization: OrganizationID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
             txn.allowDiskReserve()

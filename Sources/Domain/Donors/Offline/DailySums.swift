@@ -11,7 +11,7 @@ package struct DailySums: Sendable {
         package let currency: Currency
         /// In days since 1970, and not negative.
         package let day: Int
-        /// Each table defines its own.
+        /// Each table of sums defines its own categories.
         package let category: UInt16
         package let count: Int64
         package let amount: Int64
@@ -167,12 +167,12 @@ extension DailySums {
         }
     }
 
-    /// Verifies a table of sums against the records that it adds up. It compares checksums, so that its memory does not
-    /// grow with the days.
+    /// Verifies a table of sums against the records that the table adds up. The audit compares checksums, so that its
+    /// memory does not grow with the number of days.
     package final class Audit {
         private let rule: String
         private let subject: String
-        /// The records less the stored sums; only those that are not zero.
+        /// The checksum of the records minus that of the stored sums, for the organizations where they differ.
         private var differences: [OrganizationID: UInt64] = [:]
         private var hasSeenUnsummed = false
 
@@ -214,7 +214,8 @@ extension DailySums {
         }
     }
 
-    /// Linear in the counts and amounts, so it does not depend on how rows are merged. It is valid within one process.
+    /// The checksum is linear in the counts and amounts, so it does not depend on how rows are merged. It can be
+    /// compared only within one process.
     private var checksum: UInt64 {
         rows.reduce(0) { sum, row in
             var hasher = Hasher()

@@ -7,9 +7,9 @@ struct DonorContact: Record, Hashable {
     let details: ContactDetails
     /// The number of gifts that are not void.
     let giftCount: Int
-    /// Their sums.
+    /// The sums of those gifts.
     let given: DonorSums
-    /// The import that created it, which also deletes it if it is undone.
+    /// The import that created the contact. Undoing that import deletes the contact.
     var importID: GiftImportID?
     var unknownFields = UnknownFields()
 
@@ -44,8 +44,8 @@ struct DonorContact: Record, Hashable {
 }
 
 extension DonorRecord {
-    /// That format has no dates. Its last change stands in for them, so that an older file brings back neither an
-    /// address nor a consent that was withdrawn.
+    /// Converts a contact of feature level 3. That format has no dates, so the time of the contact's last change is
+    /// used. An older file then restores neither an old address nor a consent that was withdrawn.
     init(_ stored: Stored<DonorContact>, of organization: OrganizationID) {
         let (contact, changedAt) = (stored.record, stored.version.instant)
         self.init(contact.id, contact.details, of: organization, user: nil, at: changedAt)
@@ -55,13 +55,13 @@ extension DonorRecord {
     }
 }
 
-/// Guards an organization's donor records and offline gifts. See ``DonorBook``.
+/// The record that serializes the writers of an organization's donor records and offline gifts. See ``DonorBook``.
 package struct ContactBook: Record {
-    /// The import that is being booked or undone. There is at most one, which ``ImportedRow`` relies on.
+    /// The import that is being booked or undone. There is at most one, which `ImportedRow` relies on.
     package var activeImport: GiftImportID?
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
     var firstDay: CalendarDate?
-    /// See ``LineKey``.
+    /// See `LineKey` in the imports.
     package var lineKey: [UInt8]?
     package var unknownFields = UnknownFields()
 

@@ -6,14 +6,15 @@ extension FeatureLevel {
     package static let wholeBooks: FeatureLevel = 5
 }
 
-/// A gift from before the first day of the books is history: it counts for its donor and its cause, and not as income.
+/// A gift from before the first day of the books is *history*: it counts for its donor and its cause, but not as
+/// income.
 extension OfflineGift {
     /// Whether what happened to the gift on a day is in the books.
     package func isBooked(on day: CalendarDate) -> Bool { historyBefore.map { $0 <= day } ?? true }
 
     package mutating func observe(firstDay: CalendarDate?) { historyBefore = firstDay.flatMap { date < $0 ? $0 : nil } }
 
-    /// Whether the two differ in more than the first day of the books.
+    /// Whether the two gifts differ in more than the first day of the books.
     package func differsForDonor(from other: OfflineGift?) -> Bool {
         var same = self
         same.historyBefore = other?.historyBefore
@@ -28,7 +29,8 @@ extension RecordView {
 }
 
 extension OfflineGifts {
-    /// Applies to gifts that are added from now on. ``applyFirstDay(_:to:of:in:)`` applies it to others.
+    /// Sets the first day of the books for gifts that are added from now on. ``applyFirstDay(_:to:of:in:)`` applies the
+    /// day to existing gifts.
     package func setFirstDay(_ day: CalendarDate?, of organization: OrganizationID, in txn: Transaction) async throws {
         let key = DonorKeys.book(of: organization)
         var book = try await txn.record(ContactBook.self, at: key)?.record ?? ContactBook()

@@ -7,11 +7,23 @@ package struct OfflineGiftID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A gift that an organization received outside the platform. It counts in its event's ``OfflineTotal``.
+/// A gift that an organization received outside the platform, such as cash, a cheque or a bank transfer.
+///
+/// Staff record the gift through ``OfflineGifts``, or an import adds it. The platform never held the money, so the gift
+/// has no ledger entry. Its ``net`` amount counts in its event's ``OfflineTotal``, in the ``OfflineSums`` and in its
+/// ``DonorRecord``. ``DonorBook`` updates all three in the transaction that changes the gift.
+///
+/// - A *refund* records money that the organization has paid back. It reduces ``net``, and leaves ``money`` as it was.
+/// - A *void* gift has bounced, or staff have removed it. It stays stored, and its ``net`` amount is zero. Only undoing
+///   the gift's import deletes the record.
+/// - A gift is *history* if it is older than the first day of the organization's books. It counts for its donor and its
+///   cause, but not as income.
+///
+/// ``payment`` presents the gift as an `OfflinePayment`, which has the rules for refunds, bounces and corrections.
 package struct OfflineGift: Record, Hashable {
     package typealias Method = OfflinePayment.Method
 
-    /// A million such gifts still fit into a counter.
+    /// The largest gift, in minor units. A million such gifts still fit into a counter.
     package static let maxAmount: Int64 = 1_000_000_000_000
     /// An event's total accepts gifts up to this sum. One running import may add to it, and cannot overflow it.
     package static let maxTotal: Int64 = 4_000_000_000_000_000_000
@@ -22,33 +34,34 @@ package struct OfflineGift: Record, Hashable {
     package let organization: OrganizationID
     package internal(set) var event: EventID
     package private(set) var money: Money
-    /// The day on which the organization received it; 1970 at the earliest.
+    /// The day on which the organization received the gift; 1970 at the earliest.
     package private(set) var date: CalendarDate
     package private(set) var method: Method
-    /// Its donor record, which may have been merged or deleted since. Nil for an anonymous gift.
+    /// The gift's donor record, which may have been merged or deleted since. Nil for an anonymous gift.
     package var contact: DonorID?
     /// A cheque's number, or the gift's id on another platform.
     package internal(set) var reference: String?
     package internal(set) var note: String?
     package let recordedAt: Instant
-    /// When its bounce or its removal was recorded.
+    /// When the gift's bounce or removal was recorded.
     package var voidedAt: Instant?
-    /// Counts only while it is void. Belongs to feature level 6.
+    /// The day of the bounce, which is ignored unless the gift is void. Needs feature level 6.
     private var bouncedOn: CalendarDate?
-    /// Whether staff have changed its receipt or its donor. Belongs to feature level 6.
+    /// Whether staff have changed the gift's donor or a detail on its receipt. Needs feature level 6.
     package internal(set) var isCorrected = false
     package var importID: GiftImportID?
-    /// Whether it got a tax receipt, or was claimed for Gift Aid, before its import. Nil if nobody has said.
+    /// Whether the gift got a tax receipt, or was claimed for Gift Aid, before its import. Nil if that is unknown.
     package var certifiedElsewhere: Bool?
-    /// The key of its ``ImportedRow``, or zero if only a ``LineDecision`` identifies its line.
+    /// The key of the gift's `ImportedRow`, or zero if only a `LineDecision` identifies its line.
     package var row: DonorDigest?
     package var refunds: [OfflineRefund]
     /// Whether the cause's public pages may show the donor's name.
     package var showsName: Bool
     package var terms: TaxTerms
-    /// Whether the stored ``OfflineSums`` include it.
+    /// Whether the stored ``OfflineSums`` include the gift.
     var isSummed = false
-    /// The first day of the books, if the gift is older. It and its refunds before that day are not in the books.
+    /// The first day of the books, if the gift is older. The gift, and its refunds before that day, are then not in the
+    /// books.
     package internal(set) var historyBefore: CalendarDate?
     package var unknownFields = UnknownFields()
 
@@ -164,10 +177,10 @@ package struct OfflineGiftEntry: Hashable, Sendable {
     package var donor: ContactDetails?
     package var reference: String?
     package var note: String?
-    /// These two need feature level 4.
+    /// `refunds` and `showsName` need feature level 4.
     package var refunds: [OfflineRefund] = []
     package var showsName = false
-    /// Others than the plain ones need feature level 5.
+    /// Terms other than ``TaxTerms/plain`` need feature level 5.
     package var terms = TaxTerms.plain
 
     package init(

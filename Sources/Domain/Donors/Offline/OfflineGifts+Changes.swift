@@ -2,16 +2,16 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// Changes in the caller's transaction. Totals, books, receipts and promises follow them through ``DonorBook``.
+/// Changes of gifts in the caller's transaction. ``DonorBook`` updates the totals, books, receipts and promises.
 extension OfflineGifts {
-    /// - Throws: ``DomainError`` `forbidden` for door staff, and `not-found` for anybody else who is no manager.
+    /// - Throws: ``DomainError`` `forbidden` for door staff, and `not-found` for anybody else who is not a manager.
     package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
         try await context.authorize(user, for: organization, in: view)
     }
 
     /// Replaces a gift's payment and, if given, its cause and its donor.
     ///
-    /// - Parameter isDeposited: A deposited gift stays in the books whatever its day.
+    /// - Parameter isDeposited: A deposited gift stays in the books even if it is older than their first day.
     /// - Throws: ``DomainError`` `invalid`.
     package func update(
         _ old: OfflineGift,
@@ -59,8 +59,8 @@ extension DonorBook {
 }
 
 extension Transaction {
-    /// Serializes this transaction with all changes of an organization's offline gifts. Their observers then find its
-    /// writes in ``DonorBookChange/snapshot``.
+    /// Serializes this transaction with all changes of an organization's offline gifts. The observers of a later change
+    /// then find this transaction's writes in ``DonorBookChange/snapshot``.
     package func serializeWithGifts(of organization: OrganizationID) async throws {
         try await touchContactBook(of: organization)
     }

@@ -14,13 +14,15 @@ package struct OfflineGifts: Sendable {
     package struct Draft: Sendable {
         package var event: EventID
         package var entry: OfflineGiftEntry
-        /// An existing donor, in place of the entry's donor.
+        /// An existing donor, which replaces the entry's donor.
         package var contact: DonorID?
-        /// The user who gave it. It joins their own record under the entry's name, so their erasure removes the name.
+        /// The user who gave the gift. The gift joins that user's own record for the entry's name, so erasing the user
+        /// removes the name.
         package var giver: UserID?
-        /// Whether the donor gets the receipt by mail.
+        /// Whether the donor gets the receipt by email.
         package var sendsReceipt: Bool
-        /// Whether it joins a deposit at once, which keeps it in the books whatever its day.
+        /// Whether the gift joins a deposit at once, which keeps it in the books even if it is older than their first
+        /// day.
         package var isDeposited = false
 
         package init(event: EventID, entry: OfflineGiftEntry, contact: DonorID?, sendsReceipt: Bool) {
@@ -98,7 +100,8 @@ package struct OfflineGifts: Sendable {
         return gift
     }
 
-    /// Corrects how much of a gift is deductible. Its receipt is replaced, and its statement cancelled. Idempotent.
+    /// Corrects how much of a gift is deductible. The gift's receipt is replaced, and its yearly statement is
+    /// cancelled. Idempotent.
     ///
     /// - Throws: ``DomainError`` `not-found`, `invalid`, `upgrade-not-finished`, or `not-paid` for a void gift.
     package func setTerms(
@@ -157,9 +160,9 @@ package struct OfflineGifts: Sendable {
         )
     }
 
-    /// Mails the receipt of a gift that this transaction has recorded.
+    /// Schedules the email with the receipt of a gift that this transaction has recorded.
     ///
-    /// - Parameter recipient: Nil for the gift's donor. A user needs feature level 5.
+    /// - Parameter recipient: Nil sends the email to the gift's donor. Naming a user needs feature level 5.
     package func scheduleReceipt(
         of gift: OfflineGift,
         to recipient: UserID?,
@@ -203,7 +206,7 @@ extension Snapshot {
 }
 
 extension DonorContext {
-    /// Returns an event that gifts may be imported to. A closed one may, because cheques arrive late.
+    /// Returns an event that gifts may be imported to. A closed event qualifies, because cheques arrive late.
     package func eventForGifts(
         _ id: EventID,
         of organization: OrganizationID,

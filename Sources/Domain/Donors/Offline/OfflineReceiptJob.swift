@@ -4,12 +4,12 @@ internal import DomainEvents
 internal import DomainNotifications
 package import KVStore
 
-/// Mails the receipt of an offline gift to its contact.
+/// Emails the receipt of an offline gift to its contact.
 struct OfflineReceiptJob: Job {
     static let kind = JobKind(187, "offline-gift-receipt")
     let gift: OfflineGiftID
     let organization: OrganizationID
-    /// The user who gets it in place of the contact. Feature level 4 ignores this field.
+    /// The user who gets the email instead of the contact. Feature level 4 ignores this field.
     let recipient: UserID?
     var subject: UInt64 { gift.rawValue }
     var unknownFields = UnknownFields()

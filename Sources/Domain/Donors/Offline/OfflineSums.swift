@@ -19,16 +19,16 @@ extension Table {
 
 /// The sums of offline gifts by event, day and method. A refund counts on its own day, and a void gift is left out.
 ///
-/// ``DonorBook`` passes every change of a gift to ``save(_:of:in:)``, which takes the old record out of the sums and adds
-/// the new one. A new kind of change therefore needs no code here. A field of the gift says that it is in the sums, so
-/// writers and the backfill count each gift once, in any order.
+/// ``DonorBook`` passes every change of a gift to ``save(_:of:in:)``, which subtracts the old record from the sums and
+/// adds the new record. A new kind of change therefore needs no code here. ``OfflineGift/isSummed`` marks a gift that
+/// is in the sums, so writers and the backfill count each gift once, in any order.
 package enum OfflineSums {
     package struct Sum: Sendable {
         package let event: EventID
         package let date: CalendarDate
         package let method: OfflineGift.Method
         package let isRefund: Bool
-        /// Whether it is from before the first day of the books.
+        /// Whether the money is from before the first day of the books.
         package let isHistory: Bool
         package let count: Int64
         /// Negative for refunds.
@@ -124,7 +124,7 @@ package enum OfflineSums {
                 for case (let key, let entry?) in zip(keys, try await snapshot.entries(at: keys)) {
                     let gift = try Stored<OfflineGift>(entry, at: key.bytes).record
                     if gift.isSummed { continue }
-                    // An erasure rewrites gifts without the book.
+                    // An erasure rewrites gifts without touching the `ContactBook`, so the gift's version is checked.
                     txn.check(key.bytes, .hasVersion(entry.version))
                     changes.append((gift, gift))
                 }
@@ -188,7 +188,8 @@ extension Snapshot {
     }
 }
 
-/// Checks that the stored sums equal the gifts that are marked as summed, and that all are once the sums are in use.
+/// Checks that the stored sums equal the gifts that are marked as summed, and that every gift is marked once the sums
+/// are in use.
 struct OfflineSumRule: VerificationRule {
     private let audit = DailySums.Audit(rule: "offline-gift", subject: "offline gifts")
 

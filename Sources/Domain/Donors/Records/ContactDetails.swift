@@ -17,10 +17,11 @@ package struct ContactDetails: Hashable, Sendable {
     package var isCompany = false
     /// Whether the donor wants messages from the organization, or nil if they have not said.
     package var consent: Bool?
-    /// The language of their mails and statements, if staff have recorded one.
+    /// The language of the donor's emails and statements, if staff have recorded one.
     package var language: Language?
 
-    /// Setting it to false withdraws a consent, and otherwise states nothing, like an empty tick box.
+    /// Setting this to false withdraws an existing consent. Without a consent it states nothing, like an empty
+    /// checkbox.
     package var allowsContact: Bool {
         get { consent == true }
         set { if newValue != allowsContact { consent = newValue } }
@@ -33,10 +34,11 @@ package struct ContactDetails: Hashable, Sendable {
         self.allowsContact = allowsContact
     }
 
-    /// The folded mail address and name. The address alone does not identify a donor: a couple may share one.
+    /// The normalized email address and name. The address alone does not identify a donor, because a couple may share
+    /// it.
     package var identity: String { "\(email.map { FoldedAddress($0).text } ?? "")\n\(name.foldedWords)" }
 
-    /// Sources order the parts of one address differently.
+    /// The words of the postal address, sorted because sources order the parts of an address differently.
     var addressWords: [Substring]? { address?.foldedWords.split(separator: " ").sorted() }
 
     package var personName: PersonName {
@@ -72,6 +74,6 @@ extension String {
         return words.isEmpty ? self : words.joined(separator: " ")
     }
 
-    /// FNV-1a. It is stored, so it never changes.
+    /// FNV-1a. The hash is stored, so this function must never change.
     var donorHash: UInt64 { utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 } }
 }

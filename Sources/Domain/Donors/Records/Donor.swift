@@ -1,11 +1,11 @@
 package import DomainCore
 package import DomainNotifications
 
-/// A donor as their organization sees them: a record, completed by those that were merged into it.
+/// A donor as their organization sees them: a root ``DonorRecord``, completed by the records that were merged into it.
 package struct Donor: Sendable {
     /// The root comes first.
     package let records: [DonorRecord]
-    /// Its `email` is the address for deliveries.
+    /// The combined details of the records. Their `email` is the address for deliveries.
     package private(set) var details: ContactDetails
     /// When the consent was given or withdrawn, if that is known.
     package let consentAt: Instant?
@@ -17,10 +17,10 @@ package struct Donor: Sendable {
     /// Nil if the user is erased, or is an operator account.
     package var name: String? { records[0].isNameless ? nil : details.name }
     package var isEmailCorrected: Bool { records[0].isEmailCorrected }
-    /// For the organization's mails to this donor.
+    /// Tracks the organization's emails to this donor.
     package var mailTracking: MailTracking { MailTracking(id, part: records[0].organization.rawValue) }
 
-    /// - Parameter owner: The user behind the root.
+    /// - Parameter owner: The user whom the root record belongs to.
     init(_ records: [DonorRecord], owner: UserID?) {
         self.records = records
         recipient = records[0].isEmailCorrected ? nil : owner

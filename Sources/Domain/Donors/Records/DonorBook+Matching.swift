@@ -2,10 +2,10 @@ internal import DomainAccounts
 package import DomainCore
 internal import KVStore
 
-/// Decides which records are the same donor without asking: those with the same name and mail address or, without a
-/// mail address, the same name and no other postal address.
+/// Decides which records are the same donor without asking staff. Records match if they have the same name and email
+/// address. Without an email address, they match if they have the same name and their postal addresses do not differ.
 extension DonorBook {
-    /// The records that are read for one identity.
+    /// The maximum number of records that are read for one identity.
     private static let maxCandidates = 16
 
     func loadCandidates(for all: [ContactDetails]) async throws {
@@ -44,7 +44,7 @@ extension DonorBook {
         candidates[identity, default: []].append(id)
     }
 
-    /// Returns the contact that has these details. If several namesakes could, it is none of them.
+    /// Returns the contact that has these details, or nil if several contacts with this name could be meant.
     func contact(matching details: ContactDetails) -> DonorID? {
         let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
         guard storesRecords, details.email == nil else { return known.first?.id }
@@ -57,7 +57,8 @@ extension DonorBook {
         join(id)
     }
 
-    /// Stores what users' records have learned. New ones join the donor with their name and mail address.
+    /// Stores the details that users' records got from their gifts. A new record joins the donor who has its name and
+    /// email address.
     package func enroll(_ ids: [DonorID]) async throws {
         let all = enrolled(ids)
         let new = all.filter { reader.stored[$0.id] == nil }
@@ -67,12 +68,12 @@ extension DonorBook {
     }
 
     private func enrolled(_ ids: [DonorID]) -> [DonorRecord] {
-        // A guest's first record fixes the ids of the others.
+        // A guest's first record determines the ids of their other records.
         let firsts = ids.compactMap { self[$0]?.user }.map { DonorID(user: $0) }
         return Set(ids + firsts).sorted().compactMap { self[$0] }.filter { !$0.isNameless }
     }
 
-    /// Merges a record's donor with another who has its name and mail address. Two accounts stay apart.
+    /// Merges a record's donor with another donor who has the record's name and email address. Two accounts stay apart.
     func join(_ id: DonorID) {
         defer { addCandidate(id) }
         guard storesRecords, let details = self[id]?.details, details.email != nil, let own = reader.donor(id) else {
@@ -90,7 +91,8 @@ extension DonorBook {
         if !isUnproven(root.records[0]) || root.recipient == member.recipient { attach(member, to: root) }
     }
 
-    /// Returns whether a record has the unconfirmed address of an account, which can name any and change it afterwards.
+    /// Returns whether a record has an account's unconfirmed email address. An account can enter any address, and
+    /// change it afterwards.
     func isUnproven(_ record: DonorRecord) -> Bool {
         guard !record.isEmailCorrected, let owner = record.user.flatMap({ reader.owners[$0]?.record }) else {
             return false
@@ -98,7 +100,8 @@ extension DonorBook {
         return !owner.id.isGuest && !owner.isEmailConfirmed
     }
 
-    /// Chooses the root, which gets the donor's statements. One that was merged into or corrected before stays the root.
+    /// Ranks donors to choose the root, which gets the donor's statements. A donor who already has merged records or a
+    /// corrected email address ranks highest.
     private func precedence(_ donor: Donor) -> Int {
         if isUnproven(donor.records[0]) { return 0 }
         if donor.records.count > 1 || donor.isEmailCorrected { return 4 }
@@ -111,7 +114,7 @@ extension DonorBook {
 }
 
 extension DonorReader {
-    /// Chooses among namesakes without a mail address by their postal addresses.
+    /// Chooses by postal address among contacts who have the same name and no email address.
     func contact(at details: ContactDetails, among known: [DonorRecord]) -> DonorID? {
         let address = details.addressWords
         if let same = known.first(where: { $0.details.addressWords == address }) { return same.id }
@@ -121,7 +124,7 @@ extension DonorReader {
 }
 
 extension Donor {
-    /// Returns false for the same donor, and for one that staff have said is somebody else.
+    /// Returns false for the same donor, and for a donor whom staff have marked as somebody else.
     func mayBe(_ other: Donor) -> Bool {
         func excludes(_ a: Donor, _ b: Donor) -> Bool {
             a.records.flatMap(\.distinctFrom).contains(where: b.records.map(\.id).contains)

@@ -1,7 +1,7 @@
 internal import DomainCore
 
 extension DonorBook {
-    /// A donor's records are read and written together.
+    /// A donor's records are limited because they are read and written together.
     static let maxRecordsPerDonor = 50
     private static let maxDistinctions = 100
 
@@ -10,7 +10,7 @@ extension DonorBook {
         relink((donor.records + duplicate.records).map(\.id))
     }
 
-    /// Undoes a record's merge. The records that had been merged into it go with it.
+    /// Undoes a record's merge. The records that had been merged into that record stay with it.
     func detach(_ id: DonorID, from donor: Donor) {
         self[id]?.parent = nil
         distinguish(id, from: donor.id)

@@ -23,7 +23,7 @@ extension DonorBook {
             var gift = entry.gift
             gift.observe(firstDay: firstDay)
             if let details = entry.donor {
-                // A file says what was true on the gift's day. A form says what is true now.
+                // A file's details were true on the gift's day, and a form's details are true now.
                 let time =
                     gift.importID == nil ? now : Instant(milliseconds: UInt64(gift.date.daysSince1970) * 86_400_000)
                 let known = contact(matching: details)
@@ -41,7 +41,7 @@ extension DonorBook {
         }
     }
 
-    /// Returns the changed gifts, without unknown ids.
+    /// Changes some gifts and returns them. Unknown ids are skipped.
     @discardableResult
     package func update(
         ids: [OfflineGiftID],
@@ -57,7 +57,7 @@ extension DonorBook {
 
     /// Removes imported gifts, and the contacts that their import created if they have no gift left.
     ///
-    /// - Parameter kept: Contacts that stay in any case, as do those whose details staff have entered.
+    /// - Parameter kept: Contacts that are never deleted. A contact whose details staff have entered also stays.
     @discardableResult
     package func remove(ids: [OfflineGiftID], keeping kept: Set<DonorID>) async throws -> [OfflineGift] {
         let found = try await gifts(ids)

@@ -3,16 +3,25 @@ package import DomainCore
 internal import DomainEvents
 package import KVStore
 
-/// The only writer of an organization's donor records and offline gifts, for one transaction.
+/// Writes an organization's donor records and offline gifts, for one transaction. Only an erasure and the backfills
+/// also write them directly.
 ///
-/// The transaction reads and rewrites the organization's ``ContactBook``, which serializes all writers. Everything
-/// else can therefore be read in batches from a snapshot, without counting towards the transaction's size.
+/// A book is used in three steps:
+///
+/// 1. Opening the book reads the organization's ``ContactBook`` in the transaction, and then takes a snapshot.
+/// 2. The caller loads records through ``reader``, and changes records and gifts in memory.
+/// 3. ``save()`` rewrites the ``ContactBook``. It writes the changed records and gifts, the ``OfflineSums`` and the
+///    events' offline totals, and calls each ``DonorBookObserver`` in the same transaction.
+///
+/// Every book reads and rewrites the same ``ContactBook``, so two concurrent writers conflict and one runs again.
+/// Everything else can therefore be read in batches from the snapshot, without counting towards the transaction's size.
+/// The snapshot does not show the transaction's own writes.
 package final class DonorBook {
     package let txn: Transaction
     package let reader: DonorReader
     /// Whether donor records are stored. Until then there are only contacts, in the format of feature level 3.
     package let storesRecords: Bool
-    /// Nil in the backfill, which changes no gift and no row of that format.
+    /// Nil in the backfill, which changes no gift and no contact in the format of feature level 3.
     let context: DonorContext?
     var offlineGifts: [OfflineGiftID: (old: OfflineGift?, new: OfflineGift?)] = [:]
     var movedOnlineGifts: [TransferID] = []
@@ -63,11 +72,12 @@ package final class DonorBook {
     ) async throws -> Snapshot {
         if organizations.count > 1 { txn.expect(organizations.map { DonorKeys.book(of: $0).bytes }) }
         for organization in organizations { _ = try await txn.get(DonorKeys.book(of: organization).bytes) }
-        // Not the transaction's own timestamp: after some conflicts, it reads the latest values under locks.
+        // The snapshot is newer than the transaction's timestamp, because after some conflicts the transaction reads
+        // the latest values under locks.
         return try await database.snapshot()
     }
 
-    /// A record that has been read. Setting it stores or deletes it.
+    /// A record that has been loaded. ``save()`` stores a record that is set here, and deletes one that is set to nil.
     package subscript(id: DonorID) -> DonorRecord? {
         get { reader.records[id] }
         set {

@@ -6,7 +6,7 @@ internal import KVStore
 
 /// These changes are idempotent, and none touches an account or a donation.
 extension DonorDirectory {
-    /// Corrects a donor. If they then have another's name and mail address, the two are merged.
+    /// Corrects a donor. If the donor then has another donor's name and email address, the two are merged.
     package func correct(
         _ id: DonorID,
         of organization: OrganizationID,
@@ -69,7 +69,8 @@ extension DonorDirectory {
         }
     }
 
-    /// Says that a record is not this donor. This undoes its merge, if any, and it is no longer suggested.
+    /// Marks a record as a different person from this donor. This undoes the record's merge, if any, and the record is
+    /// no longer suggested as a duplicate.
     package func separate(
         _ otherID: DonorID,
         from id: DonorID,

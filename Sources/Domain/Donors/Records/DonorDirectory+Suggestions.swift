@@ -17,7 +17,7 @@ extension DonorDirectory {
         return found?.items.filter { $0.name != nil } ?? []
     }
 
-    /// Returns the donors that a gift with these details may duplicate. It is empty if the gift would join a donor.
+    /// Returns the donors that a gift with these details may duplicate, or none if the gift would join a known donor.
     package func lookalikes(
         of details: ContactDetails,
         in organization: OrganizationID,

@@ -9,10 +9,10 @@ package import KVStore
 /// Everything that staff see about one donor, except the list of gifts.
 package struct DonorProfile: Sendable {
     package let summary: DonorSummary
-    /// Whether mail to the delivery address has bounced.
+    /// Whether an email to the delivery address has bounced.
     package let isBounced: Bool
     package let duplicates: [DonorDuplicate]
-    /// Those that have not ended.
+    /// The recurring gifts that have not ended.
     package let recurringGifts: [Series]
 
     /// A recurring gift, without its shares for other organizations.
@@ -24,7 +24,7 @@ package struct DonorProfile: Sendable {
     }
 }
 
-/// What managers and owners do with their organization's donors. ``DonorLists`` lists them.
+/// The operations of managers and owners on their organization's donors. ``DonorLists`` lists the donors.
 package struct DonorDirectory: Sendable {
     package let context: DonorContext
     let recurring: RecurringGifts
@@ -48,7 +48,8 @@ package struct DonorDirectory: Sendable {
         )
     }
 
-    /// Staff can type any address, so its bounce is shown only once a mail of their own has met it.
+    /// Returns whether the donor's email address bounces. Staff can type any address, so the bounce of a typed address
+    /// is shown only after one of the organization's own emails to this donor has failed.
     package func isBounced(_ donor: Donor, _ snapshot: Snapshot) async throws -> Bool {
         guard let address = donor.details.email else { return false }
         for user in donor.records.compactMap(\.user) {

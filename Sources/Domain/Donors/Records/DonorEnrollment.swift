@@ -6,11 +6,11 @@ internal import KVStore
 
 /// Stores the donor records of donations, for the job after a gift and for the backfill.
 ///
-/// It is idempotent. A known account that states nothing new costs one read and no write.
+/// Enrollment is idempotent. A known account that states no new details costs one read and no write.
 struct DonorEnrollment {
     typealias Gift = (organization: OrganizationID, share: DonorShare)
 
-    /// Usually fits into a transaction.
+    /// A batch of this size usually fits into a transaction. If it does not, it is halved.
     private static let batchSize = 32
 
     let database: Database
@@ -19,11 +19,11 @@ struct DonorEnrollment {
 
     /// Returns the writes for a job's commit, which must open no other ``DonorBook``.
     ///
-    /// Donors who have stated tax details are committed at once, because a Gift Aid declaration is planned from the
-    /// stored record.
+    /// The records of donors who have stated tax details are committed immediately, because a Gift Aid declaration is
+    /// planned from the stored record.
     ///
-    /// - Parameter commitsAll: Commits all at once, in as many transactions as it takes. The size of a record's index
-    ///   entries is not known in advance, so a job may have failed by it.
+    /// - Parameter commitsAll: Commits all records immediately, in as many transactions as it takes. The size of a
+    ///   record's index entries is not known in advance, so an earlier attempt of the job may have been too large.
     func plan(
         _ donations: [Stored<Donation>],
         only organizations: Set<OrganizationID>,
@@ -63,7 +63,7 @@ struct DonorEnrollment {
         return new.map(\.0).sorted { ($0.organization, $0.share.givenAt) < ($1.organization, $1.share.givenAt) }
     }
 
-    /// Those of a whole batch are fetched in one round trip.
+    /// Returns the keys that an enrollment usually reads. The keys of a whole batch are fetched in one round trip.
     static func usualReads(for users: [UserID], of organization: OrganizationID) -> [DomainKey] {
         [Erasure.key(of: UserID(organization.rawValue)), DonorKeys.book(of: organization)]
             + users.flatMap { [.user($0), DonorKeys.record(DonorID(user: $0), of: organization)] }
@@ -92,7 +92,7 @@ struct DonorEnrollment {
         }
     }
 
-    /// Gives contacts their records. Whoever has changed one since the scan has already done so.
+    /// Copies contacts to donor records. A writer that has changed a contact since the scan has already copied it.
     fileprivate func copy(_ rows: [EntryPage.Entry]) async throws {
         try await commit(rows.map { try ScannedEntry($0) }) { batch, txn in
             let contacts = try batch.map { (OrganizationID(try $0.number(at: 0)), DonorID(endOf: $0.keyBytes)) }

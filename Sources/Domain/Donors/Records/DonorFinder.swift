@@ -98,8 +98,7 @@ package struct DonorFinder {
         }
     }
 
-    /// Rules out most namesakes before their names are parsed. It ignores `a` and `e`, in which the spellings of an
-    /// umlaut differ.
+    /// Rules out most namesakes before their names are split into parts. Spellings of an umlaut differ in `a` and `e`.
     private static func mayHave(_ firstName: String?, _ name: String) -> Bool {
         guard let wanted = firstName?.utf8 else { return true }
         let isKept = { (byte: UInt8) in byte != UInt8(ascii: "a") && byte != UInt8(ascii: "e") }

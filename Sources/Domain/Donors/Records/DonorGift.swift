@@ -49,11 +49,11 @@ package struct DonorShare: Sendable {
 }
 
 extension DonorRecord {
-    /// Takes over what the donor stated with a donation. Idempotent.
+    /// Copies the details that the donor stated with a donation. Idempotent.
     ///
-    /// Somebody who has only typed the address of an earlier donor changes neither their consent nor their postal
-    /// address. A recurring gift repeats an old statement, so it replaces nothing. A company's address is not the
-    /// payer's own.
+    /// A guest who has only typed the email address of an earlier donor changes neither that donor's consent nor their
+    /// postal address. A recurring gift repeats old details, so it replaces nothing. A company's address is not copied,
+    /// because it is not the payer's own.
     mutating func learn(_ share: DonorShare, isEmailConfirmed: Bool) {
         let (donation, time) = (share.donation, share.givenAt)
         guard donation.guest.map({ $0.isConfirmed || $0.visit == visit }) ?? true else { return }

@@ -2,11 +2,11 @@ package import DomainCore
 
 /// Identifies a donor record within an organization.
 ///
-/// A contact's id is minted. The others follow from the gifts, so they are known before the record is stored: an
-/// account has the user's id, the first name given with a guest's address has the guest user's, and each further name
-/// counts that id's fixed upper 16 bits down.
+/// A contact's id is minted. The other ids follow from the gifts, so they are known before the record is stored. An
+/// account's record has the user's id. The first name that is given with a guest's email address has the guest user's
+/// id, and each further name subtracts one from that id's upper 16 bits, which are the same for all guest users.
 package struct DonorID: Identifier {
-    /// Further names with one address share the last record. Minted ids reach this range after 65 years.
+    /// Further names with the same email address share the last record. Minted ids reach this range after 65 years.
     static let maxGuestNames = 1_000
 
     package let rawValue: UInt64

@@ -13,7 +13,7 @@ package struct DonorDuplicate: Sendable {
         if a.records[0].createdAt <= b.records[0].createdAt { self.init(a, b) } else { self.init(b, a) }
     }
 
-    /// Returns nil if they have nothing in common, or if staff have told them apart.
+    /// Returns nil if the donors have nothing in common, or if staff have marked them as different people.
     fileprivate init?(_ donor: Donor, _ other: Donor) {
         guard donor.mayBe(other), donor.name != nil, other.name != nil else { return nil }
         (self.donor, self.other) = (donor, other)
@@ -30,13 +30,13 @@ package struct DonorDuplicate: Sendable {
 extension DonorReader {
     /// A record is compared with this many others that have the same trait.
     private static let maxSimilar = 10
-    /// One page examines this many thousand index entries.
+    /// One page examines this many batches of a thousand index entries.
     private static let maxScans = 20
     /// A name is compared with this many others that have its last name.
     private static let maxNamesakes = 30
     /// The list looks for similar names among this many of the newest records.
     private static let maxNames = 10_000
-    /// Begins the cursors of similar names. It sorts after every ``DonorTrait``.
+    /// The first byte of the cursors of similar names. It sorts after every ``DonorTrait``.
     private static let similarNameMark: UInt8 = 0xF0
 
     func duplicates(of donor: Donor) async throws -> [DonorDuplicate] {
@@ -56,14 +56,14 @@ extension DonorReader {
         }
     }
 
-    /// Returns a page of the organization's possible duplicates. They are neighbours in ``DonorRecord/byTrait``, so
-    /// nothing is stored for them. A cursor is the entry of a pair's first record, and the distance to the second.
-    /// Donors who have only a similar name come last.
+    /// Returns a page of the organization's possible duplicates. Duplicates are neighbours in ``DonorRecord/byTrait``,
+    /// so no list of them is stored. A cursor is the entry of a pair's first record, and the distance to the second
+    /// record. Donors who have only a similar name come last.
     func duplicates(_ page: PageRequest) async throws -> Page<DonorDuplicate> {
         let index = DonorKeys.rows(.donorMatches, of: organization)
         var (items, places, after) = ([DonorDuplicate](), [[UInt8]](), page.after)
         for _ in 0..<Self.maxScans {
-            // Without the distance and the entry's last byte, so that the entry itself is read again.
+            // The scan starts without the distance and the entry's last byte, so that the entry itself is read again.
             let start = after.map { Array($0.dropLast(2)) }
             let cursor = ListCursor(after: start) { [snapshot] in try await snapshot.entries(under: index, $0) }
             let found = try await cursor.collect(limit: PageRequest.limits.upperBound)
@@ -106,7 +106,7 @@ extension DonorReader {
 
     /// Returns the cursors of the pairs of donors whose names match without being the same, in order.
     ///
-    /// It reads the records, because an index would slow every first gift and every import.
+    /// This method reads the records, because an index would slow down every first gift and every import.
     private func similarNames() async throws -> [[UInt8]] {
         var groups: [String: [(donor: DonorID, exact: String?, name: PersonName.Comparison)]] = [:]
         var (count, pages) = (0, snapshot.all(DonorRecord.self, under: DonorKeys.rows(.donorRecords, of: organization)))
@@ -132,7 +132,8 @@ extension DonorReader {
         return pairs.sorted { $0.lexicographicallyPrecedes($1) }
     }
 
-    /// Two donors are listed once: at their first common trait, and the first records that have its lowest value.
+    /// Returns the duplicate for two index entries, or nil if the two donors are listed elsewhere. A pair is listed
+    /// once: at its first common trait, and at the first records that have the lowest common value of that trait.
     private func duplicate(at first: [UInt8], _ second: [UInt8]) -> DonorDuplicate? {
         let ids = [DonorID(endOf: first), DonorID(endOf: second)]
         guard let a = donor(ids[0]), let b = donor(ids[1]),

@@ -7,7 +7,7 @@ internal import KVStore
 
 /// A donor's online gifts are read from their users' histories, so a gift from a known donor adds no row.
 extension DonorReader {
-    /// Visits the users' named shares in batches, each user's newest first.
+    /// Visits the shares of the users' donations that are not anonymous, in batches, each user's newest first.
     func visitShares(
         of users: [UserID],
         firstLimit: Int = 32,
@@ -74,8 +74,8 @@ extension DonorReader {
 
     /// Returns a page of a donor's gifts, latest first.
     ///
-    /// A cursor is the day and the id, and for an online gift also the number of its share. One of an earlier release
-    /// has no day for an online gift.
+    /// A cursor is the day and the id, and for an online gift also the number of its share. A cursor from an earlier
+    /// release has no day for an online gift.
     func gifts(from donor: Donor, _ page: PageRequest) async throws -> Page<DonorGift> {
         let lacksDay = page.after?.count == 9
         let lists = donor.records.filter { $0.giftCount > 0 }.map { DonorKeys.gifts(from: $0.id, of: organization) }
@@ -101,7 +101,7 @@ extension DonorReader {
         return Page(items: kept.map(\.gift), places: kept.map(\.place), next: next)
     }
 
-    /// Orders the shares of histories: the newest donation first, and then the donor's order.
+    /// Returns a share's sort key: the newest donation first, and within a donation the order that the donor chose.
     func place(of share: DonorShare) -> [UInt8] {
         let earlier = share.donation.legs.prefix { $0.transfer != share.leg.transfer }
         let number = 1 + earlier.count { isOwnEvent[$0.event] == true }

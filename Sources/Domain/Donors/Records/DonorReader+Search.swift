@@ -2,13 +2,13 @@ package import DomainCore
 package import KVStore
 
 extension DonorReader {
-    /// A word with fewer index entries spares a ``WordSearch`` the lists of the other words.
+    /// If a word has fewer index entries than this, a ``WordSearch`` need not read the lists of the other words.
     private static let commonWordEntries = 33
 
     /// Returns a page of the donors that match, newest record first, or nil if the indexes cannot answer.
     ///
-    /// A donor's whole mail address finds only the donors with that address. Its words, such as `com`, are the most
-    /// common of all, and need not be read then.
+    /// A search for a whole email address finds only the donors with that address. The words of an address, such as
+    /// `com`, are the most common of all, and their lists are then not read.
     func search(_ search: TextSearch, _ page: PageRequest) async throws -> Page<Donor>? {
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         guard !search.isEmpty, try await snapshot.state(of: .donorRecords) == .readable else { return nil }
@@ -50,7 +50,7 @@ extension DonorReader {
         }
     }
 
-    /// A donor is listed at their newest record that matches.
+    /// Lists each donor at the position of their newest record that matches.
     private func donors(
         among candidates: [DonorID],
         next: [UInt8]?,

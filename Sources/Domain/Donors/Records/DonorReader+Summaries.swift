@@ -5,7 +5,7 @@ internal import DomainRecurringGifts
 internal import KVStore
 
 extension DonorReader {
-    /// Returns those of some distinct donors who have given online, by their latest such gift.
+    /// Returns the donors who have given online, keyed by their latest online gift. `donors` must be distinct.
     func byLatestShare(_ donors: [Donor]) async throws -> [TransferID: Donor] {
         var awaited: [UserID: Set<DonorID>] = [:]
         for donor in donors {
@@ -41,7 +41,7 @@ extension DonorReader {
         return place(of: share).lexicographicallyPrecedes(place(of: other))
     }
 
-    /// Sums up the gifts of some distinct donors, in their order.
+    /// Returns a summary of each donor's gifts, in the order of `donors`, which must be distinct.
     ///
     /// - Parameter visit: Receives each online gift.
     func summaries(
@@ -64,7 +64,7 @@ extension DonorReader {
         let series = try await snapshot.recurringGifts(of: ordered.flatMap(\.series))
         return ordered.map { row in
             var row = row
-            // The records have learned from all gifts by now.
+            // By now the records have the details that were stated with all of the gifts.
             row.whole = donor(row.whole.id) ?? row.whole
             row.donor = ListedDonor(row.whole)
             row.recurringGifts = row.series.compactMap { $0.recurringGift.flatMap { series[$0] } }.map { found in

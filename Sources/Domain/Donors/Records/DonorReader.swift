@@ -3,7 +3,7 @@ package import DomainCore
 internal import DomainDonations
 package import KVStore
 
-/// Reads an organization's donors from one snapshot, in batches, and each record once.
+/// Reads an organization's donors from one snapshot, in batches. Each record is read only once.
 ///
 /// A job stores a record after the gift's commit. Until then, and below feature level 4, the reader derives the same
 /// record from the gifts. Names and addresses of accounts are always the current ones.
@@ -12,11 +12,11 @@ package final class DonorReader {
     let organization: OrganizationID
     /// The records as they are stored.
     package private(set) var stored: [DonorID: DonorRecord] = [:]
-    /// Those of them that are stored only as a ``DonorContact``.
+    /// The records that are stored only as a ``DonorContact``.
     private(set) var unmigrated: Set<DonorID> = []
     /// The stored and derived records, up to date.
     package var records: [DonorID: DonorRecord] = [:]
-    /// The user behind each payer: for a guest user whom an account has claimed, that account.
+    /// The user that each payer stands for. For a guest user whom an account has claimed, it is that account.
     private(set) var owners: [UserID: Stored<User>] = [:]
     /// Whether an event is the organization's.
     var isOwnEvent: [EventID: Bool] = [:]
@@ -84,7 +84,7 @@ package final class DonorReader {
 
     // MARK: Stored records
 
-    /// Reads stored records, and all others of their trees.
+    /// Reads stored records, and all other records of their trees.
     package func load(_ ids: [DonorID]) async throws {
         let unread = ids.filter { readIDs.insert($0).inserted }
         if unread.isEmpty { return }
@@ -137,7 +137,7 @@ package final class DonorReader {
         snapshot.expect(unread.flatMap { [.user($0), DonorKeys.record(DonorID(user: $0), of: organization)] })
     }
 
-    /// Returns the record of each share's payer, which learns what the share states.
+    /// Returns the record of each share's payer, and copies the details that were stated with the share into it.
     func payers(of shares: [DonorShare]) async throws -> [DonorID] {
         let users = shares.map(\.donation.donor)
         expectPayers(users)

@@ -37,7 +37,7 @@ package enum DonorTrait: UInt8, Hashable, Sendable, CaseIterable {
     }
 
     private static func sortedWords(of name: String) -> String {
-        // Elsewhere a word may begin with a mark, which forms one character with the space before it.
+        // Outside ASCII, a word may begin with a combining mark, which forms one character with the space before it.
         let words = name.utf8.allSatisfy { $0 < 0x80 } ? name.searchWords : []
         if !words.isEmpty { return words.sorted().joined(separator: " ") }
         return name.foldedWords.split(separator: " ").sorted().joined(separator: " ")
@@ -49,12 +49,14 @@ extension DonorKeys {
         rows(.donorRecords, of: organization).appendingNewestFirst(id)
     }
 
-    /// Readers compare the records, because hashes can collide.
+    /// The prefix of the records with one value of a trait. Readers must compare the records, because hashes can
+    /// collide.
     static func records(with trait: DonorTrait, _ value: String, of organization: OrganizationID) -> DomainKey {
         rows(.donorMatches, of: organization).appending(byte: trait.rawValue).appending(value.donorHash)
     }
 
-    /// The prefixes of the records that agree in a trait, also in name and mail address, and also in the postal address.
+    /// Returns three nested prefixes: of the records that agree in a trait, of those that also have the same name and
+    /// email address, and of those that also have the same postal address.
     static func matches(
         _ details: ContactDetails,
         in trait: DonorTrait,
@@ -88,7 +90,8 @@ extension DonorRecord: TableRecord {
     var terms: SearchTerms { SearchTerms(names: [details.name], texts: Array(searchTexts.dropFirst())) }
     var wordCount: Int { terms.entryCount(limit: Self.maxWordEntries) }
 
-    /// Each offline gift changes its donor's sums, and few change a text. Equal strings may differ in their bytes.
+    /// Lets a write skip the text indexes: each offline gift changes its donor's sums, but few gifts change a text. The
+    /// bytes are compared too, because equal strings may differ in their bytes.
     @Sendable private static func haveSameTexts(_ a: DonorRecord, _ b: DonorRecord) -> Bool {
         zip(a.searchTexts, b.searchTexts).allSatisfy { $0 == $1 && ($0 ?? "").utf8.elementsEqual(($1 ?? "").utf8) }
     }
@@ -127,7 +130,7 @@ extension DonorRecord: TableRecord {
         record: key(listedIn:)
     )
 
-    /// The donors whom the ledger may not lead to.
+    /// The records that a scan of the ledger may not find: contacts, records with offline gifts, and roots of merges.
     static let offline = TableIndex<DonorRecord>(
         .offlineDonors,
         "offline-donors",

@@ -1,10 +1,24 @@
 package import DomainCore
 internal import DomainNotifications
 
-/// One source of an organization's gifts: an account, one name with a guest's address, or a contact.
+/// One source of an organization's gifts. A record belongs to one organization, and has one of three kinds:
 ///
-/// Records of the same person form a tree, which is shown as one ``Donor``. A merge only adds an edge, so it rewrites
-/// no gift and can be undone.
+/// - An *account's* record stands for a user with an account. Its name and email address follow the user's profile,
+///   unless staff have corrected them.
+/// - A *guest's* record stands for one name that was typed with a guest's email address. A couple who share an address
+///   therefore have one guest user and two records.
+/// - A *contact* has no user. Staff or an import have entered its details.
+///
+/// An offline gift names its record in ``OfflineGift/contact``, which may be of any kind. An online gift names only its
+/// payer, and ``DonorID`` derives the record's id from the payer. A ``MovedGift`` overrides that for one gift.
+///
+/// Records of the same person form a tree, which is shown as one ``Donor`` with the root's id and name:
+///
+///     account "Ann Alder" (root) ◀─ contact "A. Alder" ◀─ guest "Ann Alder"
+///
+/// A *merge* makes one root the ``parent`` of another root. It rewrites no gift, so staff can undo it. Records with the
+/// same name and email address are merged automatically, unless both donors have an account or staff have marked them
+/// as different people (``distinctFrom``). Every record stores its ``root``, and the root lists the other ``members``.
 package struct DonorRecord: Record, Hashable {
     package let id: DonorID
     package let organization: OrganizationID
@@ -14,36 +28,37 @@ package struct DonorRecord: Record, Hashable {
     package internal(set) var details: ContactDetails
     /// When the postal address was stated. An older gift does not replace it.
     var addressAt: Instant?
-    /// Likewise for the consent.
+    /// When the consent was given or withdrawn. An older gift does not replace it.
     var consentAt: Instant?
-    /// Whether the consent came from somebody who has not proved that they read the mailbox.
+    /// Whether the consent came from somebody who has not confirmed their email address.
     var isConsentUnconfirmed = false
-    /// Likewise for the postal address, and the first and last name.
+    /// Whether the postal address and the first and last name came from somebody who has not confirmed their email
+    /// address.
     var isAddressUnconfirmed = false
     /// The number of offline gifts that are not void.
     package internal(set) var giftCount = 0
-    /// Their sums, less refunds.
+    /// The sums of those gifts, less refunds.
     package internal(set) var given = DonorSums()
-    /// The import that created it, which also deletes it if it is undone. Nil once staff have corrected it.
+    /// The import that created the record. Undoing that import deletes the record. Nil once staff have corrected it.
     package var importID: GiftImportID?
-    /// What later imports have replaced, oldest first, for undoing them.
+    /// The details that later imports have replaced, oldest first, so that the imports can be undone.
     var revisions: [DonorRevision] = []
-    /// The guest's visit that created it.
+    /// The guest's visit that created the record.
     var visit: UInt64?
     /// In a guest user's first record, the hashes of the names of all their records. See ``DonorID``.
     var guestNames: [UInt64] = []
-    /// What staff have corrected no longer follows the user's profile.
+    /// A name or an email address that staff have corrected no longer follows the user's profile.
     var isNameCorrected = false
     package internal(set) var isEmailCorrected = false
-    /// The record that it was merged into.
+    /// The record that this record was merged into.
     var parent: DonorID?
-    /// The root of its tree, which may be itself.
+    /// The root of the record's tree, which may be the record itself.
     package var root: DonorID
     /// In a root, all other records of its tree.
     var members: [DonorID] = []
     /// Records that staff have said are other people.
     package internal(set) var distinctFrom: [DonorID] = []
-    /// Whether it is also stored as a ``DonorContact``, which its next change deletes.
+    /// Whether the record is also stored as a ``DonorContact``. The record's next change deletes that row.
     var hasContactRow = false
     package var unknownFields = UnknownFields()
 
@@ -67,7 +82,7 @@ package struct DonorRecord: Record, Hashable {
         given.add(Money(Int64(sign) * gift.net.amount, gift.money.currency))
     }
 
-    /// Takes over what was stated with an offline gift, unless something later is known.
+    /// Copies the details that were stated with an offline gift, unless later details are known.
     package mutating func learn(_ stated: ContactDetails, at time: Instant) {
         if let address = stated.address, time >= addressAt ?? time { (details.address, addressAt) = (address, time) }
         if let consent = stated.consent, time >= consentAt ?? time { (details.consent, consentAt) = (consent, time) }
@@ -79,7 +94,7 @@ package struct DonorRecord: Record, Hashable {
 
     /// Applies what staff have changed in the details that they were shown.
     mutating func correct(_ shown: ContactDetails, to new: ContactDetails, at now: Instant) {
-        // No undo may bring back, and no record keep, an address that staff have removed.
+        // Undoing an import must not restore an address that staff have removed, and no revision may keep it.
         if new.address != shown.address { revisions = [] }
         if new != shown { importID = nil }
         if new.name != shown.name { (details.name, isNameCorrected) = (new.name, user != nil) }

@@ -7,7 +7,7 @@ struct DonorRenamed: Job {
     static let kind = JobKind(189, "donor-renamed")
 
     let user: UserID
-    /// Unique, because the jobs of two changes may overlap.
+    /// A unique number, because the jobs of two changes may overlap.
     let revision: UInt64
     let cursor: [UInt8]?
     var subject: UInt64 { user.rawValue }

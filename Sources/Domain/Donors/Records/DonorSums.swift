@@ -2,7 +2,7 @@ package import DomainCore
 
 /// One sum for each currency.
 package struct DonorSums: Hashable, Sendable {
-    /// Ordered by currency, without zeros.
+    /// The sums, ordered by currency. A sum of zero is omitted.
     package private(set) var all: [Money] = []
 
     package init() {}

@@ -23,22 +23,22 @@ package protocol ReceivedGiftObserver: Capability {
 }
 
 package struct ReceivedGiftChange: Sendable {
-    /// As it is now. Some of its legs may be for other organizations.
+    /// The donation as it is now. Some of its legs may be for other organizations.
     package let donation: Stored<Donation>
-    /// Whether it has just been paid. Otherwise it was refunded or charged back, or a dispute was won.
+    /// Whether the donation has just been paid. Otherwise it was refunded or charged back, or a dispute was won.
     package let isSettlement: Bool
 }
 
 /// Carries changed donations from their donors' home to an organization's, where its records are written serially.
 ///
-/// One commit enrolls the donors, numbers the receipts and releases their mails.
+/// One commit stores the donor records, numbers the receipts and releases the receipts' emails.
 struct GiftsReceived: Job {
     static let kind = JobKind(188, "gifts-received")
-    /// Leaves the observers room in a commit.
+    /// Few enough that the observers' writes also fit into the commit.
     fileprivate static let maxChanges = 8
 
     let organization: OrganizationID
-    /// Unique.
+    /// A unique number.
     let revision: UInt64
     private(set) var changes: [Change]
     var subject: UInt64 { organization.rawValue }
@@ -48,7 +48,8 @@ struct GiftsReceived: Job {
         let donation: DonationID
         let donor: UserID
         let isSettlement: Bool
-        /// The mail that waits for the receipt's number. Of a donation to several organizations, one job has it.
+        /// The email that waits for the receipt's number. If a donation goes to several organizations, only one job has
+        /// it.
         var mail: DeliveryID?
         var unknownFields = UnknownFields()
 
@@ -141,7 +142,7 @@ struct GiftsReceived: Job {
         }
         .sharingCommits()
         .givingUp(Self.self) { job, now, txn in
-            // Each mail then numbers its own receipt, and a replay must not release it again.
+            // Each email then numbers its own receipt, and a replay of the job must not release the email again.
             var rest = job
             for index in rest.changes.indices {
                 if let mail = rest.changes[index].mail.take() { try txn.releaseMail(mail, due: now) }
@@ -150,7 +151,7 @@ struct GiftsReceived: Job {
         }
     }
 
-    /// Fills the cache for all organizations at once, because they are then planned one after the other.
+    /// Fills the cache for all organizations at once, because their writes are then planned one after the other.
     private static func prefetch(
         _ changes: [(key: OrganizationID, value: [ReceivedGiftChange])],
         for observers: [any ReceivedGiftObserver.Type],

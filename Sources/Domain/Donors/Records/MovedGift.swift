@@ -1,13 +1,13 @@
 internal import DomainCore
 internal import DomainDonations
 
-/// Assigns an online gift to another donor than its payer. The donation itself is the payer's, and does not change.
+/// Assigns an online gift to a donor other than its payer. The donation itself is the payer's, and does not change.
 struct MovedGift: TableRecord, Hashable {
     let organization: OrganizationID
     let transfer: TransferID
     let donation: DonationID
     let payer: UserID
-    /// If this record is deleted, the gift is the payer's again.
+    /// If this donor's record is deleted, the gift is the payer's again.
     let donor: DonorID
     var unknownFields = UnknownFields()
 

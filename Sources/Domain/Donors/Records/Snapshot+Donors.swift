@@ -2,7 +2,8 @@ package import DomainCore
 internal import DomainDonations
 package import KVStore
 
-/// Readers of donors for other code. They check no permission, follow merges, and work at every feature level.
+/// Methods with which other capabilities read donors. They check no permission, follow merges, and work at every
+/// feature level.
 extension Snapshot {
     package func donor(_ id: DonorID, of organization: OrganizationID) async throws -> Donor? {
         try await donors([id], of: organization)[0]

@@ -13,8 +13,8 @@ extension Snapshot {
         try await noticePreferences(of: user)?.language ?? .english
     }
 
-    /// Returns the language that staff have recorded for a donor, or else the one in which they give online, or else the
-    /// organization's, or else that of its first owner.
+    /// Returns the first language that is known: the one that staff have recorded for the donor, the one in which the
+    /// donor gives online, the organization's, or that of the organization's first owner.
     package func language(of donor: Donor?, in organization: OrganizationID) async throws -> Language {
         if let recorded = donor?.details.language { return recorded }
         if let user = donor?.recipient ?? donor?.records.compactMap(\.user).first {
