@@ -1,6 +1,7 @@
 import DomainCore
 import FuzzSupport
 
+@testable import DomainDonors
 @testable import DomainImports
 
 /// Whatever a file holds, a gift is positive after its refunds, has no unknown value, and has a day that can be stored.
