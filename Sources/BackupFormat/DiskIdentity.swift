@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// Identifies the file system of a path, so that `galactl` and a node can detect whether they use the same one.
 package enum DiskIdentity {

@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 package enum ProcessArguments {
     /// The arguments after the program's name.

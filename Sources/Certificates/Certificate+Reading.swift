@@ -1,5 +1,5 @@
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 extension Certificate {
     /// Returns the certificates in a PEM file; empty if it cannot be read.

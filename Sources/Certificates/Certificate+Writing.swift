@@ -1,5 +1,5 @@
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 // Each PEM document ends with a line break, so that files can be concatenated.
 

@@ -1,7 +1,7 @@
-internal import Crypto
+import Crypto
 public import FoundationEssentials
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 /// A cluster's certificate authority, which determines the nodes that belong to it.
 ///

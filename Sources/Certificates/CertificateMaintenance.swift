@@ -1,5 +1,5 @@
 package import FoundationEssentials
-internal import X509
+import X509
 
 /// Renews the nodes' certificates and replaces their authority, in the directory that has the authority's key.
 ///

@@ -1,5 +1,5 @@
 public import FoundationEssentials
-internal import X509
+import X509
 
 /// The status of a certificate in a ``CertificateAuthority`` directory, for operators.
 public struct CertificateSummary: Hashable, Sendable {

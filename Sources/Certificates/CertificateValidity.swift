@@ -1,5 +1,5 @@
 package import FoundationEssentials
-internal import X509
+import X509
 
 /// The period in which the certificates of a PEM file can be used.
 package struct CertificateValidity: Hashable, Sendable {

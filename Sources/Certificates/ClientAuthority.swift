@@ -1,6 +1,6 @@
 package import FoundationEssentials
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 /// Issues the certificates with which programs log in as an API key.
 ///

@@ -1,6 +1,6 @@
 package import FoundationEssentials
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 /// The contents of a certificate that a client has presented. Parsing does not verify it.
 package struct ClientCertificate: Hashable, Sendable {

@@ -1,5 +1,5 @@
 package import FoundationEssentials
-internal import X509
+import X509
 
 /// A node's certificate file. A directory can have it under three names, each with its key beside it:
 ///

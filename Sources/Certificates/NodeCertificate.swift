@@ -1,5 +1,5 @@
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 /// The paths of a node's PEM files: its identity and its trust root.
 public struct NodeCertificateFiles: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// Files that only their owner can read, written atomically.
 package enum PrivateFile {

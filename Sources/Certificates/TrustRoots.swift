@@ -1,6 +1,6 @@
 package import FoundationEssentials
-internal import SwiftASN1
-internal import X509
+import SwiftASN1
+import X509
 
 /// The authorities in a PEM file, as a peer's TLS library uses them.
 package struct TrustRoots: Sendable {

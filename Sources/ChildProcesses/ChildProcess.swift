@@ -1,6 +1,6 @@
-internal import CSpawn
-internal import Dispatch
-internal import Glibc
+import CSpawn
+import Dispatch
+import Glibc
 
 /// Runs a decoder of untrusted input, so that no input can crash the node or exhaust its memory.
 ///

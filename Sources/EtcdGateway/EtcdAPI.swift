@@ -1,8 +1,8 @@
 package import APICore
 package import APIKit
-internal import APIStore
-internal import KVService
-internal import KVStore
+import APIStore
+import KVService
+import KVStore
 
 /// Translates etcd's v3 calls to the key-value service, for gRPC and for JSON. It stores nothing of its own.
 ///

@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 
 /// The calls that the etcd gateway knows. The raw value is the label in metrics, also for gRPC.
 enum EtcdEndpoint: String, CaseIterable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A worker's latest lease, as stored. No other lease of this worker may begin before it ends.
 struct LeaseRecord: Record {

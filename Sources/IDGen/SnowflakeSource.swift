@@ -1,6 +1,6 @@
 public import DomainCore
 public import KVStore
-internal import Synchronization  // impure: a briefly held lock, so that threads can mint without suspending
+import Synchronization  // impure: a briefly held lock, so that threads can mint without suspending
 
 /// Mints IDs for a whole process, using one minter and a lease that is renewed ahead of time.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 public import KVStore
 
 /// Grants and renews leases, using transactions over one small record per worker.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension NamespaceService {
     private static let refreshInterval = Duration.milliseconds(500)

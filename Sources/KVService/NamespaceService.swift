@@ -1,5 +1,5 @@
 package import KVStore
-internal import Synchronization  // impure: locks only
+import Synchronization  // impure: locks only
 
 /// The key-value service of one node: namespaces with watches, leases and locks, on top of the store's transactions.
 ///

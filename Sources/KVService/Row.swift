@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The encoding of the service's records: `format: 1 │ count: 1 byte │ numbers: 8 bytes each │ bytes`.
 ///

@@ -1,4 +1,4 @@
-internal import CGMime
+import CGMime
 
 /// Decodes text as mail programs do, which is often not as it is labelled.
 enum Charset {

@@ -1,4 +1,4 @@
-internal import CGMime
+import CGMime
 
 /// Works around GMime 3.2.13, which joins adjacent base64 words (RFC 2047) and then stops at the first padding.
 enum EncodedWords {

@@ -1,4 +1,4 @@
-internal import CLibXML
+import CLibXML
 
 /// Renders an HTML mail as plain text. Quotations get `>` marks, and links keep their targets.
 struct HTMLToText {

@@ -1,5 +1,5 @@
-internal import CGMime
-internal import Synchronization
+import CGMime
+import Synchronization
 
 /// A mail or one of its parts, as GMime parsed it. It is valid only inside ``withParsed(_:_:)``.
 struct MIMEEntity {

@@ -1,5 +1,5 @@
-internal import NIOPosix
-internal import Synchronization
+import NIOPosix
+import Synchronization
 
 /// Parses mail on a thread of its own, so that a large or contrived mail delays only other mail.
 package final class MailParser: Sendable {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import NIOConcurrencyHelpers
+import DomainCore
+import NIOConcurrencyHelpers
 
 /// The deadline of a call: 30 s after it was requested, including time spent waiting for a thread.
 ///

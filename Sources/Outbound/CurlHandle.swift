@@ -1,4 +1,4 @@
-internal import CCurl
+import CCurl
 
 /// A libcurl handle with the options common to all calls. Used by one thread at a time.
 final class CurlHandle {

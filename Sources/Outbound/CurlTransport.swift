@@ -1,9 +1,9 @@
-internal import CCurl
+import CCurl
 public import DomainCore
 package import DomainNotifications
 package import KVStore
-internal import NIOConcurrencyHelpers
-internal import NIOPosix
+import NIOConcurrencyHelpers
+import NIOPosix
 
 /// Sends outbound mail and HTTP requests with libcurl.
 ///

@@ -1,8 +1,8 @@
-internal import CCurl
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
-internal import NIOConcurrencyHelpers
+import CCurl
+import DomainCore
+import DomainNotifications
+import KVStore
+import NIOConcurrencyHelpers
 
 /// Sends mail over a pool of reusable connections.
 final class MailCalls: Sendable {

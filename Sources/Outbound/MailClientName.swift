@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// The name that `EHLO` sends. It must be a fully qualified domain name or an address literal (RFC 5321, 4.1.4), and
 /// many servers enforce that. libcurl by itself sends only the first label of the machine's name.

@@ -1,6 +1,6 @@
-internal import CCurl
-internal import DomainNotifications
-internal import Glibc
+import CCurl
+import DomainNotifications
+import Glibc
 
 /// An SMTP connection. libcurl handles DNS, TLS, the greeting, `EHLO`, `STARTTLS` and authentication. The commands of
 /// each mail are sent directly over that connection, because libcurl's own mail API does not report whether the end of

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import FoundationEssentials
-internal import KVStore
-internal import NIOConcurrencyHelpers
+import DomainCore
+import DomainNotifications
+import FoundationEssentials
+import KVStore
+import NIOConcurrencyHelpers
 
 /// The OAuth 2.0 client whose access tokens log in at the mail server with `AUTH XOAUTH2`.
 package struct MailOAuth: Hashable, Sendable {

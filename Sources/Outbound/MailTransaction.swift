@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// Sends one mail over an established connection.
 ///

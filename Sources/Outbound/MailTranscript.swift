@@ -1,4 +1,4 @@
-internal import CCurl
+import CCurl
 
 /// Records an SMTP dialogue for an operator. It never holds credentials.
 final class MailTranscript {

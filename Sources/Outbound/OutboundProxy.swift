@@ -1,5 +1,5 @@
-internal import CCurl
-internal import FoundationEssentials
+import CCurl
+import FoundationEssentials
 
 /// An HTTP proxy through which HTTP requests are tunnelled with `CONNECT`, except those to loopback addresses.
 package struct OutboundProxy: Hashable, Sendable {

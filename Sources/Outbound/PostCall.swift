@@ -1,5 +1,5 @@
-internal import CCurl
-internal import DomainCore
+import CCurl
+import DomainCore
 
 /// One HTTP `POST` on a fresh connection. A reused one might have been closed, and libcurl would then silently resend
 /// the request.

@@ -1,6 +1,6 @@
-internal import CCurl
-internal import DomainCore
-internal import DomainNotifications
+import CCurl
+import DomainCore
+import DomainNotifications
 
 /// The request is invalid and can never be sent.
 struct InvalidRequest: Error {

@@ -1,9 +1,9 @@
-internal import Crypto
-internal import DomainCore
-internal import DomainNotifications
-internal import FoundationEssentials
-internal import KVStore
-internal import NIOConcurrencyHelpers
+import Crypto
+import DomainCore
+import DomainNotifications
+import FoundationEssentials
+import KVStore
+import NIOConcurrencyHelpers
 
 /// Shares the provider's latest refresh token among the nodes, through a ``MailGrant``.
 ///

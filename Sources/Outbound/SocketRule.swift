@@ -1,7 +1,7 @@
-internal import CCurl
-internal import DomainCore
-internal import DomainNotifications
-internal import Glibc
+import CCurl
+import DomainCore
+import DomainNotifications
+import Glibc
 
 /// Restricts the addresses that a call may connect to. Checked against the actual address when libcurl opens the
 /// socket, which defeats DNS rebinding.

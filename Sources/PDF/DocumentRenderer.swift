@@ -1,6 +1,6 @@
-internal import KVStore
-internal import NIOPosix
-internal import Synchronization
+import KVStore
+import NIOPosix
+import Synchronization
 
 /// Renders documents serially on a dedicated thread, because the text libraries are not thread-safe. Rejects work
 /// immediately when its short queue is full.

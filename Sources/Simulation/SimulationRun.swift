@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The simulation of one seed: a cluster under faults, its recovery, and the final checks.
 public struct SimulationRun: Sendable {

@@ -1,7 +1,7 @@
-internal import FuzzSupport
-internal import Raft
+import FuzzSupport
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// What a partition keeps of itself in the engine, which a disk may have damaged. The first byte says which value it is:
 ///

@@ -1,7 +1,7 @@
-internal import FuzzSupport
-internal import Raft
+import FuzzSupport
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Commands as they stand in entries: read, written again, and applied twice to a partition that has something of each
 /// kind.

@@ -1,8 +1,8 @@
-internal import FuzzSupport
-internal import KVStoreSamples
-internal import Raft
+import FuzzSupport
+import KVStoreSamples
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// A connection's bytes. The first byte says how:
 ///

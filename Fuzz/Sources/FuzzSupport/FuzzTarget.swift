@@ -1,5 +1,5 @@
-internal import CFuzzer
-internal import Glibc
+import CFuzzer
+import Glibc
 
 /// A decoder that is to be fuzzed: what ends the process is a finding, and so is what `run` throws.
 ///

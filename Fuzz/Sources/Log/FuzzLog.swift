@@ -1,7 +1,7 @@
-internal import FuzzSupport
-internal import Raft
+import FuzzSupport
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// What a log reads from its disk. The first byte says what the rest is:
 ///

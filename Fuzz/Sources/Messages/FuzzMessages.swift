@@ -1,8 +1,8 @@
-internal import FuzzSupport
-internal import KVStoreSamples
-internal import Raft
+import FuzzSupport
+import KVStoreSamples
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Messages between stores, as they stand in a frame. What is read keeps to its limits, is written and read again.
 @main

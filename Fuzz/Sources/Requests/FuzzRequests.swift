@@ -1,7 +1,7 @@
-internal import FuzzSupport
-internal import Raft
+import FuzzSupport
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// What nodes that run transactions and leaders of partitions ask and answer each other. The same bytes are read as a
 /// request and as an answer; what is read is written and read again.

@@ -1,7 +1,7 @@
-internal import FuzzSupport
-internal import Raft
+import FuzzSupport
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// What comes from another replica as a snapshot. The first byte says how the rest is read:
 ///

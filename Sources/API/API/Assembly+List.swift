@@ -1,4 +1,4 @@
-internal import Domain
+import Domain
 
 extension Assembly {
     package static let all: [Any.Type] = Capabilities.all + features

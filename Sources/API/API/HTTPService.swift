@@ -1,12 +1,12 @@
-internal import Domain
-internal import HTTPTypes
-internal import Hummingbird
-internal import HummingbirdCore
-internal import HummingbirdTLS
+import Domain
+import HTTPTypes
+import Hummingbird
+import HummingbirdCore
+import HummingbirdTLS
 public import KVStore
 public import Logging
-internal import NIOCore
-internal import NIOSSL
+import NIOCore
+import NIOSSL
 public import ServiceLifecycle
 
 /// A node's HTTP server. Run it as one of the process's services.

@@ -1,8 +1,8 @@
-internal import Domain
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import Logging
+import Domain
+import HTTPTypes
+import Hummingbird
+import KVStore
+import Logging
 
 /// Builds what handles the requests of an ``HTTPService``: the middleware, the API's routes, the pages, and the direct
 /// handler that bypasses the router. They share one memory budget, one rate limit per user, and one set of metrics.

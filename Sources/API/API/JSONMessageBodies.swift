@@ -1,6 +1,6 @@
-internal import APIKit
-internal import Domain
-internal import NIOCore
+import APIKit
+import Domain
+import NIOCore
 
 /// Serializes request bodies for providers and webhooks, using the API's response schemas.
 struct JSONMessageBodies: MessageBodies {

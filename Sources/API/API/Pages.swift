@@ -1,7 +1,7 @@
 package import APIKit
-internal import Domain
-internal import HTTPTypes
-internal import Hummingbird
+import Domain
+import HTTPTypes
+import Hummingbird
 
 /// The web pages. They use the same services as the API routes, but are not part of the API.
 package enum Pages {

@@ -1,5 +1,5 @@
-internal import HTTPTypes
-internal import Hummingbird
+import HTTPTypes
+import Hummingbird
 
 /// Decodes unnecessary percent-escapes before routing: `/v1/%65vents` equals `/v1/events` (RFC 3986, section 6.2.2.2),
 /// but the router compares paths literally. Key-value paths are left unchanged.

@@ -1,5 +1,5 @@
-internal import Domain
-internal import Hummingbird
+import Domain
+import Hummingbird
 package import KVService
 
 extension Platform {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import Domain
+import APIKit
+import Domain
 
 /// The route groups of all capabilities, in the order of the documentation's chapters.
 package enum RouteCatalog {

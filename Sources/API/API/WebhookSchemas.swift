@@ -1,6 +1,6 @@
-internal import APIDocumentation
-internal import APIKit
-internal import Domain
+import APIDocumentation
+import APIKit
+import Domain
 
 /// The payloads of the opt-in webhook types, and the documentation of all types.
 enum WebhookSchemas {

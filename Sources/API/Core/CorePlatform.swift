@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// The domain services that the key-value service and the cluster's administration use.
 package protocol CorePlatform: AnyObject, Sendable {

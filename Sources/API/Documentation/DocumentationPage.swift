@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import NIOCore
+import APIKit
+import APIPlatform
+import HTTPTypes
+import NIOCore
 
 /// The API reference as one HTML page, without scripts or external resources.
 struct DocumentationPage {

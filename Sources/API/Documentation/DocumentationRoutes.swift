@@ -1,9 +1,9 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOConcurrencyHelpers
-internal import NIOCore
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import NIOConcurrencyHelpers
+import NIOCore
 
 /// `GET /openapi.json` and `GET /docs`, generated from this node's route declarations.
 package struct DocumentationRoutes: Sendable {

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// An HTML builder. Everything except markup goes through ``escaped(_:)``.
 struct HTMLText {

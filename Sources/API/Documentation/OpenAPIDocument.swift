@@ -1,6 +1,6 @@
-internal import APIKit
-internal import HTTPTypes
-internal import NIOCore
+import APIKit
+import HTTPTypes
+import NIOCore
 
 /// The OpenAPI 3.1 document, generated from the route declarations.
 ///

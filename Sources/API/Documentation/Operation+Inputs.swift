@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// The path, query and header parameters of an operation.
 extension Operation {

@@ -1,6 +1,6 @@
 package import APIKit
-internal import DomainAPIKeys
-internal import HTTPTypes
+import DomainAPIKeys
+import HTTPTypes
 
 /// The OpenAPI representation of an operation.
 extension Operation {

@@ -1,9 +1,9 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import KVStore
-internal import NIOCore
+import NIOCore
 
 /// Handles donations on the fast path, without creating a task. See ``DirectHandler``.
 ///

@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
 package import APIStore
-internal import KVService
-internal import NIOCore
+import KVService
+import NIOCore
 
 /// Validates fast-path requests and submits them to the store without creating a task. Used by ``DirectRequests``:
 ///

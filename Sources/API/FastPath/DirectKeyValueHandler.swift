@@ -1,7 +1,7 @@
 package import APIKit
-internal import APIStore
-internal import DomainAPIKeys
-internal import HTTPTypes
+import APIStore
+import DomainAPIKeys
+import HTTPTypes
 package import KVService
 package import KVStore
 

@@ -1,8 +1,8 @@
 package import APIKit
-internal import APIPositions
+import APIPositions
 package import DomainPositions
-internal import HTTPTypes
-internal import NIOCore
+import HTTPTypes
+import NIOCore
 
 /// Handles position reports on the fast path, entirely on the connection's event loop. See ``DirectHandler``.
 ///

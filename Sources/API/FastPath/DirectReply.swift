@@ -1,8 +1,8 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import KVService
+import KVService
 package import KVStore
-internal import NIOCore
+import NIOCore
 
 /// The state of a fast-path request that awaits its outcome.
 struct DirectReceipt {

@@ -1,5 +1,5 @@
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 package import NIOCore
 
 /// The fast path: serves the most frequent authenticated requests directly on the connection's event loop. These are

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIKit
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// Fast-path responses to donations.
 extension DirectResponseWriter {

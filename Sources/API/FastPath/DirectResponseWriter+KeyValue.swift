@@ -1,10 +1,10 @@
-internal import APIKit
-internal import APIPlatform
-internal import APIStore
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
+import APIKit
+import APIPlatform
+import APIStore
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
 
 /// Fast-path responses to single-key requests.
 extension DirectResponseWriter {

@@ -1,10 +1,10 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 package import Logging
-internal import NIOCore
-internal import NIOHTTP1
+import NIOCore
+import NIOHTTP1
 
 /// Writes fast-path responses. Metrics, logs and bytes match those of the router path, except for the request ID and
 /// the date.

@@ -1,6 +1,6 @@
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIGiving
+import APIKit
+import APIPlatform
 
 /// Parses a typical wallet donation directly from the body's bytes, without building a JSON tree.
 ///

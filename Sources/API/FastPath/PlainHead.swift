@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// An unambiguous request head (RFC 9112), parsed in place from a connection's bytes.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import Synchronization
+import Synchronization
 
 /// The capabilities and web features of the server, for the targets below them.
 ///

@@ -1,5 +1,5 @@
 package import APIKit
-internal import Synchronization
+import Synchronization
 
 /// The dependencies of the capabilities' routes.
 package final class APIServices: Sendable {

@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 package import DomainNotifications
 
 extension Language: NamedCase { package var name: String { rawValue } }

@@ -1,5 +1,5 @@
 package import APIKit
-internal import DomainNotifications
+import DomainNotifications
 
 /// A phone number with its country code.
 package struct PhoneNumber: ReadFromText {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import KVStore
+import APIKit
+import KVStore
 
 struct PlatformHooks: SiteHooks {
     let platform: Platform

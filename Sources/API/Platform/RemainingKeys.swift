@@ -1,7 +1,7 @@
 package import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Leads to the API keys that keep working when their creator is demoted, blocked or deleted. They are revoked only on
 /// request, because a program may depend on them.

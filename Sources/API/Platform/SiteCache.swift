@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The site's identity for the frame of every page. While the store is unavailable, it keeps the last one.
 actor SiteCache {

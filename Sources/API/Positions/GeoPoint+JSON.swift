@@ -1,6 +1,6 @@
 package import APIKit
 package import DomainPositions
-internal import NIOCore
+import NIOCore
 
 /// A JSON number in a range, with or without a fraction.
 package struct NumberRule: Rule {

@@ -1,4 +1,4 @@
-internal import APICore
+import APICore
 package import KVService
 
 extension CorePlatform {

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Creates, lists, revokes and checks API keys. Admins manage all keys, and managers those of their organization.
 package struct APIKeys: Sendable {

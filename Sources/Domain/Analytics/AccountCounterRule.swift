@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// Checks that the stored counters of each ``AccountHistory`` equal the entries up to its checkpoint.
 ///

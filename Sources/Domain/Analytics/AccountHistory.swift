@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// The entries of an event's account in one home, counted by the time of their commit.
 ///

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainTickets
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
+import DomainTickets
+import KVStore
 
 /// Counts an event's people by age: those who gave by name, and holders who bought or accepted their tickets.
 ///

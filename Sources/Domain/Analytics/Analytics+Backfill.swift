@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainEvents
-internal import DomainTickets
-internal import KVStore
+import DomainEvents
+import DomainTickets
+import KVStore
 
 /// Gives the events and tickets from before feature level 3 their counters and their ends of sales.
 extension AnalyticsCapability {

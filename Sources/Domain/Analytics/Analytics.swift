@@ -1,13 +1,13 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainConfiguration
+import DomainAccounts
+import DomainCalendar
+import DomainConfiguration
 package import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainPayments
-internal import DomainTickets
-internal import KVStore
+import DomainDonations
+import DomainDonors
+import DomainEvents
+import DomainPayments
+import DomainTickets
+import KVStore
 
 /// Dashboards and the statistics of events, for their organizers.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Dashboards and the statistics of events, for their organizers. ``Analytics`` has the operations.
 ///

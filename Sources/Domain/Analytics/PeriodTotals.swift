@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainLedger
+import DomainCore
+import DomainLedger
 
 /// The sum of some entries of an event's account.
 struct PeriodTotals: Hashable, Sendable {

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Stores and reads files.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension AttachmentsCapability: CarryOverProvider {
     package static let droppedTables = ["attachments", "attachment-parts", "unbound-attachments"]

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Files that belong to meetings and support messages.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 /// A file's content at one snapshot, so that a deletion does not interrupt a download.

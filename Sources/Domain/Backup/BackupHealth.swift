@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 /// The cluster's judgement of one destination. Only a verified one names a time that can be restored.

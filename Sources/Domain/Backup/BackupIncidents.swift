@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The names are those of `doctor`'s checks.
 extension Incident.Kind {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Applies the `BY…` parts of a rule to days, which are counted from 1970. A day must satisfy every part.
 struct DayFilter: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The days that a rule selects, regardless of its end. Days are counted from 1970.
 ///

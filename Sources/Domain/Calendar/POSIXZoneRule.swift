@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The yearly rule at the end of a TZif file, such as `CET-1CEST,M3.5.0,M10.5.0/3` (RFC 9636, section 3.3).
 struct POSIXZoneRule: Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension RecurrenceRule {
     private static let supportedParts = [

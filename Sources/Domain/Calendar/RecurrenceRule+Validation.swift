@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension RecurrenceRule {
     /// The last second of 9999, after which a time has no text form.

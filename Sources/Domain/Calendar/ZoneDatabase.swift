@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import Synchronization  // impure: a lock for the value that a server sets before it serves
+import DomainCore
+import Synchronization  // impure: a lock for the value that a server sets before it serves
 
 /// Time zone rules from the files of a tzdata release, which replace the built-in rules if they are newer.
 package struct ZoneDatabase: Sendable {

@@ -1,4 +1,4 @@
-internal import Foundation  // impure: read-only time zone data; neither the clock nor the machine's own zone is used
+import Foundation  // impure: read-only time zone data; neither the clock nor the machine's own zone is used
 
 /// The UTC offsets of one zone. This is the only use of Foundation's `TimeZone`.
 enum ZoneDatabaseEntry: Sendable {

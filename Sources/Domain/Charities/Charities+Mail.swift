@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
+import DomainAccounts
+import DomainCore
+import DomainEvents
 package import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainTickets
+import KVStore
 
 extension CharitiesCapability {
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {

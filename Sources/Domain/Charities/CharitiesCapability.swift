@@ -1,11 +1,11 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
+import DomainDonors
+import DomainEvents
 package import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainTickets
+import KVStore
 
 /// What an organization needs beside its events: tax documents, accounting, a profile and a team.
 ///

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// Checks that profiles, slugs, logos and mailings agree with each other.
 struct CharityRule: VerificationRule {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 
 extension Table {
     static let organizationSlugs = Table(0x56)

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 extension NoticeArgument {
     /// An argument that is not shown. It identifies the organization, so that the email's content can be read when the

@@ -1,9 +1,9 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainDonors
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// The profile, logo and bank account of organizations. Only owners change them, and a personal organization has none.
 package struct OrganizationProfiles: Sendable {

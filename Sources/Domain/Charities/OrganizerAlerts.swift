@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// How often a manager is notified of an organization's gifts and ticket orders.
 package enum AlertFrequency: UInt64, Hashable, Sendable, CaseIterable {

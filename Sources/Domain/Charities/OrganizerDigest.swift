@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// The income that the next notification of one frequency will report. While `sums` is not empty, an
 /// ``OrganizerDigest`` job is scheduled.

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Services {
     /// Requires a role in an organization, and returns the caller's. An admin counts as an owner.

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 package struct TeamInvitationID: Identifier {
     package let rawValue: UInt64

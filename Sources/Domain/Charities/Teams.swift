@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An organization's team: its members by name, invitations, and the log of what they did.
 package struct Teams: Sendable {

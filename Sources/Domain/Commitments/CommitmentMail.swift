@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainEvents
+import DomainNotifications
+import DomainTickets
+import KVStore
 
 /// Mails a promiser the link to pay, or a reminder. Stored in the event's home while they have open commitments.
 struct CommitmentMail: Job {

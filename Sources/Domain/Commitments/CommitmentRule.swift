@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainTickets
+import DomainCore
+import DomainDonations
+import DomainDonors
+import DomainTickets
 
 /// Checks that an event's promised sum is what is due, that each commitment's amount is what is applied, due and written
 /// off, that a person has one commitment per level, and that commitments and their gifts agree.

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainTickets
-internal import KVStore
+import DomainTickets
+import KVStore
 
 extension Table {
     static let commitmentReferences = Table.extended(10)

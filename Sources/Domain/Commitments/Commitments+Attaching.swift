@@ -1,10 +1,10 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainDonors
-internal import DomainEvents
+import DomainEvents
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 /// A guest may pay a promise with an ordinary gift, which then counts twice until staff attach it. For organizers.
 extension Commitments {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
+import DomainEvents
 package import DomainPayments
 package import DomainTickets
 package import KVStore

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonors
-internal import DomainEvents
-internal import DomainTickets
+import DomainEvents
+import DomainTickets
 package import KVStore
 
 /// An instalment whose gift is void. It applies again if that is corrected. Belongs to feature level 6.

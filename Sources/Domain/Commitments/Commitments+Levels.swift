@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// The amounts that the auctioneer will ask for, in minor units, highest first.
 struct RaiseLevels: Record {

@@ -1,8 +1,8 @@
 package import DomainCore
 package import DomainDonors
-internal import DomainEvents
+import DomainEvents
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 extension Commitments {
     /// A cheque, cash or a transfer for commitments of one person.

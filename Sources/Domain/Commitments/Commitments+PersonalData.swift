@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainTickets
-internal import KVStore
+import DomainTickets
+import KVStore
 
 /// Commitments hold no name or address. Those are in the reservation or the ``Promiser``, and are erased with it.
 extension CommitmentsCapability: PersonalDataProvider {

@@ -1,10 +1,10 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
+import DomainDonations
+import DomainDonors
+import DomainEvents
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 /// The paddle raise. Any member of the organization can be a clerk; only organizers see and settle what is due.
 ///

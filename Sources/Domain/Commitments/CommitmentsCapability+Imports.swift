@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainDonors
 package import DomainImports
-internal import DomainTickets
+import DomainTickets
 package import KVStore
 
 extension CommitmentsCapability: PromiseProvider {

@@ -4,7 +4,7 @@ package import DomainDonations
 package import DomainDonors
 package import DomainNotifications
 package import DomainPayments
-internal import DomainTickets
+import DomainTickets
 package import KVStore
 
 /// What guests promise by raising their paddles at an event, until it is paid.

@@ -1,9 +1,9 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainDonors
+import DomainEvents
+import DomainTickets
+import KVStore
 
 /// A gift that is applied to commitments by its amount. Belongs to feature level 5.
 struct Instalment: Record, Hashable {

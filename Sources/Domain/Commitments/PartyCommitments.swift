@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainTickets
 
 /// All commitments of one ``Promiser``, one for each level.

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainPayments
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainPayments
+import DomainTickets
+import KVStore
 
 extension Transaction {
     /// Makes a promiser await a rebuilt donation, and enters those of its commitments that were lost too.

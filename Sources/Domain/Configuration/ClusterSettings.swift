@@ -1,5 +1,5 @@
 package import DomainCore
-internal import Synchronization  // impure: a briefly held lock, so that settings can be read without suspending
+import Synchronization  // impure: a briefly held lock, so that settings can be read without suspending
 
 /// The values of all settings that are in effect on this node.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Administrators make few changes, so both export and erasure scan the whole history.
 extension ConfigurationCapability: PersonalDataProvider {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The next version of the configuration, as one transaction builds it.
 package struct ConfigurationEdit: Sendable {

@@ -1,6 +1,6 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
-internal import Synchronization  // impure: briefly held state, so that requests can read it without suspending
+import Synchronization  // impure: briefly held state, so that requests can read it without suspending
 
 /// Applies the cluster's configuration on this node, and reports the applied version to the other nodes.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that the history has every version once, that each change starts from the value before it, and that the
 /// current values agree with it.

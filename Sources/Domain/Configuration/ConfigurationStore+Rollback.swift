@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension ConfigurationStore {
     /// Restores all values as they were after `version`, as a new version. Version 0 has no stored values.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The stored form of a ``SettingValue``. Values are replaced as a whole, so no unknown fields need to survive.
 ///

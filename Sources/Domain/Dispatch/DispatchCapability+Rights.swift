@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension DispatchCapability: RightsProvider {
     package static let grants = [

@@ -1,7 +1,7 @@
 package import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
-internal import DomainPositions
+import DomainPositions
 package import KVStore
 
 extension FeatureLevel {

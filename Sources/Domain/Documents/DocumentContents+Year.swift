@@ -1,10 +1,10 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCalendar
 package import DomainCharities
 public import DomainCore
-internal import DomainDonations
+import DomainDonations
 public import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Annual donation statements.
 extension DocumentContents {

@@ -1,10 +1,10 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
 public import DomainDonations
 public import DomainEvents
-internal import DomainLedger
+import DomainLedger
 public import DomainNotifications
-internal import DomainPayments
+import DomainPayments
 public import DomainTickets
 package import KVStore
 

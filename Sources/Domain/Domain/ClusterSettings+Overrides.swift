@@ -1,7 +1,7 @@
-internal import DomainCharities
+import DomainCharities
 package import DomainConfiguration
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainNotifications
 package import DomainPayments
 package import DomainTickets

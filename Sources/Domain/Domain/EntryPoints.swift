@@ -1,7 +1,7 @@
 public import DomainAccounts
 public import DomainCore
-internal import DomainDonations
-internal import DomainEvents
+import DomainDonations
+import DomainEvents
 public import DomainNotifications
 public import KVStore
 

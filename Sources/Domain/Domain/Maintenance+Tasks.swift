@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 package import DomainPayments
 
 extension Maintenance {

@@ -1,11 +1,11 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainNotifications
+import DomainEvents
+import DomainLedger
+import DomainNotifications
 package import DomainPayments
 package import DomainRecurringGifts
-internal import DomainTickets
+import DomainTickets
 
 /// Serializes the bodies of requests to providers and webhooks. The API layer implements it, so that a webhook
 /// represents a record exactly as the API does.

@@ -1,6 +1,6 @@
 public import DomainAccounts
 public import DomainCore
-internal import DomainPayments
+import DomainPayments
 
 extension Payouts {
     public init(_ services: Services, organizers: any Organizers) {

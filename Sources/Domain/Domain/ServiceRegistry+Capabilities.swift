@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainConfiguration
+import DomainConfiguration
 package import DomainCore
-internal import DomainDispatch
+import DomainDispatch
 package import DomainNotifications
 package import DomainPayments
 package import DomainTickets

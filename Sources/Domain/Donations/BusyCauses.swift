@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import Synchronization  // impure: a briefly held lock, so that the fast path does not suspend for the cache
+import DomainCore
+import DomainEvents
+import Synchronization  // impure: a briefly held lock, so that the fast path does not suspend for the cache
 
 /// What one node knows about the causes that get donations from split homes.
 ///

@@ -1,6 +1,6 @@
 package import DomainConfiguration
 package import DomainCore
-internal import DomainPayments
+import DomainPayments
 
 /// The estimated fee of a card payment, which donors can add to their gift.
 package struct CardFee: Sendable {

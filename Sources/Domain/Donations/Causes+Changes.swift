@@ -1,5 +1,5 @@
 public import DomainCore
-internal import DomainEvents
+import DomainEvents
 public import DomainLedger
 public import KVStore
 

@@ -2,7 +2,7 @@ public import DomainAccounts
 public import DomainCore
 package import DomainEvents
 public import DomainLedger
-internal import DomainPayments
+import DomainPayments
 public import KVStore
 
 /// Queries for the totals and donation histories of causes, read from the ledger.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainCore
+import DomainEvents
+import DomainLedger
 
 /// Checks that a cause's donation counter equals the number of donations in its history, in each of its homes.
 struct DonationCountRule: VerificationRule {

@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 // MARK: Donations
 

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 /// Reports a refund or a chargeback of a donation to the listeners and webhooks, and releases its share of matching
 /// pledges.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import DomainPayments
+import DomainCore
+import DomainLedger
+import DomainPayments
 
 /// Checks that each donation agrees with its transfers and its payment.
 struct DonationRule: VerificationRule {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainNotifications
 package import KVStore
 
 extension FeatureLevel {

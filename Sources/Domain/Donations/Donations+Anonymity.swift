@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainNotifications
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 // The ids of a donation and of its payment encode the donor's home, so a response that merely confirms one of them
 // narrows the donor down. Others know an anonymous donation only by its transfers, whose ids encode the event's home.

@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainEvents
+import DomainLedger
 public import DomainPayments
 public import KVStore
 

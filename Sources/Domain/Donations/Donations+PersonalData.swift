@@ -1,9 +1,9 @@
 package import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainEvents
+import DomainLedger
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 extension DonationsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [

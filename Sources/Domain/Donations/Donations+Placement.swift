@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Chooses a donation's ids and homes, so that its rows are in the donor's partition.
 extension Donations {

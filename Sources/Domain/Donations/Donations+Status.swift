@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 extension Donations {
     /// Returns a donor's donation and, unless it had already succeeded, its payment. Both have the same status.

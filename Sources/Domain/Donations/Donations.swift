@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainConfiguration
 public import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainEvents
+import DomainLedger
 public import DomainPayments
 public import KVStore
 

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension DonationsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["matching-pledges": "matching pledges"]

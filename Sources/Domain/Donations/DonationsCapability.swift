@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainConfiguration
+import DomainAccounts
+import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
 package import DomainPayments

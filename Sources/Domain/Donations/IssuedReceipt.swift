@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 /// The names on a donation's receipt, as at its settlement. The date and the amounts are in the ``Donation``, where they

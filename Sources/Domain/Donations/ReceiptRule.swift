@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// Checks that no donation has two receipts. A user's notifications are adjacent, so only one user's are kept in memory.
 struct ReceiptRule: VerificationRule {

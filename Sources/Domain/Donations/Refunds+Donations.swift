@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainEvents
+import DomainLedger
 public import DomainPayments
-internal import KVStore
+import KVStore
 
 /// Refunds of donations, issued by the organizers of the receiving events.
 extension Refunds {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainPayments
+import DomainPayments
 package import KVStore
 
 extension FeatureLevel {

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 extension Allowance {
     /// Paces an organization's messages, so that they leave some of their author's quota for other emails.

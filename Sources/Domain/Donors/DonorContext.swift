@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainConfiguration
+import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
 package import DomainTickets
 package import KVStore

@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 
 /// A 128-bit digest that replaces a text or a file in a key, so that keys are short and contain no names.

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Contacts and messages belong to an organization. A user's own contacts and messages are those of their personal
 /// organization.

@@ -1,11 +1,11 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
-internal import DomainRecurringGifts
-internal import DomainTickets
-internal import KVStore
+import DomainRecurringGifts
+import DomainTickets
+import KVStore
 
 /// An organization's view of its donors and gifts, the gifts that it received outside the platform, and its messages.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// Verifies the totals of offline gifts, which are kept outside the ledger:
 ///

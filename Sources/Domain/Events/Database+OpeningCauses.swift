@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An event and a home in which it needs to accept donations.
 package struct EventHome: Hashable, Sendable {

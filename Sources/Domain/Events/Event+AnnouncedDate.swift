@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 extension EventDetails {
     /// The end or, without one, the start.

@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
 
 /// A cause that people donate to, or an occasion that they attend. One record can be both.

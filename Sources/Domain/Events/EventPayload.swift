@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 
 /// The event after a change, for webhooks.
 package struct EventPayload: WebhookPayload {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainLedger
+import DomainAccounts
+import DomainCore
+import DomainLedger
 
 /// Checks that exactly the open events that are not hidden have open-cause markers, one in each of their homes.
 struct EventRule: VerificationRule {

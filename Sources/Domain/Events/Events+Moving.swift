@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainLedger
-internal import DomainNotifications
+import DomainLedger
+import DomainNotifications
 package import KVStore
 
 /// A capability with records that tie an event to its present organization.

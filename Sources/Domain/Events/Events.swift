@@ -1,6 +1,6 @@
 package import DomainAccounts
 public import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 public import KVStore
 
 /// Creates, updates, closes and cancels events.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Schedules a job for each entry in a per-event list of users, in batches of 100.
 ///

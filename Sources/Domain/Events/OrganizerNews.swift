@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Gifts and ticket orders that an organization's team has not been notified of.
 ///

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainNotifications
+import DomainAccounts
+import DomainNotifications
 
 extension Notices {
     static let guestSignIn = Notice(

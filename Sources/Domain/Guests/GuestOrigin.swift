@@ -1,11 +1,11 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import DomainLedger
-internal import DomainNotifications
-internal import DomainPayments
-internal import DomainRecurringGifts
-internal import DomainTickets
+import DomainDonations
+import DomainLedger
+import DomainNotifications
+import DomainPayments
+import DomainRecurringGifts
+import DomainTickets
 package import KVStore
 
 extension GuestObject {

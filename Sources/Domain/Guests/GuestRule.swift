@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// Checks that each guest user belongs to either one address or one account.
 struct GuestRule: VerificationRule {

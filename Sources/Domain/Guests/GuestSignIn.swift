@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// The sign-in links of one guest user that have not expired.
 ///

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Issues the passes of people without an account: for a typed address, and for the links that mails carry.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import DomainRecurringGifts
-internal import DomainTickets
-internal import KVStore
+import DomainDonations
+import DomainRecurringGifts
+import DomainTickets
+import KVStore
 
 extension GuestsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [

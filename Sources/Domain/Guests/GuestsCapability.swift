@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainNotifications
-internal import DomainPayments
-internal import DomainTickets
+import DomainPayments
+import DomainTickets
 package import KVStore
 
 /// Giving and buying with a name and an email address, without an account.

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainNotifications
+import DomainTickets
+import KVStore
 
 /// Deletes a guest user who has given, reserved, waited for and received nothing, so that a typed address is not kept
 /// for ever.

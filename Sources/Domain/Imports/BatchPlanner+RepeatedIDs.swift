@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 
 /// Plans the rows whose transaction id may belong to several gifts. See ``TransactionSlots``.
 extension BatchPlanner {

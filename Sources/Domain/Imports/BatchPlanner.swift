@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// Plans the ``ImportBatch`` for some rows. It compares each row with what earlier imports have booked, and finds that
 /// the row is new, known, or an update.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks the columns that were guessed from their headers against the first rows.
 struct ColumnCheck {

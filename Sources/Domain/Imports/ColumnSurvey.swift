@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Finds the columns that may show that a row is not a gift: by their header, by known values, or by their shape.
 ///

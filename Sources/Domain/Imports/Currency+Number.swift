@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension Currency {
     /// The currency's numeric code in ISO 4217, which some banks use in place of the letters.

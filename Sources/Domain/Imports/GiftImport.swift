@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonors
-internal import KVStore
+import KVStore
 
 /// One uploaded file, and the progress of importing it. ``GiftImports`` describes the steps.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// Continues an import that is running or being undone.
 struct ImportJob: Job {

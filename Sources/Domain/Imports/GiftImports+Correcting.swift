@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainDonors
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 extension GiftImports {
     /// Corrections and answers. Nil leaves a value as it is.

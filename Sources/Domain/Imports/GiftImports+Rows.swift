@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainDonors
-internal import KVStore
+import KVStore
 
 /// A row of a file, and what confirming the import would do with it.
 package struct ImportLine: Sendable {

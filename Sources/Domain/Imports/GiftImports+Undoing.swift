@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainNotifications
+import DomainTickets
+import KVStore
 
 /// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
 /// the import's gifts and decisions.

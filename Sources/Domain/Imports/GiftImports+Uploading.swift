@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Stores a file as it arrives, and reads it for the preview.
 extension GiftImports {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonors
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 /// Imports offline gifts, and payments of invoices and promises, from CSV files.

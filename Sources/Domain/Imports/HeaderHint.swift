@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// What the header of a column without another use suggests.
 enum HeaderHint: Equatable {

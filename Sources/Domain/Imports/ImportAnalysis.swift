@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Reads a file up to three times: for its notation and columns, for the links between its rows, and for the preview.
 struct ImportAnalysis {

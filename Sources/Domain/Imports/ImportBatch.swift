@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// The writes of one commit of an import.
 struct ImportBatch {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 
 /// A row that books a gift or may change an earlier gift, with the keys under which an earlier gift may be stored.
 struct ImportCandidate {

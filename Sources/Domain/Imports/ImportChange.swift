@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// What one row has changed in the records of earlier imports, or what one batch has changed in known donors. An undo
 /// reverses these changes, last first.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The headers that an import with ``ImportRules`` also knows. New ones go here.
 extension ImportColumn {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// What a column of an imported file holds. The raw values are persisted.
 package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {

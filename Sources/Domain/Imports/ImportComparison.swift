@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 package import DomainEvents
-internal import KVStore
+import KVStore
 
 /// Compares a file with the books, a few thousand rows at a time.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A date as a spreadsheet saves it: `2026-12-31`, `31.12.2026`, `12/31/26`, `31 Dec 2026` or `20261231`.
 ///

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// The records that rely on some of an import's gifts. It is empty below ``FeatureLevel/lineDecisions``.
 struct ImportDependents {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// The figures of an ``ImportPlan``, for the preview.
 package struct ImportForecast: Record, Hashable {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Each key is in the bucket of the import, organization or user that it begins with.
 enum ImportKeys {

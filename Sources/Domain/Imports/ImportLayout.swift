@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainDonors
+import KVStore
 
 /// How a file is read: what was detected, and what the organizer has corrected or answered.
 package struct ImportLayout: Record, Hashable {

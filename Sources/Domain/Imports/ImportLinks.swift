@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// The relations between the rows of a file, such as a refund and its gift. They are stored beside the file, because
 /// each batch reads only a part of the file.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// What confirming an import would book.
 package struct ImportPreview: Record, Hashable {

@@ -1,7 +1,7 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonors
-internal import DomainNotifications
+import DomainCalendar
+import DomainCore
+import DomainDonors
+import DomainNotifications
 
 /// What a row says about a payment, whether or not that is a gift.
 struct ImportedPayment {

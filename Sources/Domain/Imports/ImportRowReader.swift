@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainDonors
 
 /// Reads the cells of a row.
 struct ImportRowReader {

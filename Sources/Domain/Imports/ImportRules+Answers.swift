@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension ImportRules {
     private static let maxChoices = 2_000

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 package import KVStore
 
 extension FeatureLevel {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 extension Table {
     static let imports = Table(0xF1)

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// The time of day in a cell, and its zone: `T02:30:00Z`, `10:15 PM PST`, `23:00:00.5 +0100`.
 struct ImportTime {

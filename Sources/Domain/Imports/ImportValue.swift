@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// A line of the preview with a tick box: the rows that have one value in one column.
 package struct ImportValue: Record, Hashable {

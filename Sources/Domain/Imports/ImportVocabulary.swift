@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// What a value in a status, type or direction column says about its row.
 enum ValueMeaning: Hashable {

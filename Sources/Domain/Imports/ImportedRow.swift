@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 
 /// Counts how often imports have booked a row. The key is a digest of the event and the row's transaction id or, if
 /// there is no id, of the row's donor, day, amount and reference.

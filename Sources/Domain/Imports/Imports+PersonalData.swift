@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainDonors
+import KVStore
 
 /// Imports belong to an organization. A user's own imports are those of their personal organization.
 ///

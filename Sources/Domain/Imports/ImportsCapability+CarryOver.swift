@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension ImportsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["import-layouts": "saved column layouts"]

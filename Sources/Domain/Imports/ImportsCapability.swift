@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// Turns the rows of spreadsheets and bank statements into an organization's offline gifts and payments.
 ///

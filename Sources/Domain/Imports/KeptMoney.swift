@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// A gift or a payment for tickets that undoing its import has left in the books.
 package struct KeptMoney: Record, Hashable {

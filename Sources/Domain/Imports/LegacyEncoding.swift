@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// An import can be in ``LegacyEncoding/latin9``.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Finds the ``ImportLinks`` of a file, in whichever order its rows are. It keeps 56 bytes for each payment.
 struct LinkSurvey {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// Finds out how a file writes dates and amounts. A notation is adopted only if other rows prove it.
 ///

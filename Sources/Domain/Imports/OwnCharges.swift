@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainDonors
+import DomainPayments
+import KVStore
 
 /// Recognizes the rows of a Stripe export that are charges of this site.
 ///

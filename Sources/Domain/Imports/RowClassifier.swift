@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Decides what becomes of each row. The preview and the booking both use this type, so they agree.
 ///

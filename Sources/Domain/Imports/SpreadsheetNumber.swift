@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Rewrites the numbers that a spreadsheet saves for cells that are not formatted as amounts or dates.
 enum SpreadsheetNumber {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 
 /// The ``ImportedRow`` keys of one transaction id in one event.
 ///

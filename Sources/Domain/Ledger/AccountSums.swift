@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Checks each account's entries against its counter at the end of each bucket, and the totals of each currency at the
 /// end of the scan.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension LedgerCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [

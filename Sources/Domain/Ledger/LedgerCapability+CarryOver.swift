@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension LedgerCapability: CarryOverProvider {
     package static let droppedTables = ["ledger-balances", "ledger-entries", "ledger-holds", "ledger-transfers"]

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that each transfer has exactly the entries or holds that its state implies, and that each entry and hold
 /// belongs to a transfer.

@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// Invites the next page of a series' attendees to its continuation, with their ids and answers.
 struct AttendeeCopyJob: Job {

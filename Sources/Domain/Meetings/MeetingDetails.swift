@@ -1,7 +1,7 @@
 package import DomainAttachments
 package import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 package enum MeetingLimits {
     package static let nameCharacters = 1...200

@@ -1,6 +1,6 @@
 package import DomainCalendar
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension DomainError {
     static let meetingArchived = DomainError(.conflict, "archived", "The meeting is archived and cannot be changed.")

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 extension Meetings {
     /// A meeting's record may have close to 1 MiB, and a commit 4 MiB.

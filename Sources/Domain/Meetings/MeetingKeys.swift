@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
 
 /// The key layout of meetings. Everything about one meeting is in its bucket, so an answer commits in one partition.

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// The parts to which a request applies, in a series that was split by an edit of "this and following".
 package enum MeetingScope: String, Hashable, Sendable, CaseIterable {

@@ -1,7 +1,7 @@
-internal import DomainCalendar
-internal import DomainConfiguration
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainConfiguration
+import DomainCore
+import KVStore
 
 /// The one timer of a meeting. It is due at the next of its reminders, its requests for feedback, its end
 /// and its archiving.

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import KVStore
+import DomainCalendar
+import KVStore
 
 /// The subject of a change that attendees can see, other than a name, a time or a place.
 package enum MeetingTopic: UInt64, Hashable, Sendable, CaseIterable {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 package import KVStore
 
 /// Who asks, and about which meeting.

@@ -1,6 +1,6 @@
 package import DomainCalendar
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An attendee's answer to an invitation.
 package struct MeetingReply: Hashable, Sendable {

@@ -1,6 +1,6 @@
 package import DomainCalendar
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The criteria for listing attendees. A nil criterion matches every attendee.
 package struct AttendeeFilter: Hashable, Sendable {

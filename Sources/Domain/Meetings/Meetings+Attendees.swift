@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainConfiguration
+import DomainAccounts
+import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Somebody to invite.
 package enum MeetingInvitee: Hashable, Sendable {

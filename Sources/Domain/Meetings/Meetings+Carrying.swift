@@ -1,7 +1,7 @@
-internal import DomainAttachments
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainAttachments
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// Carries the changes of single occurrences over to a new rule. An occurrence never loses its notes, files,
 /// cancellation or own time unnoticed:

@@ -1,7 +1,7 @@
-internal import DomainAttachments
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainAttachments
+import DomainCalendar
+import DomainCore
+import KVStore
 
 extension Meetings {
     /// A move by at least this many days corrects a mistyped year.

@@ -1,7 +1,7 @@
 package import DomainCalendar
-internal import DomainConfiguration
+import DomainConfiguration
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Meetings {
     /// Records or replaces an attendee's feedback on an occurrence that they accepted. It is taken from the start of

@@ -1,4 +1,4 @@
-internal import DomainAttachments
+import DomainAttachments
 package import DomainCalendar
 package import DomainCore
 package import KVStore

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The criteria for listing meetings. A nil criterion matches every meeting.
 package struct MeetingFilter: Hashable, Sendable {

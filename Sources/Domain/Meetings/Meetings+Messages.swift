@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Meetings {
     /// Mail servers retry for about this long.

@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 extension Meetings {
     /// Returns the meeting that an admin was told about, by its id or by an invitation's token.

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainAttachments
-internal import DomainCalendar
+import DomainAccounts
+import DomainAttachments
+import DomainCalendar
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 extension MeetingsCapability: PersonalDataProvider {
     package static let personalData = MeetingInvitations.personalData + ownData

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainAttachments
-internal import DomainCalendar
-internal import DomainConfiguration
+import DomainAccounts
+import DomainAttachments
+import DomainCalendar
+import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
+import DomainEvents
+import DomainNotifications
 package import KVStore
 
 /// Creates, changes, cancels and archives meetings. The other use cases are in the `Meetings+…` files.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension MeetingsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["calendar-feeds": "calendar subscriptions", "meetings": "meetings"]

@@ -1,6 +1,6 @@
 package import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The details that occurrences take from their series, unless they have their own.
 ///

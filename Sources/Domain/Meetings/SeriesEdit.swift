@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// An edit of one part of a split series, as it applies to the later parts. They take only the members that changed.
 struct SeriesEdit {

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// Tokens for mail headers and links. Each is derived from a key and its purpose, so a resent mail has the same token
 /// and none is stored.

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension NotificationsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] =

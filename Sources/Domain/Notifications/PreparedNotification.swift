@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// A notification and its deliveries, ready to be written.
 struct PreparedNotification: Sendable {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 extension PaymentsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = payments + refunds + debts + payouts

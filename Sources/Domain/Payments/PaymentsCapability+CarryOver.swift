@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension PaymentsCapability: CarryOverProvider {
     package static let droppedTables = [

@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainEvents
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 extension Snapshot {

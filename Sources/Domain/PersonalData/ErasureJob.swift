@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Makes one commit of an erasure and schedules the next, until the last pass has ended.
 struct ErasureJob: Job {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The steps of one pass of an erasure, in order.
 struct ErasureSteps: Sendable {

@@ -1,4 +1,4 @@
-internal import Glibc  // impure: trigonometric functions only
+import Glibc  // impure: trigonometric functions only
 
 /// A place on Earth in WGS 84 coordinates, with six decimals (about 11 cm).
 package struct GeoPoint: Hashable, Sendable, CustomStringConvertible {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import HeapModule
+import DomainCore
+import HeapModule
 
 /// The users around a point, ordered by distance and then by id, as of the start of the search.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// One node's positions: by user, by place, and by the peers that still lack them. A pure state machine.
 struct PositionTable {

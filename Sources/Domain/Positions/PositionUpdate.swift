@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The replicated state of one user: a last-writer-wins register. Merging is commutative and idempotent, so updates may
 /// be lost, repeated or reordered.

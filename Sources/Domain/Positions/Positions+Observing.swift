@@ -1,5 +1,5 @@
 package import DomainCore
-internal import Synchronization  // impure: the lock of `Positions`
+import Synchronization  // impure: the lock of `Positions`
 
 extension Positions {
     /// Calls `handler` for each new position of a user, or of every user if `user` is nil. Expiry is not reported.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import KVStore
-internal import Synchronization  // impure: the lock of `Positions`
+import DomainCore
+import KVStore
+import Synchronization  // impure: the lock of `Positions`
 
 /// Each node sends the reports that it received to all others. A backlog holds users, not reports, so it is never larger
 /// than the table, however long a peer is away.

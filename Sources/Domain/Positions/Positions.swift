@@ -1,6 +1,6 @@
 package import DomainCore
 package import KVStore
-internal import Synchronization  // impure: a briefly held lock, so that positions are reported without suspending
+import Synchronization  // impure: a briefly held lock, so that positions are reported without suspending
 
 /// Users' current positions, as soft state: every node holds all of them in memory, and none is ever stored.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// An octree over the positions' unit vectors.
 ///

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// A query language, similar to SQL, over one organization's data. It stores nothing and has no jobs.
 ///

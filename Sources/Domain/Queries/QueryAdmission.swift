@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import KVStore
-internal import Synchronization  // impure: a briefly held lock around two counts
+import DomainCore
+import KVStore
+import Synchronization  // impure: a briefly held lock around two counts
 
 /// Limits the queries that a node runs at once for waiting callers.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 
 /// A period of the calendar, by which queries group and which reports cover. Weeks begin on Monday.

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainDonations
-internal import DomainPayments
+import DomainDonations
+import DomainPayments
 
 /// A donor's latest attempt to replace the card of a recurring gift, on the gateway's hosted page.
 package struct CardChange: Record, Hashable {

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainEvents
+import KVStore
 
 /// Pauses the recurring gifts to an event that no longer accepts donations.
 typealias CauseClosed = FanOut<GiftOfClosedCause>

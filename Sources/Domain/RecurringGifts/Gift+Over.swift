@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainEvents
+import KVStore
 
 extension RecordView {
     /// Returns one of a gift's events that is over. Such an event takes one-time gifts, but no recurring ones.

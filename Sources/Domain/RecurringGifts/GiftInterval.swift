@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainPayments
+import DomainCore
+import DomainPayments
 
 /// The time between two dates of a recurring gift.
 ///

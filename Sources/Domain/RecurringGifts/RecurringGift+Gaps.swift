@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainPayments
+import KVStore
 
 /// Recurring gifts after a ``DataGap``, which may have swallowed charges, changes and whole gifts.
 extension RecurringGift {

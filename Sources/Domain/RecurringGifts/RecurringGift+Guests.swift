@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 
 extension RecurringGift {
     /// Removes and returns the guest's name and visit.

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 /// Pausing a recurring gift at once, because its card must not be charged again without the donor.
 extension RecurringGift {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonations
-internal import KVStore
+import DomainCore
+import DomainDonations
+import KVStore
 
 /// Schedules the next donation and the retries after a failed payment.
 ///

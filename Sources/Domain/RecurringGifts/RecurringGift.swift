@@ -1,6 +1,6 @@
 public import DomainCore
 public import DomainDonations
-internal import DomainEvents
+import DomainEvents
 package import DomainPayments
 
 /// A donation that repeats until the donor, or the organization that receives it, ends it.

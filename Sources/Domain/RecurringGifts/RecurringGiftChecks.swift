@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainDonations
-internal import KVStore
+import DomainDonations
+import KVStore
 
 /// Verifies the invariants of recurring gifts:
 ///

@@ -1,8 +1,8 @@
 public import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainDonations
+import DomainEvents
+import DomainPayments
+import KVStore
 
 /// Begins the next donation of a recurring gift. The job is written for a ``RecurringGift/revision`` and does nothing
 /// if the revision has changed since.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 
 package enum RecurringGiftKeys {
     package static func gifts(of donor: UserID) -> DomainKey {

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies the donor about a recurring gift. Receipts for its donations are sent separately.
 struct RecurringGiftNotification: Job {

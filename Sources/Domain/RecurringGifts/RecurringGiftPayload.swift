@@ -1,8 +1,8 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// One organization's shares of a recurring gift, for its webhooks.
 package struct RecurringGiftPayload: WebhookPayload, Equatable {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 
 extension Table {
     static let recurringGifts = Table(0x78)

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainPayments
+import KVStore
 
 /// Changing the amount of a recurring gift. The change applies from the next donation that begins.
 extension RecurringGifts {

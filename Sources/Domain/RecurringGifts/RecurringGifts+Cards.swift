@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainPayments
-internal import KVStore
+import DomainPayments
+import KVStore
 
 /// Replacing the card of a recurring gift. The old card stays in use until the gateway has saved the new one.
 extension RecurringGifts {

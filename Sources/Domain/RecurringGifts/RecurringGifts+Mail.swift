@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainDonations
-internal import DomainEvents
+import DomainDonations
+import DomainEvents
 package import DomainNotifications
 package import KVStore
 

@@ -1,8 +1,8 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainPayments
+import DomainEvents
+import DomainNotifications
+import DomainPayments
 package import KVStore
 
 extension RecurringGifts {

@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainDonations
-internal import DomainPayments
-internal import KVStore
+import DomainDonations
+import DomainPayments
+import KVStore
 
 extension RecurringGiftsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [

@@ -1,9 +1,9 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
+import DomainPayments
+import KVStore
 
 /// Renewals. The commit that begins a donation also advances the date, so each date is charged at most once despite
 /// crashes and retries. After an outage, only the latest missed date is charged. The store may have lost that commit,

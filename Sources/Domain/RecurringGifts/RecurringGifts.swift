@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
 public import DomainDonations
-internal import DomainEvents
+import DomainEvents
 public import DomainNotifications
-internal import DomainPayments
+import DomainPayments
 public import KVStore
 
 /// Creates, changes and ends recurring gifts, paid from the donor's wallet or card. The renewal jobs are in

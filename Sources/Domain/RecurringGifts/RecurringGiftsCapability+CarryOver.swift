@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension RecurringGiftsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["recurring-gifts": "recurring gifts"]

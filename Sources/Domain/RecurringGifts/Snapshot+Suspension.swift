@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import KVStore
 
 extension Snapshot {
     /// Returns whether moderation suspends a recurring gift: one of its events is hidden, or its donor is blocked and

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainQueries
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainQueries
+import KVStore
 
 /// The permission checks and lookups that reports, definitions and schedules share.
 struct ReportAccess: Sendable {

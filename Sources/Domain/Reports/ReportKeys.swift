@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The id of a ``Report``.
 package struct ReportID: HomedIdentifier {

@@ -1,6 +1,6 @@
-internal import DomainConfiguration
-internal import DomainCore
-internal import KVStore
+import DomainConfiguration
+import DomainCore
+import KVStore
 
 /// The unfinished reports of an organization. The record is absent while there are none.
 struct ReportQueue: Record {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Checks that files are whole, that each recipient has one notification, and that the queues match the reports.
 struct ReportRule: GlobalVerificationRule {

@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainQueries
-internal import KVStore
+import KVStore
 
 /// The query that a report or a schedule runs.
 package enum ReportSource: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A user's data is that of their personal organization. Other organizations' records hold only the user's id.
 extension ReportsCapability: PersonalDataProvider {

@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainQueries
-internal import KVStore
+import KVStore
 
 /// The first rows of a query's result, as text.
 package struct ReportPreview: Sendable {

@@ -1,11 +1,11 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainConfiguration
+import DomainAccounts
+import DomainCalendar
+import DomainConfiguration
 package import DomainCore
-internal import DomainNotifications
-internal import DomainPayments
-internal import DomainQueries
-internal import KVStore
+import DomainNotifications
+import DomainPayments
+import DomainQueries
+import KVStore
 
 /// Requests, lists and deletes reports. The jobs that write their files are in `Files/`.
 package final class Reports: Sendable {

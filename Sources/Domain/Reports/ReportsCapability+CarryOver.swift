@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension ReportsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = [

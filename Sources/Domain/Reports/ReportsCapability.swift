@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
 package import DomainNotifications

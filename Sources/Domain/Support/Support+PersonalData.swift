@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainAttachments
+import DomainAccounts
+import DomainAttachments
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A user's data are the cases of their account and of their confirmed address, with all messages in them, and what they
 /// wrote as a requester or correspondent of other cases. What an agent writes in others' cases belongs to those cases.

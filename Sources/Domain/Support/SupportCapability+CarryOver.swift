@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension SupportCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["support-teams": "support teams"]

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// The narrowest list that has all cases of a filter, in the filter's order. All lists of one order share their cursors.
 enum SupportCaseCandidates {

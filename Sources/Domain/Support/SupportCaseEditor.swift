@@ -1,8 +1,8 @@
-internal import DomainAttachments
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAttachments
+import DomainConfiguration
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Changes one case in one transaction. It is the only writer of cases, and keeps the history, the clocks and the
 /// search texts in step with them.

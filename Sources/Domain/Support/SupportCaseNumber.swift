@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The number of one new case. Create it before the transaction, so that a retry uses the same number.
 ///

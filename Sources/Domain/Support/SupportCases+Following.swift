@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 extension SupportCases {

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension SupportCases {
     /// The cases that one request examines. A page that reaches the limit is short, and has a cursor.

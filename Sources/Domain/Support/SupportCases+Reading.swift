@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainAttachments
+import DomainAttachments
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 package import KVStore
 
 /// A case as one caller may read it, at one snapshot.

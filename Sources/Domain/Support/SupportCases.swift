@@ -1,8 +1,8 @@
 package import DomainAccounts
 package import DomainAttachments
-internal import DomainConfiguration
+import DomainConfiguration
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 package import KVStore
 
 /// How a caller relates to a case. A requester who is also an agent is only a requester of that case.

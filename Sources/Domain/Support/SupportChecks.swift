@@ -1,6 +1,6 @@
-internal import DomainAttachments
-internal import DomainCore
-internal import KVStore
+import DomainAttachments
+import DomainCore
+import KVStore
 
 /// Verifies the invariants of support cases:
 ///

@@ -1,6 +1,6 @@
 package import DomainAttachments
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// Envelopes, held mail, correspondents, and the changes of a case's requester.

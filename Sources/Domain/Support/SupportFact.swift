@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A change of a case, committed with it. Its job notifies each recipient once: see ``SupportNotifier``.
 struct SupportFact: Job {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
+import KVStore
 
 /// Returns a former agent's active cases to their teams, which are notified of those that are not pending.
 enum SupportHandover {

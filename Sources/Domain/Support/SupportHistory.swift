@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 
 /// One change of a case. Entries are only ever appended, and only agents read them.
 package struct SupportHistoryEntry: Record, Hashable {

@@ -1,5 +1,5 @@
-internal import DomainAttachments
-internal import DomainCore
+import DomainAttachments
+import DomainCore
 
 /// A case's own records share its bucket. The lists of all cases share another, so they add one partition to a commit.
 enum SupportKeys {

@@ -1,5 +1,5 @@
 package import DomainConfiguration
-internal import DomainCore
+import DomainCore
 
 /// The working minutes within which a case should be answered and closed, by priority.
 package struct SupportTargets: Hashable, Sendable {

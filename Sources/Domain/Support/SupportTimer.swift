@@ -1,6 +1,6 @@
-internal import DomainConfiguration
-internal import DomainCore
-internal import KVStore
+import DomainConfiguration
+import DomainCore
+import KVStore
 
 /// Records missed targets, closes a case that has been pending for too long, and archives a closed one.
 enum SupportTimer {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainPayments
+import KVStore
 
 /// Begins the gift that was added to a purchase, or waits for the gateway's decision on the gift.
 struct AddedGiftStep: Job {

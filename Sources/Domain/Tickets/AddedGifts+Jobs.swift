@@ -1,10 +1,10 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 /// The handlers of ``AddedGiftStep`` and ``PurchaseCardDeletion``.
 extension AddedGifts {

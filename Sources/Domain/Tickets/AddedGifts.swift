@@ -1,9 +1,9 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainPayments
+import KVStore
 
 /// Gifts that buyers add to a purchase of tickets.
 ///

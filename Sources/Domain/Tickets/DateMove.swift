@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainEvents
+import DomainCore
+import DomainEvents
 
 /// The dates that a ticket type or a promo code had before its event was moved.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Scans tickets at an event's entrances. Only staff may do so: the members of the event's organization, or the event's
 /// owner if it has no organization.

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainEvents
-internal import KVStore
+import KVStore
 
 /// Copies an event, so that organizers can prepare next year's event from this year's.
 package struct EventCopies: Sendable {

@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainEvents
+import DomainCalendar
+import DomainCore
+import DomainEvents
 
 /// Maps the dates that depend on an event, such as the end of a sale, from the event's old dates to its new ones.
 ///

@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Emails a guest the link with which they confirm their free places.
 package struct FreePlacesHeld: Job {

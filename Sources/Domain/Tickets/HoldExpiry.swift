@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Expires a hold. The job is stored in the holder's home and is cancelled if the hold ends earlier.
 struct HoldExpiry: Job {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// What an event has on sale: a snapshot of its ``TicketSales`` record and its ticket types. This type is unrelated to
 /// the offer of places to a waitlist entry.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// A hold's change to one bounded counter: free places, a user's quota or a promo code's budget.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// Counts the places that one round of ``PlacesReturned`` can offer to an event's waitlist.
 ///

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies a waitlisted user that places are held for them.
 struct PlacesOffered: Job {

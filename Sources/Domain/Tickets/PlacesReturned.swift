@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// Offers returned or added places to the waitlist in order of joining, and puts the remaining places on sale. The job
 /// is stored in the event's home.

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Changing and ending promo codes. A change applies to later reservations. Held and sold places keep their discount,
 /// and still count towards the code's limits.

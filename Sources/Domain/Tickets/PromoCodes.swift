@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 /// Manages promo codes. A reservation does not check the version of its code, so a reservation that is made during a
 /// change may get the earlier terms.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainPayments
+import DomainCore
+import DomainPayments
 
 /// Deletes the card that the gateway saved for an added gift.
 struct PurchaseCardDeletion: Job {

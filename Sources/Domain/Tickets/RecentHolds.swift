@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import KVStore
-internal import Synchronization  // impure: a briefly held lock, so that a sale does not suspend for the cache
+import DomainCore
+import KVStore
+import Synchronization  // impure: a briefly held lock, so that a sale does not suspend for the cache
 
 /// A cache of the holds that this node has made, so that their payment needs no read. A stale entry is harmless, because
 /// the payment checks the reservation's version at commit.

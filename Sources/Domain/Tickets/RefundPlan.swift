@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 /// The changes that a refund makes to a reservation and its tickets. They are written in the commit that moves the
 /// money.

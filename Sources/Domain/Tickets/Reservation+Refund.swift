@@ -1,5 +1,5 @@
 public import DomainCore
-internal import DomainPayments
+import DomainPayments
 
 extension Reservation {
     /// A refund of a reservation: the money returned to the buyer and the tickets invalidated.

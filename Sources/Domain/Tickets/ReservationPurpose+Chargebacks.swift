@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainEvents
+import DomainCore
+import DomainEvents
 package import DomainPayments
 package import KVStore
 

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
+import DomainCore
+import DomainDonations
+import DomainEvents
 package import DomainPayments
 package import KVStore
 

@@ -1,10 +1,10 @@
 public import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainNotifications
+import DomainDonations
+import DomainEvents
+import DomainLedger
+import DomainNotifications
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 /// Card payments for reservations. While the gateway's decision is unknown, the hold is extended by
 /// ``TicketSettings/paymentSeconds``. After that the places are released and the payment is abandoned.

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Complimentary tickets, for guests or for people that paid outside the platform. No money enters the ledger.
 extension Reservations {

@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainPayments
-internal import KVStore
+import DomainPayments
+import KVStore
 
 /// Ending unpaid holds.
 extension Reservations {

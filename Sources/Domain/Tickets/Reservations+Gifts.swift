@@ -1,8 +1,8 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 extension Reservation {
     /// The added gift in minor units, if one payment covers both the gift and the places.

@@ -1,7 +1,7 @@
 public import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 extension Reservations {
     /// Pays for held places from the holder's wallet. One commit moves the money, issues the tickets and ends the hold.

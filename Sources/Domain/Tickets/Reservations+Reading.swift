@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 extension Reservations {
     /// Returns a reservation with its tickets. Restricted to its holder and the event's organizers.

@@ -1,7 +1,7 @@
 public import DomainCore
-internal import DomainEvents
+import DomainEvents
 public import DomainPayments
-internal import KVStore
+import KVStore
 
 /// A request to refund a reservation.
 public struct RefundDraft: Hashable, Sendable {

@@ -1,7 +1,7 @@
 public import DomainCore
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 /// Holds places for users and sells them.
 ///

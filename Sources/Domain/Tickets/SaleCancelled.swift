@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 /// Ends every reservation of a cancelled event, and refunds the paid ones.
 typealias SaleCancelled = FanOut<ReservationCancelled>

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies the organizers' webhooks of a check-in.
 struct TicketCheckedIn: Job {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The signed code printed on a ticket. A scanner can verify it without access to the store.
 ///

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 public import DomainPayments
-internal import KVStore
+import KVStore
 
 /// The durations for which places are held.
 public struct TicketSettings: Hashable, Sendable {

@@ -1,7 +1,7 @@
 public import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Lists and transfers users' tickets.
 public struct TicketHolders: Sendable {

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 extension Notice {
     private static let toWallet = "wallet"

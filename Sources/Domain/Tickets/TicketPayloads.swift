@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 
 /// The reservation after a payment or a refund, for webhooks.
 package struct ReservationPayload: WebhookPayload {

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import DomainPayments
+import KVStore
 
 /// A ticketing row, decoded for verification.
 enum TicketRecord {

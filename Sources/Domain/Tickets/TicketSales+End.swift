@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 extension Transaction {

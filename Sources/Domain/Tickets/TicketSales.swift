@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// The per-event state that every ticket sale depends on. It exists for each event that has ticket types.
 ///

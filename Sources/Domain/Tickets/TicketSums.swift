@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The verification rule that sums held and sold places, and compares the sums with the counters.
 ///

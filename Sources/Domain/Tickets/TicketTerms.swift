@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainEvents
-internal import DomainPayments
+import DomainEvents
+import DomainPayments
 package import KVStore
 
 /// The rights that come with a ticket.

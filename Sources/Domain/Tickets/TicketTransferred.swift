@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies one party of a ticket transfer. Each party has its own job, stored in their home.
 struct TicketTransferred: Job {

@@ -1,5 +1,5 @@
 public import DomainCore
-internal import DomainEvents
+import DomainEvents
 
 /// A kind of ticket of one event.
 public struct TicketType: Record, Hashable {

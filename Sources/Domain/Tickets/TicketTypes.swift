@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
-internal import DomainDonations
+import DomainDonations
 public import DomainEvents
 public import KVStore
 

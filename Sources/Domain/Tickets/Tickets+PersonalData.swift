@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainDonations
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 extension TicketsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [

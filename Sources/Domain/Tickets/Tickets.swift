@@ -1,9 +1,9 @@
 public import DomainAccounts
 public import DomainCore
-internal import DomainEvents
+import DomainEvents
 public import DomainNotifications
 public import DomainPayments
-internal import KVStore
+import KVStore
 
 /// The ticketing services that the API calls, and the handlers for their jobs. See ``TicketsCapability`` for an
 /// overview.

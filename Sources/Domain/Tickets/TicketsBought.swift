@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies the holder and the organizers' webhooks of a purchase or free registration.
 ///

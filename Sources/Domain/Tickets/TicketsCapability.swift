@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainEvents
 package import DomainNotifications
 package import DomainPayments

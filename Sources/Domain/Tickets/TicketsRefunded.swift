@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 /// Reports a ticket refund to the buyer, any other holders of the tickets and the organizers' webhooks. The buyer is
 /// not notified of their own chargeback.

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 extension FeatureLevel {
     /// The level from which managers are notified of a ``SaleBalance/advance``. A node of an earlier release would show

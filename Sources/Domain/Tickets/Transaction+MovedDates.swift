@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainEvents
+import KVStore
 
 extension Transaction {
     /// The maximum number of promo codes that move with their event. It bounds the size of the commit.

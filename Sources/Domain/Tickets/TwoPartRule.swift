@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainPayments
+import DomainCore
+import DomainDonations
+import DomainPayments
 
 /// Checks that one payment for tickets and a gift has resulted in both or in neither, and that the refunds of the two
 /// parts add up to the payment's refunds.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainPayments
+import KVStore
 
 extension FeatureLevel {
     /// The level from which Gala counts the free places that each client holds for unconfirmed addresses.

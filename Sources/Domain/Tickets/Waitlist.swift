@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 extension FeatureLevel {
     /// The level from which guests can join a waitlist. A node of an earlier release would make the offer without the

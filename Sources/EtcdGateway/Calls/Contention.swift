@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Bounds a call without a deadline, and a transaction that is too slow to ever commit.
 private let maxContention = Duration.seconds(60)

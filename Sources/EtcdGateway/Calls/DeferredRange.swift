@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// A transaction that puts keys and then asks for the first key of a range, as the Go client's `Mutex` does.
 ///

@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 extension EtcdAPI {
     private enum AlarmAction: String, Enumeration {

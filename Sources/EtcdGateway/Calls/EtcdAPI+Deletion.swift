@@ -1,6 +1,6 @@
-internal import DomainAPIKeys
-internal import KVService
-internal import KVStore
+import DomainAPIKeys
+import KVService
+import KVStore
 
 extension EtcdAPI {
     /// Deletes in one commit if the keys fit, and otherwise in batches.

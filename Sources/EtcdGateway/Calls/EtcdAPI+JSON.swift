@@ -1,5 +1,5 @@
-internal import APIKit
-internal import NIOCore
+import APIKit
+import NIOCore
 
 extension EtcdAPI {
     /// Serves a request that is not gRPC, unless it is a watch.

@@ -1,6 +1,6 @@
-internal import DomainAPIKeys
-internal import KVService
-internal import KVStore
+import DomainAPIKeys
+import KVService
+import KVStore
 
 extension EtcdAPI {
     func range(_ call: Call, _ body: Body) async throws -> Reply {

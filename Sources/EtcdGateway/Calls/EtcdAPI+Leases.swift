@@ -1,6 +1,6 @@
-internal import DomainAPIKeys
-internal import KVService
-internal import KVStore
+import DomainAPIKeys
+import KVService
+import KVStore
 
 extension EtcdAPI {
     /// etcd raises shorter TTLs to this.

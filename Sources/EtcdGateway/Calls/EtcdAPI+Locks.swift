@@ -1,6 +1,6 @@
-internal import DomainAPIKeys
-internal import KVService
-internal import KVStore
+import DomainAPIKeys
+import KVService
+import KVStore
 
 /// etcd's Lock service. See ``LockAttempt``.
 extension EtcdAPI {

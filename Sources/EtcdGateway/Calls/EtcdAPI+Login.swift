@@ -1,8 +1,8 @@
-internal import APIKit
-internal import DomainAPIKeys
-internal import GalaCertificates
-internal import HTTPTypes
-internal import KVService
+import APIKit
+import DomainAPIKeys
+import GalaCertificates
+import HTTPTypes
+import KVService
 
 /// The password of a login is an API key, and so is the token that it returns. The user's name is only a label.
 /// A client certificate stands for an API key too, in calls without a token.

@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// Runs a step in one transaction, in etcd's order:
 ///

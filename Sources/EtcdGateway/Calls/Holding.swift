@@ -1,4 +1,4 @@
-internal import KVService
+import KVService
 
 /// The memory for a response that is built whole, from its namespace's share.
 ///

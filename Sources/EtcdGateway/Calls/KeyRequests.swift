@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// The keys that `key` and `range_end` name.
 struct KeySpan {

@@ -1,5 +1,5 @@
-internal import KVService
-internal import Synchronization
+import KVService
+import Synchronization
 
 /// Lets a node's transactions on one key take turns. Each reads the key first, so together all but one would conflict and
 /// start again. Correctness does not depend on it.

@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import Synchronization
+import KVService
+import KVStore
+import Synchronization
 
 /// Remembers how many keys are left of recent paged lists.
 ///

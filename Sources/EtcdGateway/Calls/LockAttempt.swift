@@ -1,6 +1,6 @@
-internal import APIKit
-internal import KVService
-internal import KVStore
+import APIKit
+import KVService
+import KVStore
 
 /// One call of Lock, on the keys of the Go client's `Mutex`.
 ///

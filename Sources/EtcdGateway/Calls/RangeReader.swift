@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 struct RangeResult {
     /// Keys that belong to the response, and were only measured.

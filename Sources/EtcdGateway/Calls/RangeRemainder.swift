@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import NIOCore
+import KVService
+import KVStore
+import NIOCore
 
 /// The keys of a large response that are read only as the client takes them.
 ///

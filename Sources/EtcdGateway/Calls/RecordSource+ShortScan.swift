@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 extension RecordSource {
     /// Like ``scan(_:_:_:)``, for a range that is usually short and read often, such as a lock's contenders.

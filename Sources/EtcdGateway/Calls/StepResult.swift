@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// What a step has found, before its revision is known.
 struct StepResult {

@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 struct Comparison {
     enum Relation: String, Enumeration {

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import NIOHTTP2
+import NIOCore
+import NIOHTTP2
 
 /// Passes the frames that NIOHTTP2 has encoded to the socket.
 ///

@@ -1,6 +1,6 @@
-internal import HTTPTypes
-internal import NIOCore
-internal import NIOHPACK
+import HTTPTypes
+import NIOCore
+import NIOHPACK
 
 /// gRPC's headers and framing. See https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md.
 enum GRPC {

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import NIOCore
-internal import NIOHPACK
-internal import NIOHTTP2
+import APIKit
+import NIOCore
+import NIOHPACK
+import NIOHTTP2
 
 /// Serves the gRPC calls of one connection.
 ///

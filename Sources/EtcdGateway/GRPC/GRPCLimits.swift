@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import NIOHTTP2
+import NIOCore
+import NIOHTTP2
 
 /// The limits of one connection.
 enum GRPCLimits {

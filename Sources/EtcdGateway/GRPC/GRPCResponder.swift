@@ -1,7 +1,7 @@
-internal import APIKit
-internal import DomainAPIKeys
-internal import KVService
-internal import NIOCore
+import APIKit
+import DomainAPIKeys
+import KVService
+import NIOCore
 
 /// The task of one call: it passes the requests to the etcd gateway, and the responses to the stream's event loop.
 struct GRPCResponder: Sendable {

@@ -1,9 +1,9 @@
-internal import APIKit
-internal import HTTPTypes
-internal import KVService
-internal import NIOCore
-internal import NIOHPACK
-internal import NIOHTTP2
+import APIKit
+import HTTPTypes
+import KVService
+import NIOCore
+import NIOHPACK
+import NIOHTTP2
 
 /// The state of one call, on its connection's event loop.
 ///

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import NIOCore
-internal import Synchronization
+import APIKit
+import NIOCore
+import Synchronization
 
 /// The requests of a stream that its task has not taken yet. The stream's window limits them.
 final class Inbox: Sendable {

@@ -1,6 +1,6 @@
-internal import HTTPTypes
-internal import NIOCore
-internal import NIOHPACK
+import HTTPTypes
+import NIOCore
+import NIOHPACK
 
 /// The framing of a JSON request or a health check on an HTTP/2 stream. A proxy sends them on the same connection as
 /// gRPC's calls, so they share ``GRPCStream``'s flow control and timeouts.

@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// The number of streams that one connection may have open.
 ///

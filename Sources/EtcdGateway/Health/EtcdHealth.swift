@@ -1,8 +1,8 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import NIOCore
-internal import Synchronization
+import APICore
+import APIKit
+import HTTPTypes
+import NIOCore
+import Synchronization
 
 /// Serves the node's readiness in the formats of etcd and of `grpc.health.v1`, for load balancers. It needs no login,
 /// and so does not depend on any namespace.

@@ -1,12 +1,12 @@
 package import APIKit
 package import Logging
-internal import NIOCore
-internal import NIOExtras
-internal import NIOHTTP1
-internal import NIOHTTPTypesHTTP1
-internal import NIOPosix
-internal import NIOSSL
-internal import ServiceLifecycle
+import NIOCore
+import NIOExtras
+import NIOHTTP1
+import NIOHTTPTypesHTTP1
+import NIOPosix
+import NIOSSL
+import ServiceLifecycle
 
 /// Serves an ``EtcdAPI`` on a port of its own, in gRPC and in JSON. Run it as one of the process's services.
 ///

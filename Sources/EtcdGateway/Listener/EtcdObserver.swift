@@ -1,6 +1,6 @@
-internal import APIKit
-internal import HTTPTypes
-internal import Logging
+import APIKit
+import HTTPTypes
+import Logging
 
 /// Counts and logs requests like those of the HTTP server.
 final class EtcdObserver: Sendable {

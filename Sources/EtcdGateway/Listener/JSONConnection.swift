@@ -1,8 +1,8 @@
-internal import APIKit
-internal import HTTPTypes
-internal import KVService
-internal import NIOCore
-internal import NIOHTTPTypes
+import APIKit
+import HTTPTypes
+import KVService
+import NIOCore
+import NIOHTTPTypes
 
 /// Serves the JSON requests of one HTTP/1.1 connection, one at a time, each on a task.
 ///

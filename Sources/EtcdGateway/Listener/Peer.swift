@@ -1,10 +1,10 @@
-internal import APIKit
-internal import APIStore
-internal import FoundationEssentials
-internal import GalaCertificates
-internal import KVService
-internal import NIOCore
-internal import Synchronization
+import APIKit
+import APIStore
+import FoundationEssentials
+import GalaCertificates
+import KVService
+import NIOCore
+import Synchronization
 
 /// The client of one connection. After its first call, the connection and its requests count for that call's namespace.
 final class Peer: Sendable {

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Tells HTTP/2 from HTTP/1.1 by a connection's first bytes, and then leaves the pipeline.
 ///

@@ -1,7 +1,7 @@
 package import APICore
 package import FoundationEssentials
-internal import GalaCertificates
-internal import Synchronization
+import GalaCertificates
+import Synchronization
 
 /// Tracks the certificates with which clients log in to this node, so that `galactl doctor` can warn of their expiry.
 /// The node has no other copy of them.

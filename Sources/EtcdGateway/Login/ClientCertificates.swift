@@ -1,6 +1,6 @@
-internal import GalaCertificates
-internal import NIOCore
-internal import NIOSSL
+import GalaCertificates
+import NIOCore
+import NIOSSL
 
 /// The TLS side of a login by certificate.
 ///

@@ -1,7 +1,7 @@
-internal import FoundationEssentials
-internal import GalaCertificates
-internal import NIOCore
-internal import NIOSSL
+import FoundationEssentials
+import GalaCertificates
+import NIOCore
+import NIOSSL
 
 /// Logs the reason for a failed TLS handshake. etcd's clients report only a timeout.
 final class HandshakeObserver: ChannelInboundHandler, RemovableChannelHandler {

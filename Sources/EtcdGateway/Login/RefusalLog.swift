@@ -1,6 +1,6 @@
-internal import GalaCertificates
-internal import Logging
-internal import Synchronization
+import GalaCertificates
+import Logging
+import Synchronization
 
 /// Logs why a client's handshake or certificate was refused. Clients reconnect without end, so a minute has each line
 /// only once, and a limited number of lines.

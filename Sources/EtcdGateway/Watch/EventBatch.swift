@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// The events of consecutive commits, and the memory to send them.
 struct EventBatch {

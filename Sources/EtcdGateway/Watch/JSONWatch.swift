@@ -1,5 +1,5 @@
-internal import APIKit
-internal import KVStore
+import APIKit
+import KVStore
 
 /// A watch in JSON: one request, a message that confirms it, and then one for each commit.
 ///

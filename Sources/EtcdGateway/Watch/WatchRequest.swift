@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 struct WatchRequest {
     enum Filter: String, Enumeration {

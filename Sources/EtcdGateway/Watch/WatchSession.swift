@@ -1,7 +1,7 @@
-internal import DomainAPIKeys
-internal import KVService
-internal import KVStore
-internal import Synchronization
+import DomainAPIKeys
+import KVService
+import KVStore
+import Synchronization
 
 /// The watches of one gRPC stream. One task takes the requests in order, one reports progress, and each watch has its own.
 ///

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import DomainAPIKeys
-internal import KVService
-internal import KVStore
+import APIKit
+import DomainAPIKeys
+import KVService
+import KVStore
 
 /// One watch. It reads the next writes only when the client has taken the previous ones.
 struct Watcher: Sendable {

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import KVService
-internal import KVStore
-internal import NIOCore
+import APIKit
+import KVService
+import KVStore
+import NIOCore
 
 /// A response, or a part of one, for Protocol Buffers or their JSON form. Fields with a zero value are left out, and
 /// JSON's integers are strings. Clients rely on both.

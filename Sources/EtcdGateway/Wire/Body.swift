@@ -1,5 +1,5 @@
-internal import APIKit
-internal import NIOCore
+import APIKit
+import NIOCore
 
 /// An encoded request.
 enum Body: Sendable {

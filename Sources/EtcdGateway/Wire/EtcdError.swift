@@ -1,7 +1,7 @@
-internal import APIKit
-internal import HTTPTypes
-internal import KVService
-internal import KVStore
+import APIKit
+import HTTPTypes
+import KVService
+import KVStore
 
 /// A failure with its gRPC code. Clients match etcd's texts, so they are kept wherever etcd has the same failure.
 struct EtcdError: Error, Hashable {

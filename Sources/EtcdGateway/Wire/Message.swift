@@ -1,6 +1,6 @@
-internal import APIKit
-internal import DomainCore
-internal import NIOCore
+import APIKit
+import DomainCore
+import NIOCore
 
 /// A request, or a part of one, in Protocol Buffers or their JSON form. Each field is read by its number and its name in
 /// etcd's `rpc.proto`. One that is absent or null has its zero value.

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import HTTPTypes
-internal import KVService
-internal import NIOCore
+import APIKit
+import HTTPTypes
+import KVService
+import NIOCore
 
 /// A complete response to a request that is not gRPC, by HTTP/1.1 or HTTP/2.
 struct PlainResponse: Sendable {

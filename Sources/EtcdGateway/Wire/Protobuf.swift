@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// The wire format of Protocol Buffers, as far as etcd uses it: varints and byte strings.
 ///

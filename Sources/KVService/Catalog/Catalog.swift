@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The list of namespaces at one timestamp.
 ///

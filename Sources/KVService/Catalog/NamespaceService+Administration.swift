@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Creating, changing and deleting namespaces. Other nodes see a change within ``NamespaceService/maxStaleness``, and a
 /// new namespace at once.

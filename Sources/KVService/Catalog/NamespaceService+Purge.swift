@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Removing the rows of deleted namespaces.
 ///

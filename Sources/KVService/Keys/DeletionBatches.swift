@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension Array {
     /// Passes the first rows to `delete`, and returns them. The batch is halved while the disks lack the space to copy

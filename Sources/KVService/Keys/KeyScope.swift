@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The keys that a caller may use. All keys, ranges and cursors become keys of the store here, and nowhere else.
 package struct KeyScope: Sendable {

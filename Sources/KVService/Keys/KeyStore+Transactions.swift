@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A transaction with an id takes effect once. Its record is inserted in the same commit, and a rejection is recorded in
 /// a commit of its own, so that a delayed copy cannot succeed afterwards. A retry returns the recorded outcome.

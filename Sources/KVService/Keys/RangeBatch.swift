@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Ranges whose first pages are read in one round trip. They divide the memory of one page, so a range that needs more
 /// than its part continues by itself.

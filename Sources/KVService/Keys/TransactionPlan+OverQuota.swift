@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Requests that are admitted over the quota, because they add no data. Each commit still leaves a record in the store,
 /// under one of its keys, so those that free nothing need a limit.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The reads of a transaction. Those of one kind travel together, and only values that it returns are read.
 extension TransactionPlan {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A validated ``TransactionRequest`` with the store's keys.
 struct TransactionPlan {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A row that deletes another one later: an attachment to a lease, or the expiry of a key.
 struct Attachment {

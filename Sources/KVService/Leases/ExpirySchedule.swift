@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import KVStore
+import DequeModule
+import KVStore
 
 /// Decides what an ``ExpiryWorker`` does next.
 ///

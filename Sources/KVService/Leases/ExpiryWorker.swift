@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Follows the leases and expiring keys of one namespace in one epoch. While this node leads their partition, it deletes
 /// those that are due.

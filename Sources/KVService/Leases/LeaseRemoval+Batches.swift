@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The deletions that need not be atomic: keys of large leases, outdated attachments, and keys with a TTL.
 extension LeaseRemoval {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The transactions that end leases. They may use the disk reserve, and any number of nodes may run them at once.
 ///

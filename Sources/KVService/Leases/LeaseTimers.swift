@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Decides when the leases of a namespace are due, on one node.
 ///

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// What this node last saw of a namespace's locks, so that most requests need not read a queue. It may be outdated:
 /// each use is validated by a commit or by a read of single rows.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A request's position in the queue of a lock at a timestamp.
 struct LockPosition {

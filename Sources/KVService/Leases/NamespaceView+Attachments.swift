@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Making keys and locks end with a lease or a TTL.
 extension NamespaceView {

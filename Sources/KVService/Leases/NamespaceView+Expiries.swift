@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Making keys end with a TTL.
 extension NamespaceView {

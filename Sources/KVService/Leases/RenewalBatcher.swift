@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Commits the renewals of a namespace that arrive during one commit together in the next. The first caller of a batch
 /// commits it for the others.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Watches the load of the site and of applications, and sets the ``Throttle``.
 ///

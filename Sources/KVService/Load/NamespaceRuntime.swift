@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// A node's share of a namespace's load. The totals count from when the node first saw the namespace.
 package struct NamespaceLoad: Hashable, Sendable {

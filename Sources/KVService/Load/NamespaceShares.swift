@@ -1,5 +1,5 @@
 package import KVStore
-internal import Synchronization  // impure: locks only
+import Synchronization  // impure: locks only
 
 /// The pools of a node. The site uses none of them.
 final class NodePools: Sendable {

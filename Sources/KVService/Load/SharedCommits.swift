@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Commits that are being sent to a watcher. All watchers of the same events have one copy, which is charged once.
 package final class SharedCommits: Sendable {

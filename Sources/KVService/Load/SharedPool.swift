@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Synchronization  // impure: locks only
+import DequeModule
+import Synchronization  // impure: locks only
 
 /// A resource of a node of which no namespace can take the last part.
 ///

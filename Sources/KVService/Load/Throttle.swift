@@ -1,4 +1,4 @@
-internal import Synchronization  // impure: locks only
+import Synchronization  // impure: locks only
 
 /// Limits the rate of applications' requests, as the ``LoadGovernor`` directs.
 final class Throttle: Sendable {

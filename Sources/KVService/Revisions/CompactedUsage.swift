@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The part of a namespace's retained history that is below its compaction floor.
 struct CompactedUsage: Hashable {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The one row of table 16, which a namespace with key metadata has from feature level 6 on.
 ///

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension NamespaceView {
     private static let maxPreviousBytes = 4 << 20

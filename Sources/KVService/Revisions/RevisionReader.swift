@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Lets the reads of a namespace that arrive during one read of its revision share the next one. The first caller of
 /// a batch reads for the others. It begins after all of them have arrived, so they stay linearizable.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Removes the expiries whose keys were deleted or written again.
 ///

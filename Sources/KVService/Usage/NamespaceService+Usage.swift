@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Measuring namespaces.
 extension NamespaceService {

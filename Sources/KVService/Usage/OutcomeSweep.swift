@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Removes the expired outcomes of transactions.
 ///

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A namespace's accounting state between measurements. It is stored from feature level 7 on.
 ///

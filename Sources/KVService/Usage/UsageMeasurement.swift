@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// One step of a namespace's accounting: it updates the ``UsageLedger``, continues its scan and its sweeps, and stores the
 /// usage if all rows are counted. Of concurrent steps, one commits.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension NamespaceView {
     /// Returns a period that begins at a past revision and ends in the retained history, if one can be proved.

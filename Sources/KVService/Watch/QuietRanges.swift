@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// The quiet periods that a node's watches of one namespace have seen, until the next round stores them.
 final class QuietRanges: Sendable {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A time in which a range had no write: after ``first``, up to and including ``through``.
 struct QuietPeriod: Hashable {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// One round of storing a namespace's ``QuietRecord``s. After a failure, the watches report them again.
 struct QuietRecorder {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The watchers that wait for a write, indexed by the prefix that all keys of their range share. Finding those of a key
 /// takes one lookup for each length of prefix in use, however many watchers there are.

@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import KVStore
+import DequeModule
+import KVStore
 
 /// All writes to a namespace in `(floor, through]`.
 struct WatchBuffer {

@@ -1,5 +1,5 @@
 package import KVStore
-internal import Synchronization  // impure: locks only
+import Synchronization  // impure: locks only
 
 /// The watches of one stream, which report their progress together. Each runs on a task of its own.
 ///

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Follows a namespace once for all of a node's watchers, and fans the writes out on their own tasks.
 ///

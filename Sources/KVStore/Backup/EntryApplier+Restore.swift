@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension EntryApplier {
     /// Writes the keys of a restore with their original versions, or returns the outcome that prevents it.

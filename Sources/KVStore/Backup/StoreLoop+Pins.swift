@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Reads and writes garbage-collection pins.
 extension StoreLoop {

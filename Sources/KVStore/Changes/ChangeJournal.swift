@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The keys and timestamps of the latest writes that a node's replicas have applied, in the order of application.
 ///

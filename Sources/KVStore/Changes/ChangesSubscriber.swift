@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An in-progress call for changes.
 final class ChangesSubscriber {

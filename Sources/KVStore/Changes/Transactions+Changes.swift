@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Changes to ranges that may span several partitions.
 extension Transactions {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Reads the rows for the change feed's responses. After a miss, or once the tick's read budget is spent, the pool
 /// warms them, and the loop reads them in a separate action.

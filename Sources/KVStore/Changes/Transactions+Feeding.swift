@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The leader's side of the change feed, which executes the actions of ``ChangeFeed``.
 extension Transactions {

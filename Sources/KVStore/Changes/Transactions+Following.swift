@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Long-polling calls for changes on this node.
 ///

@@ -1,4 +1,4 @@
-internal import CPrefetch
+import CPrefetch
 
 // A CPU cache miss costs hundreds of instructions, but many misses can be in flight at once. Code that knows several
 // addresses in advance therefore prefetches all of them before reading the first. Prefetching never affects results.

@@ -1,5 +1,5 @@
-internal import Glibc  // impure: memcmp and its like
-internal import Raft
+import Glibc  // impure: memcmp and its like
+import Raft
 
 /// Malformed log data. Decoders throw this and never trap, because their input comes from disk.
 struct FormatError: Error, Hashable {

@@ -1,4 +1,4 @@
-internal import CStoreChecksum
+import CStoreChecksum
 
 /// CRC32C, the checksum of all on-disk data. It detects every burst error of up to 32 bits and misses one in 2^32
 /// random errors.

@@ -1,4 +1,4 @@
-internal import CLZ4
+import CLZ4
 
 /// LZ4 block compression: a few hundred megabytes per second to compress, gigabytes to decompress.
 enum Compression {

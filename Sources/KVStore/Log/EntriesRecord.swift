@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The header of a record of consecutive entries of one group:
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The durable state of one group: its summary and the locations of its entries.
 ///

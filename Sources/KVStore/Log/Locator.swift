@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The location of consecutive entries of a group: a record in a batch, or the part of it that is still live.
 struct Locator: Hashable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// One group's durable and pending state in the log.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Reads a log's files, from the catalog to the last batch, and makes the recovered state durable.
 struct LogRecoverer {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Splits an atomic group of records that exceeds a batch.
 ///

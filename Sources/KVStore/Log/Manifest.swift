@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A record in a segment's manifest, a separate `.ledger` file that lists the effects of each batch.
 ///

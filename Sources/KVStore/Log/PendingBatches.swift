@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Records that were appended but are not yet durable, grouped into size-limited batches.
 struct PendingBatches {

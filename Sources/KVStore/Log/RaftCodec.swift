@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The encoding of Raft values in records and summaries.
 extension LogPosition {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Enforces the decoder's limits before writing, because one unreadable record makes its whole batch unreadable.
 extension LogOptions {

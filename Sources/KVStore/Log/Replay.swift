@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The state of all groups during recovery, built batch by batch.
 struct Replay {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Replays one segment, classifying each batch as intact, durable but lost, or never durable.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Finds the batches of one segment.
 struct SegmentScanner {

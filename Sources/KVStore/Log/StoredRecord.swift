@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The on-disk form of a record, as applied to its group's state.
 enum StoredRecord {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension WriteAheadLog {
     /// Adds one group's records to the pending batch, or to a new one if they do not all fit.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension WriteAheadLog {
     /// Applies one batch and makes it durable.

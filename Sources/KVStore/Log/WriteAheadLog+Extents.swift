@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Parts of one segment. It has its own handle of the file, so another thread can read them while the log is written.
 struct LogExtents {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The result of `WriteAheadLog.reclaim`.
 public struct LogReclamation: Sendable, Hashable {

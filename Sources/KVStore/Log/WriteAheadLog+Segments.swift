@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension WriteAheadLog {
     /// Starts a new head segment with a roster and space for at least `sectors` more sectors.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A node's write-ahead log, shared by all its Raft groups. It is the only thing that a commit syncs.
 ///

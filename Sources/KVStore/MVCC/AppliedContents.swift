@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A partition leader's view of the applied state. See ``PartitionContents``.
 struct AppliedContents: PartitionContents {

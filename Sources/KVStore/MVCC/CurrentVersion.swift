@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A key's latest version, stored as one row per key so that a single lookup finds it.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The encoding of a user key inside an engine key. Escaping keeps the following bytes from affecting the order, and a
 /// terminator keeps one key from being a prefix of another.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An earlier version of a key. Rows sort newest first, so seeking to a timestamp finds the version visible at it:
 ///

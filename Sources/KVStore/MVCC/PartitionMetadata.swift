@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A partition's replicated metadata.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Point reads on the state machine's thread. Recently used keys are served from the version cache.
 extension StateMachine {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A partition's record of a transaction, stored under a user key and the transaction ID:
 ///

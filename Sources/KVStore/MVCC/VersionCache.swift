@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A node-wide cache of the latest versions of recently read or overwritten keys.
 ///

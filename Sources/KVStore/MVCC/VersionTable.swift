@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A hash table of latest versions with two generations. Rows are young if they were set or read since the last
 /// eviction.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The steps by which a partition's leader makes its record true. They depend only on the record and the group, so any
 /// leader continues where another one stopped.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// What one node remembers of another.
 struct PeerMemory: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// What a node keeps beside its log about itself and its cluster, in two files:
 ///

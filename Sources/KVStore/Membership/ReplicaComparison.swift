@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A replica's part in a comparison, as its node reports it.
 struct ChecksumReport: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The measured sizes and loads that placement depends on. Its dictionaries are never iterated.
 struct ClusterUsage {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Compares the replicas' checksums, daily and on request. A replica that a majority outvotes counts as damaged, so the
 /// meta leader replaces it. Reading all data also finds the blocks that the engine's own checksums reject.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Lets a node that still works give up its data, to have it rebuilt from the other nodes.
 extension StoreLoop {

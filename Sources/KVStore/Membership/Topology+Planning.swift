@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// What the meta partition's leader knows of a node.
 struct NodeHealth: Hashable {

@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Raft
+import DequeModule
+import Raft
 
 /// Measures for how long the oldest entry that a replica could apply has been waiting.
 ///

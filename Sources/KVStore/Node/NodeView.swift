@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// State of a node that any thread can read without a request to its loop: which keys it leads, and cluster time.
 ///

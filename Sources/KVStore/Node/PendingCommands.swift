@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Raft
+import DequeModule
+import Raft
 
 /// The commands that one replica has proposed and not yet completed, in log order.
 struct PendingCommands {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A read of one partition.
 public enum ReadQuery: Hashable, Sendable {

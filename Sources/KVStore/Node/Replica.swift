@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// One replica: a Raft core, its state machine, and its pending commands and reads.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The initial state of a replica's core, and the records that must be logged before it runs.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A set of partition ids that iterates in ascending order, for determinism.
 struct SortedIDs {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The output of a turn while it waits for the disk.
 public struct AdvancedTurn: Sendable {

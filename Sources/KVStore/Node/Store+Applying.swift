@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Raft
+import DequeModule
+import Raft
 
 /// Scheduling the application of committed entries. Leaders apply immediately, because clients are waiting. Busy
 /// followers batch entries briefly, which lowers the cost per entry and delays fewer acknowledgements.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Admission control by ``DiskLevel``, so that reads keep working as long as any space is left.
 ///

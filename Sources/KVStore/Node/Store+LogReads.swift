@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 struct LogRead {
     let partition: PartitionID

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Log maintenance, which runs periodically between turns:
 ///

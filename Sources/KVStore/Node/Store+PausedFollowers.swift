@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A leader sends no entries or snapshots to a follower that has spent its reserve, as long as a quorum with space works
 /// without it. To Raft, those messages are lost: the follower still gets heartbeats, and catches up afterwards.

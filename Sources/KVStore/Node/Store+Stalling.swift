@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A busy disk costs no leadership, but one that keeps work waiting for ``StoreOptions/stallTicks`` does.
 ///

@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Raft
+import DequeModule
+import Raft
 
 /// The output of the first half of a turn.
 public struct PreparedTurn: Sendable {

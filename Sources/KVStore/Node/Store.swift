@@ -1,4 +1,4 @@
-internal import DequeModule
+import DequeModule
 public import Raft
 
 /// A node's replicas, sharing one log and one engine. The store executes the effects of all their Raft cores.

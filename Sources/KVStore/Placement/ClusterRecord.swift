@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The cluster-wide record in the meta partition:
 ///

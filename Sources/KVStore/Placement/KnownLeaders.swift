@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A cache of the leaderships that other nodes have reported.
 struct KnownLeaders {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Decides which leaderships a node transfers, so that all nodes serve about equally many requests and partitions.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A request addressed to a node rather than to one of its partitions.
 ///

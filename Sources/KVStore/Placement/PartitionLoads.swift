@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension FeatureLevel {
     /// Busy partitions are placed by their load, and automatic splits are recorded as such.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A node's cache of the placement records and of its peers' states, and what it must refresh.
 struct Placement {

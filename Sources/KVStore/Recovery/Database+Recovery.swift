@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A backend that knows whether its node has taken part in a recovery.
 package protocol RecoveryWitness: Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The state of a surviving node, as input to a ``RecoveryPlan``.
 struct NodeSurvey: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An operator's confirmed statement that nodes are lost. Every survivor stores it in its member file before any group
 /// is changed, because the meta partition may be unable to store anything.

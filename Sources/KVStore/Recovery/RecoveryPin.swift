@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Keeps the versions from before a recovery, so that an operator can return to a moment at which no transaction is
 /// half committed. A survivor collects no garbage until this pin has had time to be written.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An error that blocks a recovery. Its text includes the remedy.
 struct RecoveryObstacle: Error, Hashable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A request from the node that conducts a recovery to a survivor. Each can be repeated or arrive late.
 ///

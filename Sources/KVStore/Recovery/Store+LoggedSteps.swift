@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A replica's progress in splits and merges at the end of its log.
 struct LoggedState: Hashable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The replicas' part in a recovery.
 extension Store {

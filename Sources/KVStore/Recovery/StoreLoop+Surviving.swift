@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A survivor's side of a recovery; see `StoreLoop+Recovering`.
 extension StoreLoop {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// How the survivors of one partition continue; see `RaftCore+Takeover`. It follows from their surveys alone.
 struct Takeover: Hashable, Sendable {

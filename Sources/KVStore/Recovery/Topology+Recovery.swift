@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The records after a recovery. The meta partition and the other groups have lost different amounts, so a record may
 /// be older or newer than its group. It is made to cover the group, and the leaders continue from there as usual.

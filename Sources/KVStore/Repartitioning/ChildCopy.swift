@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Records which rows of a key range a state machine writes or deletes.
 final class ChangedRows {

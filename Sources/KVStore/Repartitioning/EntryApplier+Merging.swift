@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Applies the steps of a merge.
 ///

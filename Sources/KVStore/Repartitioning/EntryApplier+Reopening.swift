@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension EntryApplier {
     /// Undoes the steps of an abandoned split or merge that the partition has applied, if any, and voids later ones.

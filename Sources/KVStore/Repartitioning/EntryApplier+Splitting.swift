@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Applies the steps of a split. Both take a time that does not depend on the partition's size.
 extension EntryApplier {

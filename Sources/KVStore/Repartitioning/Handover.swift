@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The keys that a partition has split off, and whose rows it keeps unchanged until the new partition has them.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Consecutive rows of a fenced partition, on their way into the log of its left neighbour.
 ///

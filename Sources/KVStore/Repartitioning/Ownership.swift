@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The keys that a replica owns according to its applied state, for checks.
 package struct Ownership: Hashable, Sendable {

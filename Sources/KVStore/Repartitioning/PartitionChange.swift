@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A split or merge that has been ordered.
 package struct PartitionChange: Hashable, Sendable {

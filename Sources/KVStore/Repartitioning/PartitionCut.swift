@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// How a partition's bytes or requests are spread over its keys.
 struct KeyWeights {

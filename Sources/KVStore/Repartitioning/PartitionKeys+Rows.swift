@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension PartitionKeys {
     /// The spaces whose rows are stored under user keys, and follow them to another partition. Plain values do not:

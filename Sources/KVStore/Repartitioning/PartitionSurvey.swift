@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The size of a partition's data, and where it can be cut in half.
 struct PartitionSurvey: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A log entry that changes which keys a partition owns, or whether it indexes them. From feature level 3 on.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The first replicas of a partition that a split has made. Their data exists before their logs do.
 extension Store {

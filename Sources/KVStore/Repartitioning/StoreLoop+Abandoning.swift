@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension FeatureLevel {
     /// The level from which a split or merge can be abandoned.

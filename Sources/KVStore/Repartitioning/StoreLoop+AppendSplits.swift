@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A key of each of a leader's latest bulk writes.
 struct BulkWrites {

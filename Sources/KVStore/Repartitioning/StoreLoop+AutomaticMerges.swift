@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The meta partition's leader undoes an automatic split when both sides are small and have long been idle. The cuts of
 /// a new cluster and those of operators stay.

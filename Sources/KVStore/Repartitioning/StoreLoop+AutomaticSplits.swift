@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A sample of the keys of a leader's requests, taken while their rate is high.
 struct LoadSample {

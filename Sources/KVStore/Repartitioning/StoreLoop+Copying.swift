@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// What a node keeps in memory about splits. A restart loses it, and the node begins its copy again.
 struct Repartitioning {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The leaders' steps in a merge. The rows travel through the left partition's log, so the two need not be on the same
 /// nodes, and the members of both may change meanwhile.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Gives a large namespace its own partitions. A partition applies its entries in order, so one transaction that deletes
 /// hundreds of megabytes would otherwise hold up the neighbouring namespaces.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A leader's progress with a split or merge of its partition.
 struct RepartitionLeadership {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The changes that a split or merge makes to the cluster's records.
 ///

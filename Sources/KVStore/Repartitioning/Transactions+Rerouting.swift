@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Follows keys that have gone to another partition.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Both sides of ``Database/sizeChange(in:after:through:boundaries:)``.
 extension Transactions {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Maintains the ``Timeline``, and the running sums of the counters that it indexes.
 extension EntryApplier {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The engine keys of a ``Timeline``.
 extension PartitionKeys {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Requests for ``CommitBounds``, and the start of a ``Timeline``.
 extension Transactions {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension StoreMessage {
     /// Decodes one message without its length prefix: the kind, the fields, and any later fields.

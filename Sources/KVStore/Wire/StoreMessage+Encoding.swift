@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension StoreMessage {
     /// Appends the message in the format described at ``MessageKind``.

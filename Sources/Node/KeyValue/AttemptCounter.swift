@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Generates transaction attempt IDs off the loop, from the process incarnation and a counter.
 final class AttemptCounter: Sendable {

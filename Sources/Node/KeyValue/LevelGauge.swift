@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Synchronization
+import KVStore
+import Synchronization
 
 /// Publishes the loop's view of the cluster's feature level to other threads.
 final class LevelGauge: Sendable {

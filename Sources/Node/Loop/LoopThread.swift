@@ -1,7 +1,7 @@
-internal import HeapModule
+import HeapModule
 public import KVStore
-internal import NIOCore
-internal import NIOPosix
+import NIOCore
+import NIOPosix
 
 /// Runs a node's store loop and peer connections on one thread, and blocking work on other threads.
 ///

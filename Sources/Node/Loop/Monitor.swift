@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A value protected by a lock, with a condition variable for waiting on changes.
 ///

@@ -1,5 +1,5 @@
-internal import NIOCore
-internal import NIOPosix
+import NIOCore
+import NIOPosix
 
 /// Delivers the loop's replies to the callers' event loops, which serve the HTTP connections.
 ///

@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 public import KVStore
 
 /// The time since the machine booted, including time spent suspended.

@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import KVStore
+import DequeModule
+import KVStore
 
 /// Threads that run blocking jobs off the loop. They start when they are first needed. A single one runs its jobs in
 /// order.

@@ -1,5 +1,5 @@
-internal import Raft
-internal import Synchronization
+import Raft
+import Synchronization
 
 /// A node's metric counters. Thread-safe.
 final class NodeCounters: Sendable {

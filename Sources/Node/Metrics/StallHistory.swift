@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The times at which a node could not keep up, since its start and in the last two minutes.
 package struct StallReport: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import Glibc
-internal import NIOSSL
+import Glibc
+import NIOSSL
 
 /// Loads certificate files the way connections will, so that a node does not start with unusable ones.
 public enum CertificateFileCheck {

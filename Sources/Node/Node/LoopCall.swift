@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A pending request to a node's loop. Confined to the loop's thread.
 struct LoopCall {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Owns the store loop and its pending callbacks. Confined to the loop's thread, which makes the unchecked `Sendable`
 /// conformance safe.

@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// Finds how much memory this process may use.
 enum MemoryLimit {

@@ -1,5 +1,5 @@
 public import Glibc
-internal import KVStore
+import KVStore
 public import Logging
 public import Raft
 

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 /// The part of its machine that a node may use, and the engine's limits that follow from it.
 package struct NodeResources: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import KVStore
-internal import Logging
-internal import Raft
+import KVStore
+import Logging
+import Raft
 
 extension Logger {
     func log(_ event: StoreNotice) {

@@ -1,6 +1,6 @@
-internal import Glibc
+import Glibc
 public import KVStore
-internal import Logging
+import Logging
 
 /// A node's files, in a directory that only the node's user can access:
 ///

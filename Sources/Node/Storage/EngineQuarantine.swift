@@ -1,5 +1,5 @@
-internal import Glibc
-internal import KVStore
+import Glibc
+import KVStore
 
 /// Sets a damaged engine aside, so that the next start rebuilds the node's replicas from the other nodes.
 ///

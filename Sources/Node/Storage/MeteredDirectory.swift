@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Wraps a directory to record bytes written and sync latency.
 final class MeteredDirectory: DiskDirectory {

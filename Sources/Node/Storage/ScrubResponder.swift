@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Logging
+import KVStore
+import Logging
 
 /// Logs the scrubber's findings, and has damaged data rebuilt. Confined to the loop's thread.
 ///

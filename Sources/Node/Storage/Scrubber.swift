@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Reads all of an engine's tables back at a slow pace, on a thread of its own. It finds damage in data that nobody
 /// reads while the other replicas or a backup can still replace it.

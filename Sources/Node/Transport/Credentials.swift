@@ -1,5 +1,5 @@
-internal import GalaCertificates
-internal import NIOSSL
+import GalaCertificates
+import NIOSSL
 
 /// A node's TLS certificate, key and trust roots, reloaded whenever their files change.
 ///

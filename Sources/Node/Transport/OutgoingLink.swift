@@ -1,6 +1,6 @@
-internal import KVStore
-internal import NIOCore
-internal import Raft
+import KVStore
+import NIOCore
+import Raft
 
 /// The outgoing link to one peer for one traffic class. It connects on demand and reconnects after failures.
 ///

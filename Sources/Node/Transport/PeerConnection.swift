@@ -1,9 +1,9 @@
-internal import GalaCertificates
-internal import KVStore
-internal import NIOCore
-internal import NIOSSL
-internal import NIOTLS
-internal import Raft
+import GalaCertificates
+import KVStore
+import NIOCore
+import NIOSSL
+import NIOTLS
+import Raft
 
 /// Either end of a connection between nodes. Performs the handshake, decodes frames and reports how the connection
 /// ended.

@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// The number of bytes queued on a link. Readable from any thread; only the link modifies it.
 final class QueueGauge: Sendable {

@@ -1,5 +1,5 @@
-internal import Logging
-internal import NIOCore
+import Logging
+import NIOCore
 
 /// Logs refused connections with a rate limit, so that unknown clients cannot fill the disk. Lines beyond the
 /// per-minute limit are only counted, and the count is logged later. Confined to one event loop.

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 extension StoreMessage {
     /// The connection that carries this message. Small forwarded messages share the consensus connection: they do not

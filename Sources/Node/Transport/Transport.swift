@@ -1,8 +1,8 @@
-internal import KVStore
-internal import Logging
-internal import NIOCore
-internal import NIOSSL
-internal import Raft
+import KVStore
+import Logging
+import NIOCore
+import NIOSSL
+import Raft
 
 /// The production `MessageNetwork`: carries messages between nodes over TCP.
 ///

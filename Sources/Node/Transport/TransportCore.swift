@@ -1,10 +1,10 @@
-internal import GalaCertificates
-internal import KVStore
-internal import Logging
-internal import NIOCore
-internal import NIOPosix
-internal import NIOSSL
-internal import Raft
+import GalaCertificates
+import KVStore
+import Logging
+import NIOCore
+import NIOPosix
+import NIOSSL
+import Raft
 
 /// The transport's connection state: dials peers, accepts or refuses incoming connections, and enforces timeouts.
 ///

@@ -1,5 +1,5 @@
 public import GalaCertificates
-internal import KVStore
+import KVStore
 
 /// A node's host and port.
 public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-internal import DomainPayments
+import DomainPayments
 
 /// Spaces one node's requests, and chooses which of the waiting ones is next.
 ///

@@ -1,5 +1,5 @@
-internal import DomainPayments
-internal import NIOConcurrencyHelpers
+import DomainPayments
+import NIOConcurrencyHelpers
 
 /// A cluster's rate of requests, and one node's share of it.
 struct RequestRate {

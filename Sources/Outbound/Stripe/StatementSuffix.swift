@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The part of a card statement's text that follows the account's prefix.
 ///

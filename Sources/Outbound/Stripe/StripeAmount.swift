@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainPayments
+import DomainPayments
 
 /// Converts to and from Stripe's amounts, which are minor units for most currencies but not all.
 ///

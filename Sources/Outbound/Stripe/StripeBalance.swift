@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainPayments
+import DomainCore
+import DomainPayments
 
 struct StripeBalance: Decodable {
     let livemode: Bool?

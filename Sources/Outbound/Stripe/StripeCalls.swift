@@ -1,8 +1,8 @@
-internal import CCurl
-internal import DomainCore
-internal import DomainPayments
-internal import NIOConcurrencyHelpers
-internal import NIOPosix
+import CCurl
+import DomainCore
+import DomainPayments
+import NIOConcurrencyHelpers
+import NIOPosix
 
 /// One request to Stripe's API.
 struct StripeRequest: Sendable {

@@ -1,5 +1,5 @@
-internal import DomainPayments
-internal import FoundationEssentials
+import DomainPayments
+import FoundationEssentials
 
 /// A failed request, with the parts of Stripe's error object that only this client needs.
 struct StripeFailure: Error {

@@ -1,6 +1,6 @@
-internal import DomainCore
+import DomainCore
 package import DomainPayments
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension StripeGateway {
     /// `GET /v1/balance`

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 package import DomainPayments
-internal import FoundationEssentials
+import FoundationEssentials
 
 extension StripeGateway {
     private static let sessionPaths = ["payment_intent.\(feePath)", "setup_intent"]

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 package import DomainPayments
 
 /// Stripe has no request that lists a key's permissions. It checks them before it looks for an object, so a request

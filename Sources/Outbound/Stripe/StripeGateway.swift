@@ -1,7 +1,7 @@
 public import DomainCore
 public import DomainPayments
-internal import FoundationEssentials
-internal import NIOConcurrencyHelpers
+import FoundationEssentials
+import NIOConcurrencyHelpers
 
 /// Charges cards through Stripe's HTTP API or a compatible server such as `gala sandbox` or `localstripe`.
 ///

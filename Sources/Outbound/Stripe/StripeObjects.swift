@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainPayments
+import DomainCore
+import DomainPayments
 
 // The members of Stripe's objects that Gala reads.
 

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// The Twilio account that sends text messages.
 package struct TwilioAccount: Hashable, Sendable {

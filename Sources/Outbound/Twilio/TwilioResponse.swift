@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainNotifications
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Sorts the responses of Twilio's Messages API into permanent and temporary failures.
 enum TwilioResponse {

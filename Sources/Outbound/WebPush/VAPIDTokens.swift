@@ -1,8 +1,8 @@
-internal import Crypto
-internal import DomainCore
-internal import DomainNotifications
-internal import FoundationEssentials
-internal import NIOConcurrencyHelpers
+import Crypto
+import DomainCore
+import DomainNotifications
+import FoundationEssentials
+import NIOConcurrencyHelpers
 
 /// Signs the `Authorization` header that identifies the cluster to a push service (RFC 8292).
 ///

@@ -1,7 +1,7 @@
-internal import Crypto
+import Crypto
 package import DomainCore
 package import DomainNotifications
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// Sends one message to a push service (RFC 8030, section 5).
 struct WebPushCall {

@@ -1,4 +1,4 @@
-internal import Crypto
+import Crypto
 
 /// Message encryption for Web Push (RFC 8291): one record in the `aes128gcm` content coding (RFC 8188).
 ///

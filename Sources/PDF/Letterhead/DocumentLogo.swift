@@ -1,4 +1,4 @@
-internal import CPango
+import CPango
 
 /// A logo or a signature that is decoded once, for any number of documents.
 ///

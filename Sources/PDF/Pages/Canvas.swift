@@ -1,4 +1,4 @@
-internal import CPango
+import CPango
 
 /// The drawing surface of a document. Lengths are in points, from the top left corner.
 struct Canvas {

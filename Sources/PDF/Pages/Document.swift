@@ -1,4 +1,4 @@
-internal import CPango
+import CPango
 
 public enum PaperSize: String, Hashable, Sendable, CaseIterable {
     /// 210 × 297 mm.

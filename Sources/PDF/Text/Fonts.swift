@@ -1,5 +1,5 @@
-internal import CPango
-internal import NIOConcurrencyHelpers
+import CPango
+import NIOConcurrencyHelpers
 
 /// The installed fonts, as loaded by Pango.
 ///

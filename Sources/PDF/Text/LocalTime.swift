@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// A date and time in a time zone.
 public struct LocalTime: Hashable, Sendable {

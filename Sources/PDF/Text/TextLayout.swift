@@ -1,4 +1,4 @@
-internal import CPango
+import CPango
 
 /// Text that has been broken into lines.
 final class TextLayout {

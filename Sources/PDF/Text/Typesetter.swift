@@ -1,4 +1,4 @@
-internal import CPango
+import CPango
 
 /// Lays out text with Pango. Belongs to one document and must live within ``Fonts/use(_:)``.
 final class Typesetter {

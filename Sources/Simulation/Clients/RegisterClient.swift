@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// A client that runs one register operation at a time. It switches nodes when one refuses, times out or dies, and
 /// resends a command under the same ID until the outcome is known or the timeout expires.

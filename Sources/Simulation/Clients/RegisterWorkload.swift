@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// Clients that get, put, compare-and-swap and delete registers through any node, and the history that they record.
 final class RegisterWorkload: Workload {

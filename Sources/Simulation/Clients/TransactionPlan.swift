@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A client's transaction, independent of how many attempts it takes.
 struct TransactionPlan {

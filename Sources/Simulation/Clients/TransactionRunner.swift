@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// Runs one transaction to completion, as a client would. It reads and commits through one node, retries conflicts with
 /// the same age, switches nodes on a timeout or crash, and uses locking reads after three conflicts.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The faults of one run. Each seed draws its own mix, so that rare faults occur in all combinations (swarm testing,
 /// Groce et al. 2012). Each duration is the mean interval between faults of that kind; nil disables it.

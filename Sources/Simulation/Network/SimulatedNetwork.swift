@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// The network between nodes. Each ordered pair of nodes has its own link, with its own faults.
 final class SimulatedNetwork {

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 extension StoreMessage {
     /// A short description for timelines.

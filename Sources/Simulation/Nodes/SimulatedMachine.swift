@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// A machine with a clock, at most one process, and disks that outlive the process.
 final class SimulatedMachine {

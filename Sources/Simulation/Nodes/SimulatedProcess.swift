@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// One incarnation of a node's process. Implements the `Environment` interfaces for its store loop.
 ///

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// A workload that checks deadlines. It runs on three nodes with the store's default options, and its fault phase ends as
 /// soon as it begins.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 public import Raft
 
 /// A simulated cluster as seen by the clients of its services.

@@ -1,4 +1,4 @@
-internal import Glibc  // impure: only to check the current thread
+import Glibc  // impure: only to check the current thread
 
 /// Runs asynchronous code in virtual time. Jobs are queued until the scheduler runs one, chosen at random. A task that
 /// prefers this executor never leaves the simulation's thread, and neither do its child tasks.

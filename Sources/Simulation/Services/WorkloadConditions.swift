@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Conditions that a workload needs in place of those drawn from the seed.
 ///

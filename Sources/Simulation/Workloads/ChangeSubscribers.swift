@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Change feed consumers that follow the transactions of other clients.
 ///

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Transfers, withdrawals and refills of amounts, using every way in which the store can change a number:
 ///

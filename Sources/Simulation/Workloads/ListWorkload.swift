@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Transactions that append to and read several lists. Some lists are a single value that is read and rewritten. Others
 /// are a range with one row per element, which is scanned and then extended after its last row. That is only correct if

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Single-key transactions on registers, as offered by `/v1/kv`. They are checked like other registers, by a search
 /// that ignores timestamps.

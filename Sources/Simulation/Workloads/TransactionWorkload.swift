@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Generates client transactions and checks their results.
 protocol TransactionWorkload: AnyObject {

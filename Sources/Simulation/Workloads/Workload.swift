@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A set of clients and the checks on their observations.
 protocol Workload: AnyObject {

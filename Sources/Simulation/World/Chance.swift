@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// Seeded randomness. It implements its own distributions, because the standard library's may change between versions,
 /// which would change every seeded run.

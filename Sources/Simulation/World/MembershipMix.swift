@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// An operator who changes the cluster's nodes, and the losses of disks that give them reason to. Drawn independently
 /// of the seed's other choices.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// An operator who changes the partitions. Drawn independently of the seed's other choices.
 struct RepartitionMix {

@@ -1,5 +1,5 @@
-internal import HeapModule
-internal import KVStore
+import HeapModule
+import KVStore
 
 /// The event queue of virtual time. Events with the same time run in insertion order, so the seed determines
 /// everything.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The record of a run: a hash of all events in order and, optionally, descriptions of the last ones.
 final class Trace {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A run's transaction workloads and their faults. Drawn independently of the seed's other choices.
 struct TransactionMix {

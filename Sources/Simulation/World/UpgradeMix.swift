@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A rolling upgrade from the first release, concurrent with all other faults. Drawn independently of the seed's other
 /// choices.

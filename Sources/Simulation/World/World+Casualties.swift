@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// A node that has lost data or is about to be given up. There is at most one at a time, so every group keeps a
 /// majority of intact disks.

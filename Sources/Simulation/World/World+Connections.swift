@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// Handshakes, for clusters whose nodes check each other's disks.
 extension World {

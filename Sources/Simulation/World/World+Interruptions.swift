@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// Faults and abandonments at the stages of splits and merges. A stage can last only milliseconds, so events at random
 /// times seldom hit it.

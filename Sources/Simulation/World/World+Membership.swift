@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// What the simulation knows of the cluster's changing nodes.
 struct NodeChanges {

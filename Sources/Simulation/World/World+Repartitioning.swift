@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// A workload that needs partitions to begin at certain keys.
 package protocol SplittingWorkload: ServiceWorkload {

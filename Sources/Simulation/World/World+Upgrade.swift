@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// An operator that changes node binaries and raises the cluster's feature level. Checks the invariant that protects
 /// old binaries from unknown entries: once a level is active on any node, no running binary lacks support for it.

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// A cluster and its clients, on one thread and in virtual time. The machines run the production store loop, with its
 /// log, state machines and consensus. Only the interfaces of ``Environment`` are simulated.

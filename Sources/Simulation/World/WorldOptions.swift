@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 /// The configuration of a run, drawn from its seed.
 struct WorldOptions {

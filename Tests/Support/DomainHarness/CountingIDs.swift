@@ -1,5 +1,5 @@
 public import Domain
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// Sequential ids, starting above 1,000.
 public final class CountingIDs: IdentifierSource {

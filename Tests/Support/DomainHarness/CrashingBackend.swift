@@ -1,6 +1,6 @@
-internal import KVStore
-internal import ModelStore
-internal import NIOConcurrencyHelpers
+import KVStore
+import ModelStore
+import NIOConcurrencyHelpers
 
 /// One node's view of the store during one request. Each call waits for the scheduler. The node may crash before any
 /// call, or between a commit and its response.

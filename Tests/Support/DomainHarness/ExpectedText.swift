@@ -1,4 +1,4 @@
-internal import FoundationEssentials
+import FoundationEssentials
 
 /// A file in `Tests/Expected` that a test must reproduce. With `GALA_REWRITE_SCRIPTS=1`, the test writes it instead.
 package struct ExpectedText {

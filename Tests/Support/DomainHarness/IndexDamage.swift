@@ -1,5 +1,5 @@
 package import Domain
-internal import KVStore
+import KVStore
 package import ModelStore
 
 /// Plants defects in the indexes of a populated store, and checks that verification names them.

@@ -1,5 +1,5 @@
 package import Domain
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// The observed outcome of each request, by idempotency key. A final result must never change.
 package final class Journal: Sendable {

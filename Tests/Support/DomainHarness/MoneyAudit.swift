@@ -1,5 +1,5 @@
 package import Domain
-internal import KVStore
+import KVStore
 
 /// Verifies the store, and compares it with the acknowledged requests.
 package struct MoneyAudit: Sendable {

@@ -1,7 +1,7 @@
 package import Domain
-internal import KVStore
-internal import ModelStore
-internal import Raft
+import KVStore
+import ModelStore
+import Raft
 
 /// Runs concurrent donations and top-ups against a failing store and crashing nodes, sending each request at least
 /// twice. Then checks that each took effect at most once, and as reported to its client.

@@ -1,8 +1,8 @@
-internal import Domain
-internal import KVStore
-internal import ModelStore
-internal import NIOConcurrencyHelpers
-internal import Raft
+import Domain
+import KVStore
+import ModelStore
+import NIOConcurrencyHelpers
+import Raft
 
 /// One of a user's two clients. It retries with the same key after an unknown outcome, and with a new key after a
 /// rejection.

@@ -1,6 +1,6 @@
-internal import Domain
-internal import KVStore
-internal import ModelStore
+import Domain
+import KVStore
+import ModelStore
 
 /// The store and request journal of a campaign.
 final class MoneyWorld: Sendable {

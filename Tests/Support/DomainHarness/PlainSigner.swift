@@ -1,4 +1,4 @@
-internal import Domain
+import Domain
 
 /// A non-cryptographic signer. It detects wrong keys and altered messages, but not deliberate forgery.
 package struct PlainSigner: TicketSigner {

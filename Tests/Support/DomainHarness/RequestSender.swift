@@ -1,5 +1,5 @@
 package import Domain
-internal import KVStore
+import KVStore
 
 /// The outcome of a request, as its client observes it.
 package enum ObservedOutcome: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import Domain
-internal import PaymentSandbox
+import Domain
+import PaymentSandbox
 
 // The sandbox's objects as the domain sees them.
 

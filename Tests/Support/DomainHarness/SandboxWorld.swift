@@ -1,5 +1,5 @@
 package import Domain
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 package import PaymentSandbox
 
 /// The payment gateway of a whole cluster: the rules of `gala sandbox`, without HTTP.

@@ -1,5 +1,5 @@
-internal import NIOConcurrencyHelpers
-internal import Raft
+import NIOConcurrencyHelpers
+import Raft
 
 /// Runs one task at a time, from pause to pause, in a seeded order, so that interleavings are reproducible.
 final class SeededScheduler: Sendable {

@@ -1,6 +1,6 @@
 package import Domain
-internal import NIOConcurrencyHelpers
-internal import Raft
+import NIOConcurrencyHelpers
+import Raft
 
 /// The mail server and the source of secrets that all nodes of a simulated cluster share.
 package final class SimulatedOutbound: OutboundTransport, SecretMaker {

@@ -1,4 +1,4 @@
-internal import DomainHarness
+import DomainHarness
 
 /// The value that a call returned, or its error.
 struct CallOutcome<Value: Sendable>: Sendable {

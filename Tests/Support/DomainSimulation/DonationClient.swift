@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// One of a donor's two clients. It switches nodes after a timeout, retries with the same key while the outcome is
 /// unknown, and sometimes takes a new key after a rejection.

@@ -1,9 +1,9 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// The closing phase: faults have stopped, and every outcome must be resolved.
 extension DonationWorkload {

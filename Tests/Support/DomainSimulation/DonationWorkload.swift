@@ -1,8 +1,8 @@
-internal import Domain
+import Domain
 package import DomainHarness
-internal import IDGen
-internal import KVStore
-internal import Raft
+import IDGen
+import KVStore
+import Raft
 package import Simulation
 
 /// Donations on a simulated cluster. The domain services run on real store loops while nodes crash, stall and are

@@ -1,7 +1,7 @@
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import KVStore
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// Keeps the services at the feature level of the last release until a workload finalizes the upgrade. The simulator's
 /// own upgrades go from the first level directly to the newest.

@@ -1,7 +1,7 @@
-internal import Domain
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import Domain
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// The simulated mail server. It refuses, stalls and loses responses, and records the mails that it accepts.
 final class MailServer: Sendable {

@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import Simulation
+import Domain
+import DomainHarness
+import Simulation
 
 /// Simulated clients that a capability adds to ``PaymentWorkload``.
 protocol PaymentClients: Sendable {

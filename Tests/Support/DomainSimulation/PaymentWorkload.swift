@@ -1,10 +1,10 @@
-internal import Domain
+import Domain
 package import DomainHarness
-internal import IDGen
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import PaymentSandbox
-internal import Raft
+import IDGen
+import KVStore
+import NIOConcurrencyHelpers
+import PaymentSandbox
+import Raft
 package import Simulation
 
 /// Card payments on a simulated cluster, with the rules of `gala sandbox` as the gateway. While nodes crash and are

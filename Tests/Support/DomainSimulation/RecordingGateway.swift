@@ -1,5 +1,5 @@
-internal import Domain
-internal import NIOConcurrencyHelpers
+import Domain
+import NIOConcurrencyHelpers
 
 /// The cluster's gateway. It records charges, each of which must reach a wallet.
 final class RecordingGateway: BuiltInGateway {

@@ -1,5 +1,5 @@
-internal import Domain
-internal import NIOConcurrencyHelpers
+import Domain
+import NIOConcurrencyHelpers
 
 /// Every id that any process of the cluster has minted.
 final class MintedIDs: Sendable {

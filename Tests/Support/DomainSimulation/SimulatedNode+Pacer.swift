@@ -1,6 +1,6 @@
-internal import Domain
-internal import KVStore
-internal import Simulation
+import Domain
+import KVStore
+import Simulation
 
 extension SimulatedNode {
     /// Returns a pacer that sees a request each millisecond, so that every slow timestamp makes background work yield.

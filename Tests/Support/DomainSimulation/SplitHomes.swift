@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Simulation
 
 /// On every third seed, splits the homes of some donors and makes the causes busy, so that gifts go to slices.
 struct SplitHomes: Sendable {

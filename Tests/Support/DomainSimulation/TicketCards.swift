@@ -1,10 +1,10 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import PaymentSandbox
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import PaymentSandbox
+import Raft
+import Simulation
 
 /// The gateway of a simulated ticket sale. During the fault phase it loses requests and responses. Its callbacks reach
 /// any node, late and sometimes twice.

@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
+import Simulation
 
 /// What happens to tickets after their sale. Banks dispute a part or all of a charge, staff refund in the gateway's
 /// dashboard, and refunds fail. The organizer ends tickets, refunds money and moves the event.

@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Simulation
 
 /// Sends ticket requests to random nodes of a simulated cluster, and retries until the outcome is known.
 struct TicketClient: Sendable {

@@ -1,5 +1,5 @@
-internal import Domain
-internal import NIOConcurrencyHelpers
+import Domain
+import NIOConcurrencyHelpers
 
 /// The results that buyers and doors received. A final result must never change.
 final class TicketJournal: Sendable {

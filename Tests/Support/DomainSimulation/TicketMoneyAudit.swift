@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
 
 /// Compares what each buyer has got back with the tickets that they have lost. The amounts come from the gateway's
 /// records and the wallet's entries, and not from the reservation.

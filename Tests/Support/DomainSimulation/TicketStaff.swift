@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
+import Simulation
 
 /// An organizer who adds unpaid orders. They are paid by card or in parts, cheques bounce, and most are cancelled.
 struct TicketStaff: Sendable {

@@ -1,8 +1,8 @@
-internal import Domain
+import Domain
 package import DomainHarness
-internal import IDGen
-internal import KVStore
-internal import Raft
+import IDGen
+import KVStore
+import Raft
 package import Simulation
 
 /// Many buyers compete for few places on a simulated cluster, while nodes crash, stall and are partitioned.

@@ -1,5 +1,5 @@
 public import KVStore
-internal import Raft
+import Raft
 
 /// Generates store messages of every kind, with numbers of every length. They are encodable, but semantically
 /// meaningless.

@@ -1,5 +1,5 @@
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 
 extension ModelBackend {
     /// Splits each of the domain's homes into equal partitions.

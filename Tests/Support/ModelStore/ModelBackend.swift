@@ -1,5 +1,5 @@
 public import KVStore
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// A reference implementation of the store's contract for service tests: in memory, under one lock, with immediate
 /// commits.

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Commits and locks.
 ///

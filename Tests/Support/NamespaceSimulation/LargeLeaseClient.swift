@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import Simulation
+import KVService
+import KVStore
+import Simulation
 
 /// Ends a lease with more keys than one transaction deletes. The next holder of its lock must find none of them.
 ///

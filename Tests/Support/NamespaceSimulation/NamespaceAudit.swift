@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// Replays the committed transactions of a ``NamespaceHistory`` in a model, and compares everything else with it.
 ///

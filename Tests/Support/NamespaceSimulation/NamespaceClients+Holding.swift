@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVService
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Holders of leases and locks. They renew late and then not at all, but go on working until they are rejected.
 extension NamespaceClients {

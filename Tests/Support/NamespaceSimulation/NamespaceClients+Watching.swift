@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVService
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Watches and listings.
 extension NamespaceClients {

@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import Synchronization  // impure: locks only
+import KVService
+import KVStore
+import Synchronization  // impure: locks only
 
 /// Writers, watchers, and holders of leases and locks in one namespace. ``NamespaceAudit`` judges what they were told.
 ///

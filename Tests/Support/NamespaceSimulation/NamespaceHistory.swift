@@ -1,5 +1,5 @@
-internal import KVService
-internal import KVStore
+import KVService
+import KVStore
 
 /// What the clients of a namespace were told. Each transaction is repeated until its outcome is known, so all of their
 /// committed writes are here. The service's own deletions are not: observations only bound their timestamps.

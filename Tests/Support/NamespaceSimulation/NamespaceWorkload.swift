@@ -1,8 +1,8 @@
-internal import KVService
-internal import KVStore
-internal import Raft
+import KVService
+import KVStore
+import Raft
 package import Simulation
-internal import Synchronization  // impure: locks only
+import Synchronization  // impure: locks only
 
 /// ``NamespaceClients`` on a simulated cluster whose partitions split and merge inside their namespace.
 ///

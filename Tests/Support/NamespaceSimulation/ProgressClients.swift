@@ -1,7 +1,7 @@
-internal import KVService
-internal import KVStore
-internal import Simulation
-internal import Synchronization  // impure: locks only
+import KVService
+import KVStore
+import Simulation
+import Synchronization  // impure: locks only
 
 /// Checks the times that docs/applications/guarantees.md guarantees on a healthy cluster. No request is repeated.
 ///

@@ -1,8 +1,8 @@
-internal import KVService
-internal import KVStore
-internal import Raft
+import KVService
+import KVStore
+import Raft
 package import Simulation
-internal import Synchronization  // impure: locks only
+import Synchronization  // impure: locks only
 
 /// ``ProgressClients`` on a cluster without faults whose nodes are 30 ms apart. Their namespace has up to three partitions.
 package final class ProgressWorkload: HealthyWorkload {

@@ -1,7 +1,7 @@
-internal import KVService
-internal import KVStore
-internal import Simulation
-internal import Synchronization  // impure: locks only
+import KVService
+import KVStore
+import Simulation
+import Synchronization  // impure: locks only
 
 /// Clients of a namespace with key metadata, which use it as the etcd gateway does. They check that:
 ///

@@ -1,7 +1,7 @@
-internal import KVService
-internal import KVStore
-internal import Simulation
-internal import Synchronization  // impure: locks only
+import KVService
+import KVStore
+import Simulation
+import Synchronization  // impure: locks only
 
 /// One stream with several watches, each of which keeps a copy of its keys, and sends its events slowly. When progress is
 /// reported, every copy must equal the reported revision.

@@ -1,7 +1,7 @@
-internal import KVService
-internal import KVStore
-internal import Raft
-internal import Simulation
+import KVService
+import KVStore
+import Raft
+import Simulation
 
 /// Calls the service on simulated nodes, over a network that loses and duplicates requests.
 struct SimulatedConnection: NamespaceConnection {

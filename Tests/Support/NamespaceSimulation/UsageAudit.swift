@@ -1,6 +1,6 @@
-internal import KVService
-internal import KVStore
-internal import Simulation
+import KVService
+import KVStore
+import Simulation
 
 /// Checks that the usage which follows the writes equals a scan's, and that deleting everything frees it.
 struct UsageAudit {

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// A log that has been applied, as a node in the tree of all logs that were ever applied.
 ///

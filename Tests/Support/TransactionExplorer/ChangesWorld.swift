@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// The change feed of a partition whose commits are applied in any order, and a consumer that keeps reading.
 ///

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// A client and its progress through its ``Plan``.
 struct Client: Hashable {

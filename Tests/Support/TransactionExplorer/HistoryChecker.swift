@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Checks that one serial order explains the clients' outcomes and the final state. The order must agree with real time
 /// and with any timestamps. Each transaction occurs once, or at most once if its outcome is unknown.

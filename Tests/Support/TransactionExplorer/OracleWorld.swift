@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// The oracle, its successive leaders, and the timestamp batchers of two nodes.
 ///

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// The transaction that a scenario's client runs once.
 struct Plan: Hashable {

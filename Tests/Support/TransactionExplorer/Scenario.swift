@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// A small world to explore: client plans, initial data and fault budgets.
 struct Scenario {

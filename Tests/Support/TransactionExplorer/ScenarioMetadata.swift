@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// A scenario and data derived from it, shared by all its worlds.
 final class ScenarioMetadata {

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// The worlds in which primaries commit without preparing, alone and beside coordinators of level 3.
 extension Scenario {

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// The explored worlds. Each is bounded by its plans, faults and granularity; see `transaction-explorer list`.
 extension Scenario {

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// A partition: its committed log, its pending proposals, and its current and deposed leaders.
 ///

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 extension TransactionWorld {
     /// A possible event. Its description is its name in scripts and timelines.

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Message delivery and its handling by leaders.
 extension TransactionWorld {

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Partition events: entries, leader changes and time.
 extension TransactionWorld {

@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Turns a leader's proposals into entries, as its node does.
 extension TransactionWorld {

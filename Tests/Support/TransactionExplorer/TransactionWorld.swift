@@ -1,6 +1,6 @@
-internal import Raft
+import Raft
 
-@testable internal import KVStore
+@testable import KVStore
 
 /// Two partitions, some clients with their coordinators, and a network that keeps messages arbitrarily long.
 ///

@@ -1,6 +1,6 @@
-internal import CQREncode
-internal import Foundation
-internal import PDF
+import CQREncode
+import Foundation
+import PDF
 
 /// Renders sample PDFs into a directory for review after a design change, and reports the cost of each.
 @main

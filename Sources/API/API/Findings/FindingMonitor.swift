@@ -1,9 +1,9 @@
-internal import APIKit
-internal import APIStore
-internal import Domain
-internal import KVStore
-internal import Logging
-internal import ServiceLifecycle
+import APIKit
+import APIStore
+import Domain
+import KVStore
+import Logging
+import ServiceLifecycle
 
 /// Runs the checks of `galactl doctor` on each node, and turns lasting problems into incidents.
 ///

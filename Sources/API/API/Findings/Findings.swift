@@ -1,5 +1,5 @@
-internal import APIKit
-internal import Domain
+import APIKit
+import Domain
 
 /// One node's results of the checks of `galactl doctor`, except those that call a provider.
 struct Findings: Sendable {

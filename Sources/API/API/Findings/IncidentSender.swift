@@ -1,7 +1,7 @@
-internal import APIKit
-internal import Domain
-internal import Logging
-internal import NIOCore
+import APIKit
+import Domain
+import Logging
+import NIOCore
 
 /// Sends incidents without the job queue. What it has sent is only in memory, so a restart can repeat a message.
 ///

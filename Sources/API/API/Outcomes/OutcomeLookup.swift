@@ -1,5 +1,5 @@
-internal import APIKit
-internal import Domain
+import APIKit
+import Domain
 
 /// Finds out what became of a request with an idempotency key. Pass a response through ``StoredResponses`` before
 /// returning it.

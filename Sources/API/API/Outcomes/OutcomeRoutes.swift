@@ -1,8 +1,8 @@
-internal import APIKit
-internal import Domain
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APIKit
+import Domain
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 /// `GET /v1/outcomes/{…}`: resolves a request whose outcome was unknown.
 struct OutcomeRoutes: Sendable {

@@ -1,9 +1,9 @@
-internal import APIKit
-internal import Domain
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIKit
+import Domain
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// Passes every replay through ``StoredResponses``.
 ///

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import Hummingbird
+import APIKit
+import Hummingbird
 
 /// Finds the route of a path that does not come from the router, such as a stored `Location`.
 struct RouteMatcher: Sendable {

@@ -1,9 +1,9 @@
-internal import APIKit
-internal import Domain
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIKit
+import Domain
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// Decides what a caller gets of a stored response, for both replays and `/v1/outcomes`.
 ///

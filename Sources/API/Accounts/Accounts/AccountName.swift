@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// Names an account in a request body, by exactly one of `username` and `email`.
 enum AccountName: Sendable {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The user's overview page and account settings.
 struct AccountPages: PlatformPageGroup {

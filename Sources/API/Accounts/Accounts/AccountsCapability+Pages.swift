@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 extension AccountsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [.overview, .invitations, .settings, .personalData]

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// Confirming an email address or phone number, and undoing a change of address.
 ///

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// Confirming email addresses and phone numbers, and undoing a change of address.
 struct AddressRoutes: PlatformRouteGroup {

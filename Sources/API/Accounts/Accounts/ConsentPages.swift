@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The page on which a user accepts and declines invitations of all kinds.
 struct ConsentPages: PlatformPageGroup {

@@ -1,7 +1,7 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// `/v1/organizations`: organizations and their members.
 package struct OrganizationRoutes: RouteGroup {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// A user's postal address and life events. The events are numbered rows, followed by a blank one.
 struct PrivateProfilePages: PlatformPageGroup {

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// A user's postal address and life events.
 struct PrivateProfileRoutes: PlatformRouteGroup {

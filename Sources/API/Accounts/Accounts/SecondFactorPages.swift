@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// Adding and removing a second factor, and replacing its recovery codes.
 struct SecondFactorPages: PlatformPageGroup {

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// `/v1/users/me/second-factor`: TOTP and recovery codes.
 struct SecondFactorRoutes: RouteGroup {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// `/v1/security-log`: sensitive actions and refused logins.
 struct SecurityLogRoutes: RouteGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The parts of the settings page about confirmed addresses and the second factor.
 struct SecurityView: Sendable {

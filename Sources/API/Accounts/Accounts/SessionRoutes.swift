@@ -1,7 +1,7 @@
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// `/v1/sessions`: login, token refresh and logout.
 struct SessionRoutes: RouteGroup {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// Sign-in, sign-up, sign-out and password reset.
 struct SignInPages: PageGroup {

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import Hummingbird
 
 /// The `Idempotency-Key` of a sign-up. There is no caller yet, so it is scoped to the requested user name.
 ///

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIKit
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// `/v1/users` for admins: listing users, setting roles and revoking sessions.
 extension UserRoutes {

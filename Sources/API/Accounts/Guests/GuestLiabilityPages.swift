@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The console's queue of refunds that guests' cards could not take.
 struct GuestLiabilityPages: PlatformPageGroup {

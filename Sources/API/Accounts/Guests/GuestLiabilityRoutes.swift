@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// The admins' queue of refunds that guests' cards could not take.
 package struct GuestLiabilityRoutes: PlatformRouteGroup {

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
+import APIFrame
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import HTTPTypes
+import Hummingbird
 
 /// Tokens for people without an account.
 package struct GuestRoutes: PlatformRouteGroup {

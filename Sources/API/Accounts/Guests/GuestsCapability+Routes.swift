@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
 package import KVStore
 

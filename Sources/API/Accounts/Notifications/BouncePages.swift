@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// Lets users clear the bounce mark of their address. The button is on the settings page.
 struct BouncePages: SimplePageGroup {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// A delivery, for the partial `delivery-rows`. It names no recipient: a receipt's time could identify an anonymous donor.
 struct DeliveryRow: Sendable {

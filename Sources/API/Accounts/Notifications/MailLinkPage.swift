@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// The landing page of a link in a mail. It looks like the other pages but uses no session: its URL contains a token.
 struct MailLinkPage: Sendable {

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// The targets of links in mails.
 struct MailLinkRoutes: SimpleRouteGroup {

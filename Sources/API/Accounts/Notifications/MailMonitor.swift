@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// Reports the cluster's waiting mail to `galactl doctor` and in metrics.
 actor MailMonitor {

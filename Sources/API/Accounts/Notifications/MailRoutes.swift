@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import HTTPTypes
 
 /// Testing the mail server, and clearing bounce marks.
 struct MailRoutes: PlatformRouteGroup {

@@ -1,5 +1,5 @@
 package import APIPlatform
-internal import ServiceLifecycle
+import ServiceLifecycle
 
 /// Runs on every node, and keeps its ``MailSetup`` current.
 package struct MailSetupMonitor: Service {

@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// `/v1/notifications` and users' notification settings.
 struct NotificationRoutes: SimpleRouteGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 extension NotificationsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

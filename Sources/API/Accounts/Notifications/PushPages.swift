@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 /// Turns Web Push on and off for a browser. The buttons are on the settings page.
 struct PushPages: SimplePageGroup {

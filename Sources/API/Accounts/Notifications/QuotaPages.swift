@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIFrame
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// A user's quotas, their usage, and how to get more.
 struct QuotaPages: PlatformPageGroup {

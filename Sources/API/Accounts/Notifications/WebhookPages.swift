@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import Hummingbird
+import KVStore
 
 /// An organization's webhooks and their deliveries.
 struct WebhookPages: SimplePageGroup {

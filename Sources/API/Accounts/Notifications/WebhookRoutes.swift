@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Organizations' webhooks and their deliveries.
 struct WebhookRoutes: SimpleRouteGroup {

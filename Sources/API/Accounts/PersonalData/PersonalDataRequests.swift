@@ -1,9 +1,9 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import DomainPersonalData
+import DomainPersonalData
 package import Hummingbird
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 /// The requests for a user's export and erasure, for routes and pages alike.
 package struct PersonalDataRequests: Sendable {

@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainPersonalData
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import DomainPersonalData
+import HTTPTypes
+import Hummingbird
 
 /// The export and the erasure of a user's data.
 struct PersonalDataRoutes: RouteGroup {

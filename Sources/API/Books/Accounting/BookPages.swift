@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APISpreadsheets
+import APIFrame
+import APIKit
+import APIPlatform
+import APISpreadsheets
 
 /// A period of the books with its export, the closing of a month, the first day, and the account codes.
 struct BookPages: PlatformPageGroup {

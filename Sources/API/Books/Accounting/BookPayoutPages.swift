@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The payouts of the gateway and of the platform, and an organization's lines in an automatic one.
 struct BookPayoutPages: OrganizerPageGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The view of the template `books`.
 struct BookPeriodView: Sendable {

@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import APISpreadsheets
+import APISpreadsheets
 
 /// Periods of an organization's books, and their closing.
 package struct BookRoutes: PlatformRouteGroup {

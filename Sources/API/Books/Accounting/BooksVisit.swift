@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// A treasurer's visit to the books of the organization in the path.
 package struct BooksVisit: Sendable {

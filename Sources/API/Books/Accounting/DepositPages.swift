@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// Grouping cheques and cash into deposits.
 struct DepositPages: OrganizerPageGroup {

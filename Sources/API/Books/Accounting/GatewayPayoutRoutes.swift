@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import Hummingbird
 
 package struct GatewayPayoutRoutes: PlatformRouteGroup {
     static let title = "Gateway payouts"

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Asks how to read a statement, and about lines that it may repeat, before its lines go to the table. Afterwards,
 /// the same address shows a ``BankStatementView``.

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 /// What the statements and the books do not have in common, for the partials `bank-missing`, `bank-remainders` and
 /// `bank-remainder`.

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The fields of one row of the bank's table. A field that the row's decision hides has no effect.
 struct BankRowFields {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The view of the template `bank-statement`: the lines of one statement, in the words of the bank's table.
 struct BankStatementView: Sendable {

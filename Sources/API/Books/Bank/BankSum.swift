@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The sum of one kind of decision, in one currency and direction. `bank.js` keeps it up to date by the same rule.
 struct BankSum: Sendable {

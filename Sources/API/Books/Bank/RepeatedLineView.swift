@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 /// A line that equals one of an adjacent statement, with the tick box that makes it another payment.
 struct RepeatedLineView: Sendable {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainCommitments
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainCommitments
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The clerk's page: a level, and paddle numbers typed one after another. It works as a plain form; `paddles.js` queues
 /// the entries, so that typing never waits for the network.

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APISpreadsheets
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APISpreadsheets
+import DomainCommitments
+import KVStore
 
 /// The organizers' pages for each guest's commitments and payments.
 struct CommitmentPages: PageGroup {

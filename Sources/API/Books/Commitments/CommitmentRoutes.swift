@@ -1,9 +1,9 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import APISpreadsheets
+import APISpreadsheets
 package import DomainCommitments
-internal import KVStore
+import KVStore
 
 struct CommitmentRoutes: SimpleRouteGroup {
     static let title = "Commitments"

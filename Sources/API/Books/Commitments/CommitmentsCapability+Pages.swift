@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainCommitments
+import APIFrame
+import APIPlatform
+import DomainCommitments
 
 extension CommitmentsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

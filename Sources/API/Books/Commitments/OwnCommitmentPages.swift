@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import DomainCommitments
+import KVStore
 
 /// A guest's paddle and promises, and their payment by card. The page always shows the present state, so a reload or a
 /// second tab never pays twice.

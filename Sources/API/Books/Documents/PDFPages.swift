@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// Serves the API's receipts, statements and tickets to browser sessions.
 struct PDFPages: PageGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Adds and deletes contacts, and corrects any donor.
 struct ContactPages: SimplePageGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// A text input that suggests the known donors, for the partial `donor-field`.
 ///

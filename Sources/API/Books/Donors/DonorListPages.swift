@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import APISpreadsheets
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import APISpreadsheets
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// An organization's lists of gifts and donors, their exports, and the page of one donor.
 struct DonorListPages: PlatformPageGroup {

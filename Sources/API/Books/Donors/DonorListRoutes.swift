@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import APISpreadsheets
+import APIKit
+import APIPlatform
+import APISpreadsheets
 
 struct DonorListRoutes: SimpleRouteGroup {
     static let title = "Donors"

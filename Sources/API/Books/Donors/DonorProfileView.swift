@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 /// What a donor's pages show besides the sums and the gifts.
 struct DonorProfileView: Sendable {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// Asks whether a typed name is a known donor's before a gift creates another. See the partial `donor-question`.
 struct DonorQuestion: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Merges and separates donors, moves their gifts, and stops their recurring gifts.
 struct DonorRecordPages: SimplePageGroup {

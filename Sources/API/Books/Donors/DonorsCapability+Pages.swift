@@ -1,5 +1,5 @@
 package import APIFrame
-internal import APIPlatform
+import APIPlatform
 
 extension DonorsCapability: PageProvider {
     private static let root = "/organizations/{organization}"

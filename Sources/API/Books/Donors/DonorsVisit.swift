@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// A request for a page about an organization's gifts and donors, from a user who may see them.
 struct DonorsVisit: Sendable {

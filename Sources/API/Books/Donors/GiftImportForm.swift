@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The form of a preview. It keeps only what differs from the stored import, because a correction reads the whole file
 /// again.

@@ -1,10 +1,10 @@
 package import APIKit
-internal import APIPlatform
-internal import APISpreadsheets
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIPlatform
+import APISpreadsheets
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 struct GiftImportRoutes: SimpleRouteGroup {
     static let title = "Imports"

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 extension GiftImportView {
     struct Kept: Sendable {

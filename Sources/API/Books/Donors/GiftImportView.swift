@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import KVStore
 
 /// The view of the templates `gift-import-preview` and `gift-import`.
 struct GiftImportView: Sendable {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 /// How a file is read, for the partials `import-questions` and `import-columns`.
 struct ImportLayoutView: Sendable {

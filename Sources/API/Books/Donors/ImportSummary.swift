@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import KVStore
 
 /// A row in a list of imports, for the partial `import-summary`.
 struct ImportSummary: Sendable {

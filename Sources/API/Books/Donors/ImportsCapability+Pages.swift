@@ -1,5 +1,5 @@
 package import APIFrame
-internal import APIPlatform
+import APIPlatform
 
 extension ImportsCapability: PageProvider {
     package static let menuEntries: [MenuEntry] = [

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Lists the decisions about the lines of a list of gifts, and changes one. It also reopens a statement's line.
 struct LineDecisionPages: SimplePageGroup {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// The proposals for an import's lines, and the decisions about them.
 enum LineDecisionSchemas {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Records and shows offline gifts.
 struct OfflineGiftPages: PlatformPageGroup {

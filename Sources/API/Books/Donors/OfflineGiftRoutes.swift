@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
+import APIFrame
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 struct OfflineGiftRoutes: PlatformRouteGroup {
     static let title = "Offline gifts"

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Writes to donors or ticket holders, and lists the messages.
 struct OrganizerMessagePages: SimplePageGroup {

@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 struct OrganizerMessageRoutes: SimpleRouteGroup {
     static let title = "Messages from organizers"

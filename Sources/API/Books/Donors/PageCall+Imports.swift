@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APISpreadsheets
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APISpreadsheets
+import KVStore
 
 extension PageRoute {
     /// Accepts a file of up to 100 MB, which is held in memory. The API takes larger ones, as a stream.

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
 
 /// The members of the API and the fields of the partial `tax-terms-fields`, wherever staff record a gift.
 extension TaxTerms {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
 
 /// Recording and amending Gift Aid declarations.
 struct DeclarationPages: OrganizerPageGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// A Gift Aid declaration, for staff and for its donor.
 struct DeclarationView: Sendable {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// Preparing, making and withdrawing Gift Aid claims.
 struct GiftAidClaimPages: OrganizerPageGroup {

@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import APISpreadsheets
+import APISpreadsheets
 
 package struct GiftAidClaimRoutes: PlatformRouteGroup {
     package static let title = "Gift Aid claims"

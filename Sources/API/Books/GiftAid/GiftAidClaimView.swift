@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import APISpreadsheets
+import APIFrame
+import APIGiving
+import APIPlatform
+import APISpreadsheets
 
 /// A claim or its preview, for the partial `gift-aid-lines`.
 struct GiftAidClaimView: Sendable {

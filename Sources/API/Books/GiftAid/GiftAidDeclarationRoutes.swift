@@ -1,6 +1,6 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 
 package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
     static let title = "Gift Aid declarations"

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The gifts that staff keep out of Gift Aid claims.
 struct GiftAidExclusionPages: OrganizerPageGroup {

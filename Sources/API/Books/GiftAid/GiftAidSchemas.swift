@@ -1,5 +1,5 @@
-internal import APIGiving
-internal import APIKit
+import APIGiving
+import APIKit
 package import APIPlatform
 
 package enum GiftAidSchemas {

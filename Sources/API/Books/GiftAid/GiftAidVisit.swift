@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// A manager's visit to the Gift Aid pages of the organization in the path.
 package struct GiftAidVisit: Sendable {

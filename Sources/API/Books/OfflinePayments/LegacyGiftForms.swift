@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The forms with which earlier releases changed an offline gift. Sending one changes the payment without a preview,
 /// and opening one leads to its successor.

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainCommitments
+import KVStore
 
 /// Correct, Bounced and Refund, for any offline payment. Each form shows its effect before it saves anything.
 struct OfflinePaymentPages: OrganizerPageGroup {

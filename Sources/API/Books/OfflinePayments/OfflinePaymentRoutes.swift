@@ -1,6 +1,6 @@
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIGiving
+import APIKit
+import APIPlatform
 
 struct OfflinePaymentRoutes: SimpleRouteGroup {
     static let title = "Offline payments"

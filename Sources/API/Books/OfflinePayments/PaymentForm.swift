@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The three forms of an offline payment. The raw values are in their paths and in their templates' names.
 enum PaymentForm: String, CaseIterable, Sendable {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The partial `offline-payment-movements`, and the heading of a payment's forms.
 struct PaymentView: Sendable {

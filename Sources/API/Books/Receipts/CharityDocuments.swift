@@ -1,7 +1,7 @@
-internal import APIGiving
-internal import APIPlatform
-internal import KVStore
-internal import PDF
+import APIGiving
+import APIPlatform
+import KVStore
+import PDF
 
 extension CharitiesCapability: MailDocumentProvider {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {

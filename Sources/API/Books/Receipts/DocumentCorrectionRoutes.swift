@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import Hummingbird
+import Hummingbird
 
 package struct DocumentCorrectionRoutes: PlatformRouteGroup {
     package static let title = "Corrections of documents"

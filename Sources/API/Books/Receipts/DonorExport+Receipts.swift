@@ -1,6 +1,6 @@
-internal import APIGiving
-internal import APIPlatform
-internal import APISpreadsheets
+import APIGiving
+import APIPlatform
+import APISpreadsheets
 
 extension DonorExport {
     private static let receiptFields = ReceiptSettings.Field.allCases.filter { !$0.isForInvoices }

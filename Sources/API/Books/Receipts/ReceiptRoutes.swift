@@ -1,11 +1,11 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import APISpreadsheets
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import PDF
+import APISpreadsheets
+import HTTPTypes
+import Hummingbird
+import KVStore
+import PDF
 
 /// An organization's register of receipts and statements.
 package struct ReceiptRoutes: PlatformRouteGroup {

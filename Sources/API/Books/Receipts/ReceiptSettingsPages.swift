@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// An organization's country profile, signatory, signature, legal text and bank details.
 struct ReceiptSettingsPages: OrganizerPageGroup {

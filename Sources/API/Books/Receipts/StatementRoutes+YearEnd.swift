@@ -1,8 +1,8 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import Hummingbird
-internal import PDF
+import Hummingbird
+import PDF
 
 extension StatementRoutes {
     static let yearEndRunning = ProblemKind("year-end-running", 409, "A task of this year end is running.")

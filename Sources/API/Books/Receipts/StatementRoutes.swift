@@ -1,10 +1,10 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import PDF
+import HTTPTypes
+import Hummingbird
+import KVStore
+import PDF
 
 /// Yearly statements per organization.
 package struct StatementRoutes: PlatformRouteGroup {

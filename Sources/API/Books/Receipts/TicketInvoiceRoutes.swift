@@ -1,9 +1,9 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import Hummingbird
-internal import KVStore
-internal import PDF
+import Hummingbird
+import KVStore
+import PDF
 
 package struct TicketInvoiceRoutes: PlatformRouteGroup {
     package static let title = "Invoices for tickets"

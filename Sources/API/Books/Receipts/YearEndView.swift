@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// What the partial `year-end` shows of a year that has been checked.
 struct YearEndView: Sendable {

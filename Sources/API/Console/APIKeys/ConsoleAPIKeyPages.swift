@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIStore
-internal import KVService
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIStore
+import KVService
+import KVStore
 
 /// The API keys of a namespace or of the cluster.
 struct ConsoleAPIKeyPages: PlatformPageGroup {

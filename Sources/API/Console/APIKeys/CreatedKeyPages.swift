@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIStore
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIStore
+import KVStore
 
 /// Lists and revokes a user's ``RemainingKeys``, also after the account is deleted.
 struct CreatedKeyPages: Sendable {

@@ -1,7 +1,7 @@
 package import APIPlatform
-internal import KVStore
+import KVStore
 package import Logging
-internal import ServiceLifecycle
+import ServiceLifecycle
 
 /// Runs on every node: follows the ledger's mode, starts reconciliation when it is due, and logs what operators must
 /// know.

@@ -1,8 +1,8 @@
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// Reconciliation of the ledger with the payment gateway, for administrators.
 struct ReconciliationRoutes: SimpleRouteGroup {

@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import HTTPTypes
+import KVStore
 
 /// The ledger's mode, and the test money in a live ledger.
 package struct TestModeRoutes: PlatformRouteGroup {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The console's moderation of events and organizers: the web equivalent of `galactl event` and `galactl organizer`.
 struct ModerationPages: PlatformPageGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The console's pages for a user's block, bounce mark, admin role and second factor.
 struct UserModerationPages: PlatformPageGroup {

@@ -1,4 +1,4 @@
-internal import APIFrame
+import APIFrame
 
 /// Shows sizes and arbitrary bytes as text, and reads that text back.
 enum ByteText {

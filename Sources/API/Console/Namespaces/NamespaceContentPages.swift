@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIStore
-internal import HTTPTypes
-internal import KVService
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIStore
+import HTTPTypes
+import KVService
+import KVStore
 
 /// A namespace's keys, leases and locks.
 struct NamespaceContentPages: SimplePageGroup {

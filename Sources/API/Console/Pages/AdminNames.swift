@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import KVStore
+import APIPlatform
+import KVStore
 
 /// The names of users, for admins only: unlike others, they see a name without its owner's consent.
 struct AdminNames: Sendable {

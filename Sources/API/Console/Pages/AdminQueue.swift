@@ -1,7 +1,7 @@
-internal import APIOffice
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIOffice
+import APIPlatform
+import DomainSupport
+import KVStore
 
 /// A list of things that wait for an admin, with the page that deals with them.
 struct AdminQueue: Sendable {

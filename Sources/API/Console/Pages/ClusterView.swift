@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The cluster status for the template `console-nodes`: one row per node, one column per partition.
 struct ClusterView: Sendable {

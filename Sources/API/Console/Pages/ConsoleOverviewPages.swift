@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import APIStore
+import APIFrame
+import APIPlatform
+import APIStore
 
 /// The console's first page, and the findings of `galactl doctor` for this node. Both open during an outage.
 struct ConsoleOverviewPages: PageGroup {

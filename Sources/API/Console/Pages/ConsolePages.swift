@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIStore
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import ServiceLifecycle
+import APIFrame
+import APIKit
+import APIPlatform
+import APIStore
+import HTTPTypes
+import Hummingbird
+import KVStore
+import ServiceLifecycle
 
 /// The console's cluster pages: the web equivalent of `galactl status`, `verify`, `jobs` and `node drain`.
 struct ConsolePages: PageGroup {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import KVStore
 
 /// The console's equivalent of `galactl debt`.
 struct DebtPages: PlatformPageGroup {

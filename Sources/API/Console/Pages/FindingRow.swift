@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// A check's result or an incident, for the partial `console-finding`.
 struct FindingRow: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The platform's own accounts, such as fees and commission: their balances and their transfers.
 struct LedgerPages: SimplePageGroup {

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Finds the payouts that wait for an admin.
 ///

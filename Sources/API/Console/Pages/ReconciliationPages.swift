@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// The console's equivalent of `galactl ledger reconcile` and `galactl ledger test-money`.
 struct ReconciliationPages: SimplePageGroup {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIStore
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The console's equivalent of `galactl config history` and `rollback`.
 struct SettingsHistoryPages: SimplePageGroup {

@@ -1,9 +1,9 @@
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import KVStore
+import APIGiving
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import KVStore
 
 /// Payouts of associates' earnings, and repayments of their debts.
 struct AssociateMoneyRoutes: SimpleRouteGroup {

@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
 package import DomainDispatch
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 /// The bodies of bills, payments, refunds and invoices, and the responses that the pages share with the routes.
 package enum BillSchemas {

@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import NIOCore
-internal import PDF
+import APIKit
+import APIPlatform
+import HTTPTypes
+import NIOCore
+import PDF
 
 /// An invoice as one HTML page to print or to save, without scripts or external resources.
 struct InvoicePage {

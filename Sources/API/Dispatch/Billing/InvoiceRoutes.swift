@@ -1,13 +1,13 @@
-internal import APIFrame
-internal import APIGiving
+import APIFrame
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
-internal import PDF
+import DomainDispatch
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
+import PDF
 
 /// Invoices and credit notes as JSON, as a page to print and as PDF.
 package struct InvoiceRoutes: PlatformRouteGroup {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import DomainPositions
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import DomainPositions
+import KVStore
 
 /// A manager's page of a request that has no order, where they choose its helper.
 struct AssigningPages: DispatchPageGroup {

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
 
 /// A manager's offer to a chosen associate, and the answer.
 struct AssignmentRoutes: SimpleRouteGroup {

@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import DomainPositions
+import APIKit
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import DomainPositions
 
 /// Request and response schemas for assignments.
 enum AssignmentSchemas {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import DomainPositions
 
 /// The assignments on an associate's page, for the partial `associate-assignment`.
 extension AssociatePages {

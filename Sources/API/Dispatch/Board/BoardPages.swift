@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// A manager's live board of requests and orders. Its filters lead to the finished ones.
 struct BoardPages: DispatchPageGroup {

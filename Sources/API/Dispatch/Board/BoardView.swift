@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// The live parts of the board, for the templates `dispatch-board-work` and `dispatch-board-team`.
 struct BoardView: Sendable {

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import DomainPositions
+import KVStore
 
 /// Enters the request of a client who has no account, and erases their details.
 struct CallerPages: DispatchPageGroup {

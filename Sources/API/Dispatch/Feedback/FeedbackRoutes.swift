@@ -1,9 +1,9 @@
 package import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 extension SocialPost.Status: NamedCase {}
 

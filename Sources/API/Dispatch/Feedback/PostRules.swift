@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// Text that a stranger wrote, and that the sender cannot ask them to correct. Whitespace at its ends is dropped, and
 /// control characters become spaces.

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainCore
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import DomainCore
+import HTTPTypes
 
 /// The signature of a received request, according to the Standard Webhooks specification.
 struct WebhookSignature {

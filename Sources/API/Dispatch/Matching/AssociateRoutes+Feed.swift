@@ -1,7 +1,7 @@
-internal import APIKit
-internal import DomainDispatch
-internal import KVStore
-internal import NIOCore
+import APIKit
+import DomainDispatch
+import KVStore
+import NIOCore
 
 extension AssociateRoutes {
     /// The client then reconnects, which checks its token again.

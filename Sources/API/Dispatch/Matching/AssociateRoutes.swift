@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import KVStore
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import KVStore
 
 /// Engagements, shifts and offers.
 struct AssociateRoutes: PlatformRouteGroup {

@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// A phone number that a person dials. Unlike one for text messages, it needs no country code.
 struct ContactNumber: ReadFromText {

@@ -1,8 +1,8 @@
-internal import APIGiving
-internal import APIKit
+import APIGiving
+import APIKit
 package import APIPlatform
 package import DomainDispatch
-internal import HTTPTypes
+import HTTPTypes
 
 /// `/v1/dispatch/requests`.
 struct DispatchRequestRoutes: PlatformRouteGroup {

@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import APIPositions
+import APIPositions
 package import DomainDispatch
-internal import DomainPositions
+import DomainPositions
 
 /// Request and response schemas for dispatch requests.
 package enum DispatchRequestSchemas {

@@ -1,9 +1,9 @@
-internal import APIKit
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import DomainPositions
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import DomainPositions
+import HTTPTypes
 
 /// An organization's services, and the services at a place.
 struct DispatchServiceRoutes: SimpleRouteGroup {

@@ -1,5 +1,5 @@
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 package import DomainDispatch
 
 /// What services, associates, requests and offers contribute to the dispatch routes.

@@ -1,5 +1,5 @@
 package import APIKit
-internal import DomainDispatch
+import DomainDispatch
 
 /// The rules of the members that routes and pages read.
 package enum MatchingRules {

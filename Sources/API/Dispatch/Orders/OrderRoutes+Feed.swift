@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
-internal import KVStore
+import APIKit
+import APIPlatform
+import DomainDispatch
+import DomainPositions
+import KVStore
 
 extension OrderRoutes {
     /// The client then reconnects, which checks its token again.

@@ -1,10 +1,10 @@
 package import APIKit
-internal import APIPlatform
-internal import APIPositions
+import APIPlatform
+import APIPositions
 package import DomainDispatch
-internal import DomainPositions
-internal import HTTPTypes
-internal import KVStore
+import DomainPositions
+import HTTPTypes
+import KVStore
 
 /// `/v1/orders`, without payments and feedback.
 struct OrderRoutes: PlatformRouteGroup {

@@ -1,10 +1,10 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import APIPositions
+import APIPositions
 package import DomainDispatch
-internal import DomainPositions
-internal import NIOCore
+import DomainPositions
+import NIOCore
 
 extension OrderList: NamedCase {}
 

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
-internal import NIOCore
+import APIKit
+import APIPlatform
+import KVStore
+import NIOCore
 
 extension FeatureLevel {
     /// Every node fills the placeholders of a stored response. An earlier one would replay them as they are.

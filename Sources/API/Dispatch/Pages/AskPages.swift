@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import DomainPositions
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Finds the services at a place, and asks for one.
 struct AskPages: PlatformPageGroup {

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// An associate's balances and their entries, payouts of what they have earned, and repayments of what they owe.
 struct AssociateMoneyPages: DispatchPageGroup {

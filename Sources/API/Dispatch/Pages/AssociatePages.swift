@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import KVStore
 
 /// An associate's page: their shift, their position and the open offer.
 struct AssociatePages: DispatchPageGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import DomainPositions
+import APIFrame
+import DomainPositions
 
 /// Reads coordinates as people type or paste them: decimal degrees, degrees with minutes and seconds, `geo:` URIs
 /// (RFC 5870) and the links of common map sites.

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// The console's pages for hiding services and waiving bills.
 struct DispatchModerationPages: DispatchPageGroup {

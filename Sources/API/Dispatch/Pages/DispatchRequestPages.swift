@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import KVStore
 
 /// A request until it has an order, and its cancellation.
 struct DispatchRequestPages: DispatchPageGroup {

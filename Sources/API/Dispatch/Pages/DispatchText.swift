@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
+import APIFrame
+import APIPlatform
+import DomainDispatch
+import DomainPositions
 
 /// Formats the quantities of dispatch for display.
 enum DispatchText {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// One change of an associate's balance, for the template `associate-money`.
 struct EarningsRow: Sendable {

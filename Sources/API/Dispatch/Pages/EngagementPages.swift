@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Lists, adds, changes and removes an organization's associates.
 struct EngagementPages: PlatformPageGroup {

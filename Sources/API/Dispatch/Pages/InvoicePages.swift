@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Invoices and credit notes: an organization's list, and the API's documents for browser sessions.
 struct InvoicePages: PlatformPageGroup {

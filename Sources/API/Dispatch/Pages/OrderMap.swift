@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import DomainPositions
-internal import Glibc
+import APIFrame
+import DomainPositions
+import Glibc
 
 /// A map without tiles, for the template `order-map`: the place in the centre, north at the top, and rings for distance.
 struct OrderMap: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
+import APIFrame
+import APIPlatform
+import DomainDispatch
+import DomainPositions
 
 /// An order as one reader sees it, with the forms that they may use now. For the template `order`.
 struct OrderPageView: Sendable {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import KVStore
 
 /// The live updates of an order's page. They do not end with the order: a bill can be paid late, and a closed order can
 /// be refunded or charged back.

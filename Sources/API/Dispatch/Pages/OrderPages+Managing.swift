@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// A manager's forms to finish or reassign an order, to correct its bill, and to mark its unanswered door as seen. For
 /// the partial `order-managing`.

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// Paying, confirming cash and refunding. A card is entered as for tickets: on the gateway's page (see
 /// ``CheckoutPages``) or, with `gateway.cardPage`, on the operator's, which returns to `/orders/{id}/card?card=TOKEN`.

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import KVStore
 
 extension OrderPages {
     /// All forms of an order's page post to it, and name what they do in `step`.

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import KVStore
 
 /// An order's one page, for its requester, its associate and the organization's managers. It shows the current state,
 /// and loads itself again when that changes.

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// Describes the state of an order to one of its readers.
 struct OrderStatusText: Sendable {

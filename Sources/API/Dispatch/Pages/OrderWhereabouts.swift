@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
+import APIFrame
+import APIPlatform
+import DomainDispatch
+import DomainPositions
 
 /// Where the parties of an ongoing order are, for the templates `order-whereabouts` and `order-map`.
 struct OrderWhereabouts: Sendable {

@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import APIPositions
-internal import DomainDispatch
-internal import DomainPositions
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIKit
+import APIPlatform
+import APIPositions
+import DomainDispatch
+import DomainPositions
+import HTTPTypes
+import Hummingbird
 
 /// Receives the positions that `position.js` sends. A page has a cookie and no bearer token, so it cannot use the API.
 struct PositionPages: DispatchPageGroup {

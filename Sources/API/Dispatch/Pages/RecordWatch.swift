@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import KVStore
+import APIFrame
+import APIKit
+import KVStore
 
 /// Keeps a page in step with the record that it shows.
 ///

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import DomainPositions
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import DomainPositions
 
 /// The fields of a service's editor. Zones are numbered rows, followed by a blank one for a new zone.
 enum ServiceForm {

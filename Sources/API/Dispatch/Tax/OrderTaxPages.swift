@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainDispatch
+import KVStore
 
 /// A year's tax on orders: of one seller for its managers, and of all sellers in the console.
 struct OrderTaxPages: DispatchPageGroup {

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainDispatch
-internal import HTTPTypes
+import APIKit
+import APIPlatform
+import DomainDispatch
+import HTTPTypes
 
 struct OrderTaxRoutes: SimpleRouteGroup {
     static let title = "Tax on orders"

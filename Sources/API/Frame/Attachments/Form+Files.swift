@@ -1,7 +1,7 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import HTTPTypes
+import Hummingbird
 
 /// Files in forms. A page route that is ``PageRoute/acceptingFiles(_:)`` renders `{{>file-input}}` in a form with
 /// `enctype="multipart/form-data"`.

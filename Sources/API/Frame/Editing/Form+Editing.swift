@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 package import KVStore
 
 /// Forms that edit a record which several people can change. Each field is merged with the ``FormBaseline`` and the

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// The stored values that a form was showing, as one digest for each field that was not empty.
 ///

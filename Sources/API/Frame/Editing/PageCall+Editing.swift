@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Saves a merged form only if the record has not changed since the merge. See ``Form/editing(_:)``.
 extension PageCall {

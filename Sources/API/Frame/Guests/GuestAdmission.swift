@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Decides when a page runs as a guest user. Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame,
 /// stays anonymous or the account's.

@@ -1,6 +1,6 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// The cookie that holds a browser's guest tokens, newest first, until the browser closes.

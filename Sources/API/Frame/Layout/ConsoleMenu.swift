@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 extension Menu {
     package static let console = Menu("Console")

@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
 
 /// A page's entry in a ``Menu``. It also gives the frame to the routes below its path.

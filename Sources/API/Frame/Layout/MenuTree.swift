@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// A link to a page, or to the first page of a section. For the partial `menu-item`.
 struct MenuItem: Sendable {

@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
 
 /// A capability whose notifications are about something that has a page.

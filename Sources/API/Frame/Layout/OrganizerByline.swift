@@ -1,5 +1,5 @@
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// The organization behind a cause or event, for the partial `organizer-byline`. The view's field is `organizer`.
 package struct OrganizerByline: Sendable {

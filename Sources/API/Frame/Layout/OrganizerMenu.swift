@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 extension MenuEntry {
     /// The organizer's entries that belong to no single capability.

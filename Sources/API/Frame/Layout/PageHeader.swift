@@ -1,6 +1,6 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// The links in a page's header that depend on stored data.
 struct PageHeader: Sendable {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// The menus of a page. Staff get a ``Sidebar``, and donors a row of tabs. A page outside the menus has neither.
 struct PageNavigation: Sendable {

@@ -1,6 +1,6 @@
 package import APIPlatform
-internal import KVStore
-internal import Synchronization
+import KVStore
+import Synchronization
 
 /// Whom the page being rendered is about. It selects the page's menus, brand and time zone.
 ///

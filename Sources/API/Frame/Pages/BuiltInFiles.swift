@@ -1,5 +1,5 @@
-internal import APIKit
-internal import FoundationEssentials
+import APIKit
+import FoundationEssentials
 
 /// The pages' templates, translations and assets. The `EmbedPageFiles` plugin embeds them in the executable.
 ///

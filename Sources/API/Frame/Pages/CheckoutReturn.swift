@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// The page for a guest who comes back from paying without their cookie, as when a bank's app opens another browser.
 ///

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 extension ClusterReport {
     /// Whether every partition has a live leader. Otherwise reads would wait for their timeouts.

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Formats counts for display: `two places`, `13 tickets`.
 package enum CountText {

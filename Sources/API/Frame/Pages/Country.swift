@@ -1,6 +1,6 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// A country that forms offer, with the defaults that follow from it.

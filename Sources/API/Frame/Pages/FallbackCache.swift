@@ -1,5 +1,5 @@
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// A per-node cache for public pages. While the store is unavailable, visitors get the last value read, marked with its
 /// age.

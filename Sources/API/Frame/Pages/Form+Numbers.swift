@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// Integer fields.
 extension Form {

@@ -1,6 +1,6 @@
 package import APIKit
-internal import APIPlatform
-internal import Mustache
+import APIPlatform
+import Mustache
 
 /// A form's field values and validation errors. Forms are validated by the same rules as API request bodies, and report
 /// the same messages:

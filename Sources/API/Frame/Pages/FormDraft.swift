@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// Carries a form's personal fields across sign-in or a provider's page. They wait in cookies, because URLs reach logs,
 /// the browser's history and the provider. The URL has only the draft's random id.

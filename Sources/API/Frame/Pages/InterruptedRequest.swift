@@ -1,6 +1,6 @@
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import HTTPTypes
+import Hummingbird
 
 /// A request that waits for a login. The login's forms carry it in the hidden fields `next`, `repeat` and `fields`, so
 /// its text reaches no URL or cookie. Only the user's click repeats it.

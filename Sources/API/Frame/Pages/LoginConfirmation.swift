@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// Asks for a new login if a page's sensitive action needs one, and then offers to repeat the request.
 ///

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 extension MultipartForm {
     /// Reads a form's text, and discards the content of its files as it arrives. A visitor whose session has ended thus

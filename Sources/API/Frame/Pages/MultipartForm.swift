@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// A `multipart/form-data` body as browsers encode it (RFC 7578, and the HTML standard's algorithm).
 ///

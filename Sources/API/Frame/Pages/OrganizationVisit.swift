@@ -1,5 +1,5 @@
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// A member's visit to the pages of the organization in the path.
 package struct OrganizationVisit: Sendable {

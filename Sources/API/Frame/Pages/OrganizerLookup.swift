@@ -1,8 +1,8 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// A page group whose only dependency is an ``OrganizerLookup``.
 package protocol OrganizerPageGroup: PageGroup {

@@ -1,7 +1,7 @@
 package import APIKit
 package import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 /// Serves styles, scripts and images at content-hashed URLs, so browsers can cache them indefinitely.
 ///

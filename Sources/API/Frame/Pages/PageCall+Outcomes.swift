@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Idempotent requests from pages: each takes effect at most once, however long its outcome stays unknown.
 extension PageCall {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 extension PageCall {
     /// Returns the form's file as a small PNG file, or nil if none was chosen. A refusal appears at the field.

@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// A page request or form submission.

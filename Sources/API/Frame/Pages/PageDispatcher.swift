@@ -1,9 +1,9 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 /// Runs the requests for web pages. It does what all pages share, so a ``PageRoute`` supplies only two handlers: `show`
 /// for reading the page, and `send` for its form.

@@ -1,6 +1,6 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Chooses the language of a page: by `?lang=`, else by the cookie that `?lang=` sets, else by `Accept-Language`.

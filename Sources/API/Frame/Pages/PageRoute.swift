@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import Synchronization
+import HTTPTypes
+import Hummingbird
+import Synchronization
 
 /// A route that serves a web page. A page consists of a template in its capability's `Templates` folder, and a route that
 /// declares its access level and supplies the template's data:

@@ -1,5 +1,5 @@
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 package import HTTPTypes
 package import Hummingbird
 

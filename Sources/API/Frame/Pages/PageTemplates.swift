@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import Mustache
+import APIPlatform
+import Mustache
 
 /// Renders the pages' Mustache templates (mustache(5)) with Swift values.
 ///

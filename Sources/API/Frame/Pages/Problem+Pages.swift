@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 extension Problem {
     /// Maps an error thrown by a page handler to a problem.

@@ -1,5 +1,5 @@
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// Retries a store request until its outcome is known or the timeout expires.
 ///

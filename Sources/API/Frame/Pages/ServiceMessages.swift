@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Translates the messages of validation rules and services, which the API defines in English.
 ///

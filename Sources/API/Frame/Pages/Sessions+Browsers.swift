@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 extension Sessions {
     /// The credentials of a resumed browser session.

@@ -1,6 +1,6 @@
-internal import Mustache
-@_spi(Reflection) internal import Swift
-internal import Synchronization
+import Mustache
+@_spi(Reflection) import Swift
+import Synchronization
 
 /// Presents Swift values to the Mustache library without reflecting over them on every page.
 ///

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// The translations of the pages' texts into one language, keyed by the English text.
 ///

@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// URL encoding, decoding and validation for links and forms.
 package enum URLText {

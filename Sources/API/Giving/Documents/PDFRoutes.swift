@@ -1,10 +1,10 @@
 package import APIKit
 package import APIPlatform
-internal import DomainDocuments
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import Logging
+import DomainDocuments
+import HTTPTypes
+import Hummingbird
+import KVStore
+import Logging
 package import PDF
 
 /// Receipts and tickets as PDF files.

@@ -1,5 +1,5 @@
 package import APIPlatform
-internal import PDF
+import PDF
 
 /// The texts of a receipt's PDF file, so that its page shows the same.
 package struct ReceiptSheet: Sendable {

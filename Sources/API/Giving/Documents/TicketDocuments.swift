@@ -1,6 +1,6 @@
-internal import APIPlatform
-internal import DomainDocuments
-internal import PDF
+import APIPlatform
+import DomainDocuments
+import PDF
 
 extension TicketsCapability: MailDocumentProvider {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {

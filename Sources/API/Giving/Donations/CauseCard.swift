@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIKit
+import APIFrame
+import APIKit
 package import APIPlatform
 
 /// A cause's progress towards its goal, drawn as a cord of twenty lamps.

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainCommitments
+import KVStore
 
 /// Live updates for a cause's page: its totals and latest gifts. All viewers of a cause share one update a second.
 struct CauseFeed: Sendable {

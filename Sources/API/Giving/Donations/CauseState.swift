@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainCommitments
+import KVStore
 
 /// All that a cause's page shows to everybody, from one snapshot and in no language.
 final class CauseState: SharedState {

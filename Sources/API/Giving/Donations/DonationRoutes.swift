@@ -1,7 +1,7 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// Donations, their transactions and their histories.
 package struct DonationRoutes: PlatformRouteGroup {

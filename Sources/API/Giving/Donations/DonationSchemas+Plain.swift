@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 extension DonationSchemas {
     /// Returns the same JSON as ``donation`` for a donation just paid from a wallet. Returns nil for other donations,

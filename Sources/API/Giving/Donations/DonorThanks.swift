@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The row above a cause's latest gifts that names recent donors who asked for it. They agreed to show their name, not
 /// their amount, so the names are not next to the gifts.

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 extension Event {
     /// The organizer's suggested amounts, or else the default ones.

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 extension GiftAidChoice.Scope: NamedCase {}
 

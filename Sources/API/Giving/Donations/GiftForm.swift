@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The parsed donation form.
 struct GiftForm: Sendable {

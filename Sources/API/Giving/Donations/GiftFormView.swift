@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The donation form on a cause's page, for the template `gift-form`.
 struct GiftFormView: Sendable {

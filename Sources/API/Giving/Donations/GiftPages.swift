@@ -1,9 +1,9 @@
 package import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// An event's gifts, and refunds by its organizers.
 struct GiftPages: OrganizerPageGroup {

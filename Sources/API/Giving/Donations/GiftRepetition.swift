@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// A capability that repeats donations. Without one, the donation form offers single gifts only.
 protocol GiftRepetitionProvider: Capability {

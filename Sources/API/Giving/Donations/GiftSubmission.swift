@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// Receives the donation form of a cause's page.
 ///

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// An event's matching pledges, for its organizers.
 struct MatchingPages: OrganizerPageGroup {

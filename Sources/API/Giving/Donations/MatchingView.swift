@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// What sponsors have matched and still match, for the template `matching`.
 struct MatchingView: Sendable {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import DomainCommitments
+import APIFrame
+import DomainCommitments
 
 extension PaddleRaise {
     private struct Rows {

@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import HTTPTypes
+import KVStore
 
 /// Matching pledges, and the donors whom a cause may name.
 struct PledgeRoutes: SimpleRouteGroup {

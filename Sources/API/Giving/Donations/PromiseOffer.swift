@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainCommitments
+import KVStore
 
 /// What a visitor of a cause's page still has to pay there. It takes a session or a pass that opens the promise, so a
 /// typed address reveals nothing.

@@ -1,6 +1,6 @@
 package import APIFrame
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 extension Platform {
     /// Returns a reader of an event's gifts. It checks no permission.

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 extension ResultView {
     /// Describes a gift of which money went back. Returns nil if its causes have all of it.

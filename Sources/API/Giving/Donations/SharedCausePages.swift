@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// The ways in which a cause is passed on: its short URL, its picture, its QR code, the box for other sites, and the
 /// screen for a projector.

@@ -1,5 +1,5 @@
 package import APIFrame
-internal import APIKit
+import APIKit
 package import APIPlatform
 
 extension TaxDetails {

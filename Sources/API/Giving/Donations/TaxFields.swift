@@ -1,7 +1,7 @@
 package import APIFrame
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// What a payer can state for tax documents, for the partial `tax-fields`. Every form that takes a gift has it.
 package struct TaxFields: Sendable {

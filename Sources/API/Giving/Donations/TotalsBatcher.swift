@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import KVStore
+import APIPlatform
+import KVStore
 
 /// Batches reads of event totals. An event's money is spread over several partitions, and the cost of a read is mostly
 /// per request rather than per event.

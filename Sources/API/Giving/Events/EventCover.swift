@@ -1,4 +1,4 @@
-internal import APIFrame
+import APIFrame
 package import APIPlatform
 
 /// The URLs of an event's picture or, if it has none, of its drawn scene.

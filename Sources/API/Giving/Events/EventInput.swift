@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The details of an event, and the currency that a request has named with the goal.
 struct EventInput: Sendable {

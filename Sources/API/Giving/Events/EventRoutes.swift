@@ -1,7 +1,7 @@
-internal import APIFrame
+import APIFrame
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIPlatform
+import HTTPTypes
 
 /// `/v1/events`. Events are public. Their organizers can update, close and cancel them.
 struct EventRoutes: SimpleRouteGroup {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 extension EventsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

@@ -1,7 +1,7 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import APIPlatform
+import HTTPTypes
+import KVStore
 
 /// Hiding events and organizations, approving organizers and blocking users.
 struct ModerationRoutes: PlatformRouteGroup {

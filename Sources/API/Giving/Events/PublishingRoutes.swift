@@ -1,8 +1,8 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 /// Publishing drafts, and the picture and the short URL of an event.
 struct PublishingRoutes: SimpleRouteGroup {

@@ -1,4 +1,4 @@
-internal import APIFrame
+import APIFrame
 package import APIPlatform
 
 /// An event's public URL and links that pass it on, for the partial `share`. They are plain links, so the page loads

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import CCmark
+import APIFrame
+import APIPlatform
+import CCmark
 
 /// Renders an event's story, which is CommonMark, as HTML.
 ///

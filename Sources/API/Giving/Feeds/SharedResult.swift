@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// The result of a task, for any number of callers. Unlike `Task.value`, waiting ends as soon as the caller is
 /// cancelled, so that a feed can end in the middle of a long poll.

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// An event's balance with its payable amounts.
 struct BalanceReport: Sendable {

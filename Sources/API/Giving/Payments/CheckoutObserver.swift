@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// A capability that opens the gateway's page for something other than a payment.
 protocol CheckoutObserver: Capability {

@@ -1,9 +1,9 @@
 package import APIFrame
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Paying on the gateway's hosted page.
 ///

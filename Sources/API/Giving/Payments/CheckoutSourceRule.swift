@@ -1,5 +1,5 @@
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 
 /// `{"type": "checkout", "returnUrl": "https://…"}`. The value is the URL.
 struct CheckoutSourceRule: Rule {

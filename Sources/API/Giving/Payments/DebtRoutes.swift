@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Debts of users and events, for administrators.
 package struct DebtRoutes: PlatformRouteGroup {

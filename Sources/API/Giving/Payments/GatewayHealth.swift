@@ -1,5 +1,5 @@
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 
 /// Reports gateway errors that need an operator.
 extension Payments {

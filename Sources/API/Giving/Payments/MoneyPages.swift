@@ -1,9 +1,9 @@
 package import APIFrame
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// An event's balances, payouts and refunds.
 package struct MoneyPages: OrganizerPageGroup {

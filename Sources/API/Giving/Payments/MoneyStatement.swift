@@ -1,6 +1,6 @@
-internal import APIFrame
+import APIFrame
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// What became of a payment, in sentences for the payer.
 package struct MoneyStatement: Sendable {

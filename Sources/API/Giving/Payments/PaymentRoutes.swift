@@ -1,9 +1,9 @@
 package import APIKit
-internal import APIPlatform
+import APIPlatform
 package import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// Card payments, and the gateway's callbacks.
 struct PaymentRoutes: SimpleRouteGroup {

@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Payouts of events' funds to bank accounts.
 package struct PayoutRoutes: PlatformRouteGroup {

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 extension Platform {
     /// Handles the gateway's callbacks that trigger reconciliation early, and those that count declines.

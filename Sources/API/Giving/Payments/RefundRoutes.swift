@@ -1,6 +1,6 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIPlatform
+import HTTPTypes
 
 /// Donation refunds and event balances.
 package struct RefundRoutes: PlatformRouteGroup {

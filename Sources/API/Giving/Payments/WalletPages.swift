@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
+import APIFrame
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The wallet: balances, history and top-ups by card.
 struct WalletPages: SimplePageGroup {

@@ -1,6 +1,6 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIPlatform
+import HTTPTypes
 
 /// `/v1/wallet`: balances, history and top-ups.
 struct WalletRoutes: SimpleRouteGroup {

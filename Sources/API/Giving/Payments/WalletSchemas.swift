@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
-internal import DomainDispatch
-internal import KVStore
+import DomainDispatch
+import KVStore
 
 /// Request and response schemas for wallets and top-ups.
 package enum WalletSchemas {

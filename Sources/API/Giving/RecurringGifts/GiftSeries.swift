@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The status of the recurring gift that a gift belongs to, for the template `series`.
 struct GiftSeries: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The list of recurring gifts is also the page of each of them, so guests see it too, cut down to what their pass opens.
 extension PageCall {

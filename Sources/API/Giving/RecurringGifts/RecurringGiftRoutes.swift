@@ -1,6 +1,6 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIPlatform
+import HTTPTypes
 
 /// Recurring gifts. Donors can access only their own.
 struct RecurringGiftRoutes: SimpleRouteGroup {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// A recurring gift in a list, for the template `recurring`.
 struct RecurringRow: Sendable {

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Counts the requests for one kind of page, to tell which events are busy on this node.
 ///

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
-internal import Synchronization
+import APIFrame
+import HTTPTypes
+import Hummingbird
+import NIOCore
+import Synchronization
 
 /// A page or its content, cut at the two values that each visitor needs for themselves: the form's attempt id, and its
 /// secret, which is a guest's nonce or a session's CSRF token.

@@ -1,8 +1,8 @@
 package import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// The visitors who can get the same markup.
 struct PageAudience: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
+import APIFrame
 package import APIPlatform
 package import KVStore
-internal import Synchronization
+import Synchronization
 
 /// The data of an event's public page that is the same for all visitors and languages, read from one snapshot.
 package protocol SharedState: AnyObject, Sendable {

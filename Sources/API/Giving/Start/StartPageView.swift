@@ -1,4 +1,4 @@
-internal import APIFrame
+import APIFrame
 package import APIPlatform
 
 /// An organization's own picture, words and sponsors, for the partials `welcome` and `sponsors`.

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The start page, with open causes and events, and the search across all of them.
 struct StartPages: PlatformPageGroup {

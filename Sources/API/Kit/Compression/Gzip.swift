@@ -1,5 +1,5 @@
-internal import CZlib
-internal import NIOCore
+import CZlib
+import NIOCore
 
 /// The gzip format (RFC 1952), by zlib.
 enum Gzip {

@@ -1,7 +1,7 @@
 package import HTTPTypes
 package import Hummingbird
-internal import NIOConcurrencyHelpers
-internal import NIOCore
+import NIOConcurrencyHelpers
+import NIOCore
 
 /// Compresses text responses to GET requests with gzip.
 ///

@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// Counts open connections against a limit.
 package final class ConnectionCount: Sendable {

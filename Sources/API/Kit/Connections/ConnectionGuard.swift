@@ -1,6 +1,6 @@
-internal import HTTPTypes
+import HTTPTypes
 package import NIOCore
-internal import NIOHTTP1
+import NIOHTTP1
 package import NIOHTTPTypes
 
 /// A per-connection handler after the HTTP parser that enforces limits and timeouts:

@@ -1,5 +1,5 @@
 package import HTTPTypes
-internal import KVStore
+import KVStore
 package import NIOCore
 
 /// The response that ``ConnectionGuard`` sends before closing a connection: a problem without a request ID.

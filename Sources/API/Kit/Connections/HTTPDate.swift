@@ -1,6 +1,6 @@
 package import DomainCore
-internal import Glibc
-internal import Synchronization
+import Glibc
+import Synchronization
 
 /// Formats HTTP dates (RFC 9110, section 5.6.7): `Sun, 06 Nov 1994 08:49:37 GMT`.
 package enum HTTPDate {

@@ -1,5 +1,5 @@
 package import Logging
-internal import NIOCore
+import NIOCore
 package import NIOSSL
 
 /// The certificate, timeouts, limit of connections and metrics that a node's HTTP listeners share.

@@ -1,4 +1,4 @@
-internal import Synchronization
+import Synchronization
 
 /// Limits the total memory held for request bodies and large responses.
 ///

@@ -1,8 +1,8 @@
-internal import FoundationEssentials
-internal import Logging
-internal import NIOConcurrencyHelpers
-internal import NIOCore
-internal import NIOSSL
+import FoundationEssentials
+import Logging
+import NIOConcurrencyHelpers
+import NIOCore
+import NIOSSL
 
 /// The HTTP server's certificate, reloaded when its files change. New connections get the new certificate, and existing
 /// ones are unaffected.

@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Gives every response a `Content-Length`, so that a client notices if it is cut off.

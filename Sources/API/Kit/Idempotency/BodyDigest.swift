@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A 32-byte digest of a JSON body. Equivalent bodies have the same digest, regardless of member order, whitespace and
 /// escaping.

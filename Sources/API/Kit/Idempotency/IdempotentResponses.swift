@@ -1,8 +1,8 @@
 package import DomainCore
 package import HTTPTypes
 package import Hummingbird
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 /// Builds responses from idempotent results. A replay has the header `Idempotent-Replayed`.
 package enum IdempotentResponses {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import NIOCore
+import NIOCore
 
 /// The URL at which a caller can look up a request's outcome. It encodes the route and the idempotency key in
 /// base64url. The access token identifies the caller.

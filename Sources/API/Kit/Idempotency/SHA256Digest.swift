@@ -1,6 +1,6 @@
-internal import COpenSSL
+import COpenSSL
 package import NIOCore
-internal import Synchronization
+import Synchronization
 
 /// SHA-256, using libcrypto.
 package enum SHA256Digest {

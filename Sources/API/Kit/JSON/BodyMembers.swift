@@ -1,6 +1,6 @@
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 /// The members of a JSON object. The reader takes the ones it knows, and any that remain are rejected.
 ///

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// A parsed JSON value (RFC 8259). Because it carries money, nothing is guessed, dropped or rounded.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import NIOCore
 
 /// A strict JSON parser. Handwritten because bodies that move money are on the hot path, and because Foundation's

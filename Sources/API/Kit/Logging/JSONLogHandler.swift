@@ -1,5 +1,5 @@
 public import Logging
-internal import NIOCore
+import NIOCore
 
 /// Writes each log entry as one line of JSON, `{"time", "level", "message", "logger", …metadata}`. Lines from different
 /// threads do not interleave, and log collectors need no parsing rules.

@@ -1,6 +1,6 @@
-internal import Glibc
-internal import NIOCore
-internal import Synchronization
+import Glibc
+import NIOCore
+import Synchronization
 
 /// Writes log lines to a file, pipe or socket without blocking, because the caller may be the node's main loop. If the
 /// reader stalls, lines are dropped, and the next successful write reports how many.

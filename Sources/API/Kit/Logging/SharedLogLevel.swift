@@ -1,5 +1,5 @@
 package import Logging
-internal import Synchronization
+import Synchronization
 
 /// A log level that can change for all loggers at once. Loggers are values, so setting one's level misses its copies.
 package final class SharedLogLevel: Sendable {

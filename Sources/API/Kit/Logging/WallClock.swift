@@ -1,8 +1,8 @@
-internal import Glibc
+import Glibc
 
 // Debug builds attribute `timespec` to whichever C module a batch of files has loaded first.
 #if canImport(CNIOLinux)
-internal import CNIOLinux
+import CNIOLinux
 #endif
 
 /// The system clocks: wall time for logs and tokens, and monotonic time for rate limits. The store depends on neither.

@@ -1,4 +1,4 @@
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// Counts requests by route, method and status, and records their latency by route and method.
 ///

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import HTTPTypes
-internal import Hummingbird
+import HTTPTypes
+import Hummingbird
 package import KVStore
 
 extension Problem {

@@ -1,5 +1,5 @@
 package import HTTPTypes
-internal import Hummingbird
+import Hummingbird
 
 /// Problems that any route can return.
 extension Problem {

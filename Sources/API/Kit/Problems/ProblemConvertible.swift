@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 
 /// An error whose status no `DomainError` kind has. Routes and pages respond with its problem.
 package protocol ProblemConvertible: Error {

@@ -1,9 +1,9 @@
-internal import DomainCore
-internal import HTTPTypes
+import DomainCore
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
+import KVStore
 package import Logging
-internal import NIOHTTP1
+import NIOHTTP1
 
 /// Converts every error that a route throws into a problem, so that every error response has a code.
 package struct ProblemMiddleware: RouterMiddleware {

@@ -1,4 +1,4 @@
-internal import Glibc
+import Glibc
 
 /// Groups unauthenticated clients by network for rate limiting.
 package enum ClientNetwork {

@@ -1,5 +1,5 @@
-internal import NIOConcurrencyHelpers
-internal import Synchronization
+import NIOConcurrencyHelpers
+import Synchronization
 
 /// A per-node token bucket rate limiter. Each bucket holds `quota` tokens and refills evenly over the window.
 ///

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Authenticates requests that have a token and passes the others through. For public routes that show more to some

@@ -1,5 +1,5 @@
 package import HTTPTypes
-internal import Hummingbird
+import Hummingbird
 package import KVStore
 
 /// The conditional requests (RFC 9110, section 13) that the store supports. A write can require a specific version

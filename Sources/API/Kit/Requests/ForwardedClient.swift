@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Replaces a trusted proxy's address with that of its client. It must run before anything that uses the address.

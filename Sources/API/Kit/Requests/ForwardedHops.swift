@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The addresses in a `Forwarded` (RFC 7239) or `X-Forwarded-For` header, nearest hop first. The sequence ends at the
 /// first entry that is not an address, such as `unknown` or an obfuscated name.

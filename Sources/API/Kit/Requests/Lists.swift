@@ -1,8 +1,8 @@
 package import DomainCore
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 package import KVStore
-internal import NIOCore
+import NIOCore
 
 /// Pagination for all domain routes: `?limit=&cursor=` in, `{"items": […], "nextCursor": …}` out.
 ///

@@ -1,6 +1,6 @@
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 extension RequestBodies {
     private static let ordinaryBytes = 2 << 20

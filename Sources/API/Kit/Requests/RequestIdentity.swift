@@ -1,7 +1,7 @@
 package import HTTPTypes
 package import Hummingbird
-internal import KVStore
-internal import Logging
+import KVStore
+import Logging
 
 /// Assigns each request an ID, from `X-Request-Id` or generated, and adds it to the response and to every log line.
 /// Echoes a well-formed `traceparent` (W3C Trace Context).

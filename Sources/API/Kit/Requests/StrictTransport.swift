@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Has browsers use only HTTPS for this host for a year (RFC 6797). Its subdomains may belong to other services.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import Glibc
+import DomainCore
+import Glibc
 
 /// The reverse proxies whose `Forwarded` and `X-Forwarded-For` headers name the client.
 ///

@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 
 package struct EmailRule: Rule {
     /// Applied before the domain's rules. No valid address is longer.

@@ -1,8 +1,8 @@
 package import HTTPTypes
 package import Hummingbird
-internal import NIOConcurrencyHelpers
-internal import NIOCore
-internal import ServiceLifecycle
+import NIOConcurrencyHelpers
+import NIOCore
+import ServiceLifecycle
 
 /// A stream of server-sent events for one client, which a route returns with ``Reply/events(_:)``:
 ///

@@ -1,4 +1,4 @@
-internal import NIOCore
+import NIOCore
 
 /// Serialized events. Any number of clients can share them, and each gets them in one write.
 package struct FeedUpdate: Sendable {

@@ -1,5 +1,5 @@
-internal import HTTPTypes
-internal import KVStore
+import HTTPTypes
+import KVStore
 
 /// Problems that a route's declaration implies.
 extension ProblemKind {

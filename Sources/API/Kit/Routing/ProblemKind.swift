@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import HTTPTypes
+import DomainCore
+import HTTPTypes
 
 /// A documented kind of problem: its code, status and title. Each is declared once and listed by the routes that return
 /// it.

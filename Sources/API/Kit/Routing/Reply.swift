@@ -1,7 +1,7 @@
 package import DomainCore
 package import HTTPTypes
 package import Hummingbird
-internal import KVStore
+import KVStore
 package import NIOCore
 
 /// A route's success response: how its result is serialized and documented.

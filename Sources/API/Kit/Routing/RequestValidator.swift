@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Validates a request against its route's declaration, except for the body's members. The order is fixed: rate limit,
 /// caller, path, version, query, body, idempotency key.

@@ -1,5 +1,5 @@
-internal import HTTPTypes
-internal import Hummingbird
+import HTTPTypes
+import Hummingbird
 
 extension Route {
     /// Creates a route that takes a raw body, such as a mail or a signed payload.

@@ -1,4 +1,4 @@
-internal import Hummingbird
+import Hummingbird
 
 extension Route {
     /// Returns the route with a check that runs after authentication, but before headers and body are validated.

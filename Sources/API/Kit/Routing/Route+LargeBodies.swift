@@ -1,4 +1,4 @@
-internal import Hummingbird
+import Hummingbird
 
 extension Route {
     /// Creates a route that takes a large raw body, whose limit is a setting.

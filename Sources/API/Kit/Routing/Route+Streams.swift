@@ -1,4 +1,4 @@
-internal import Hummingbird
+import Hummingbird
 
 extension Route {
     /// Creates a route that reads `call.request.body` itself, as it arrives. It must enforce its own limit.

@@ -1,7 +1,7 @@
 package import DomainAPIKeys
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
+import KVStore
 
 /// One method of one resource. The declaration drives access control, input validation and response serialization. The
 /// OpenAPI document, the reference under `/docs` and the tests of all routes read the same declaration.

@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 // Hummingbird's path matching is public, but only its SPI builds it without a `Router`.
 @_spi(Internal) package import Hummingbird
 

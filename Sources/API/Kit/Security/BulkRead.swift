@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// A sensitive action that only reads, and that programs or pages repeat often.
 ///

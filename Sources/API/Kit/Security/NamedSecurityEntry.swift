@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An entry of the security log with the current user names of its accounts. An erased user has none.
 package struct NamedSecurityEntry: Sendable {

@@ -1,9 +1,9 @@
-internal import DomainAPIKeys
-internal import DomainAccounts
-internal import DomainCore
+import DomainAPIKeys
+import DomainAccounts
+import DomainCore
 package import Logging
-internal import NIOConcurrencyHelpers
-internal import ServiceLifecycle
+import NIOConcurrencyHelpers
+import ServiceLifecycle
 
 /// Writes a node's security events to its JSON log, and stores those that have no transaction of their own.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAPIKeys
-internal import DomainAccounts
+import DomainAPIKeys
+import DomainAccounts
 package import DomainCore
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
+import KVStore
 
 extension Sessions {
     /// Runs a route or a form. If an admin writes to a strict site, it runs under an `AdminWrite`.

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import HTTPTypes
+import DomainAccounts
+import DomainCore
+import HTTPTypes
 package import Hummingbird
 
 extension Sessions {

@@ -1,7 +1,7 @@
 package import DomainAPIKeys
-internal import DomainAccounts
-internal import DomainCore
-internal import Synchronization
+import DomainAccounts
+import DomainCore
+import Synchronization
 
 /// What a verified API key may do. A class, because a ``Caller`` is copied with every request.
 package final class APIKeyGrant: Hashable, Sendable {

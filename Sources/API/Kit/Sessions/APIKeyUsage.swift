@@ -1,5 +1,5 @@
-internal import DomainAPIKeys
-internal import NIOConcurrencyHelpers
+import DomainAPIKeys
+import NIOConcurrencyHelpers
 
 /// Records the use of API keys in the background, so that no request waits for that write or fails with it.
 package final class APIKeyUsage: Sendable {

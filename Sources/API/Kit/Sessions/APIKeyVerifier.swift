@@ -1,8 +1,8 @@
-internal import DomainAPIKeys
-internal import DomainAccounts
-internal import DomainCore
-internal import NIOConcurrencyHelpers
-internal import Synchronization
+import DomainAPIKeys
+import DomainAccounts
+import DomainCore
+import NIOConcurrencyHelpers
+import Synchronization
 
 /// Checks the secrets of API keys, and caches the results on this node.
 ///

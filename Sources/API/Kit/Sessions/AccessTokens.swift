@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import JWTKit
-internal import NIOConcurrencyHelpers
+import DomainAccounts
+import DomainCore
+import JWTKit
+import NIOConcurrencyHelpers
 
 /// Issues and verifies access tokens: JWTs (RFC 7519, RFC 9068) signed with EdDSA only.
 ///

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import HTTPTypes
-internal import Hummingbird
+import HTTPTypes
+import Hummingbird
 package import KVStore
 
 /// Decides, before a route runs, whether a caller may act as a guest user. The route then sees an ordinary user.

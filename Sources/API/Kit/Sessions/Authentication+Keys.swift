@@ -1,9 +1,9 @@
-internal import DomainAPIKeys
-internal import DomainAccounts
-internal import DomainCore
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import DomainAPIKeys
+import DomainAccounts
+import DomainCore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The API key that a verified client certificate names.
 package struct CertifiedKey: Hashable, Sendable {

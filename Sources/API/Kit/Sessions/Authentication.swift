@@ -1,8 +1,8 @@
-internal import DomainAPIKeys
-internal import DomainAccounts
-internal import HTTPTypes
+import DomainAPIKeys
+import DomainAccounts
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
+import KVStore
 
 /// Requires a valid bearer token (RFC 6750) and sets the caller in the context.
 package struct Authentication: RouterMiddleware {

@@ -1,4 +1,4 @@
-internal import DomainAPIKeys
+import DomainAPIKeys
 package import DomainAccounts
 package import DomainCore
 

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
-internal import NIOConcurrencyHelpers
+import DomainAccounts
+import DomainCore
+import KVStore
+import NIOConcurrencyHelpers
 
 /// The passwords that attackers try first (NIST SP 800-63B, section 5.1.1.2).
 package enum CommonPasswords {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import FoundationEssentials
-internal import JWTKit
+import DomainCore
+import FoundationEssentials
+import JWTKit
 
 /// Recognizes a client that has logged in to an account before, even if it shares its network address with strangers.
 ///

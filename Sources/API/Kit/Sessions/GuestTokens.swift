@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCore
+import DomainCore
 
 /// Signs and verifies the tokens of guests: `guest.PASS.MAC`, in base64url.
 ///

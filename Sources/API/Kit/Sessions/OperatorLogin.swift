@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// An operator's session in a browser. Its tokens carry it, because operators must not depend on the store.
 struct OperatorLogin: Hashable, Sendable, Codable {

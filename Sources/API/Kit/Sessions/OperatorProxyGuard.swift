@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Hides the operator accounts from logins that a proxy has forwarded, because they have no second factor.

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// The current operator accounts. Their file can change while the server runs.
 public final class Operators: Sendable {

@@ -1,6 +1,6 @@
-internal import NIOCore
-internal import NIOPosix
-internal import Synchronization
+import NIOCore
+import NIOPosix
+import Synchronization
 
 /// Verifies and hashes passwords on a small dedicated thread pool, because each operation takes 128 MiB. Rejects work
 /// when its short queue is full, and skips queued work whose client has disconnected.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A stored password hash in the PHC string format: `$scrypt$ln=17,r=8,p=1$SALT$KEY`.
 public struct PasswordHash: Hashable, Sendable {

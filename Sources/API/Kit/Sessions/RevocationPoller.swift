@@ -1,8 +1,8 @@
 package import DomainAccounts
-internal import DomainCore
-internal import KVStore
-internal import Logging
-internal import NIOConcurrencyHelpers
+import DomainCore
+import KVStore
+import Logging
+import NIOConcurrencyHelpers
 public import ServiceLifecycle
 
 /// Follows the revocation log, so that this node rejects a token within a second of its revocation on any node.

@@ -1,4 +1,4 @@
-internal import COpenSSL
+import COpenSSL
 
 /// The cost parameters of scrypt (RFC 7914).
 ///

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// Logging in, and checking passwords without allowing them to be guessed.
 extension Sessions {

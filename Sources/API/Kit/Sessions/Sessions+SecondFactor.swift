@@ -1,7 +1,7 @@
-internal import COpenSSL
+import COpenSSL
 package import DomainAccounts
 package import DomainCore
-internal import HTTPTypes
+import HTTPTypes
 
 extension Sessions {
     /// Guards an action that needs a second factor under `security.secondFactor: admins`, such as approving a payout.

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
-internal import NIOConcurrencyHelpers
+import NIOConcurrencyHelpers
 
 /// Login, token refresh and logout.
 ///

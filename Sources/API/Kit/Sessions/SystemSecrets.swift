@@ -1,5 +1,5 @@
-internal import COpenSSL
-internal import DomainAccounts
+import COpenSSL
+import DomainAccounts
 
 /// System randomness, and HMAC-SHA-256 using libcrypto.
 package struct SystemSecrets: SecretMaker {

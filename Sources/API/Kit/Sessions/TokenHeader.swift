@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import FoundationEssentials
+import DomainCore
+import FoundationEssentials
 
 /// The unverified header of a JWT.
 struct TokenHeader: Decodable {

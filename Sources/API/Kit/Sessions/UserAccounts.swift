@@ -1,4 +1,4 @@
-internal import DomainAPIKeys
+import DomainAPIKeys
 package import DomainAccounts
 public import DomainCore
 

@@ -1,5 +1,5 @@
-internal import Glibc
-internal import NIOConcurrencyHelpers
+import Glibc
+import NIOConcurrencyHelpers
 
 /// A token whose signature was verified. A class, to make passing it with every request cheap.
 package final class VerifiedToken: Sendable {

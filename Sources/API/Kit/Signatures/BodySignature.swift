@@ -1,4 +1,4 @@
-internal import HTTPTypes
+import HTTPTypes
 
 /// A signature over a request body, for callers that have a shared secret instead of a token. It uses Stripe's format:
 ///

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import MailParsing
+import APIKit
+import APIPlatform
+import DomainSupport
+import MailParsing
 
 extension InboundMessage {
     init(_ mail: ParsedMail, original: [UInt8]) {

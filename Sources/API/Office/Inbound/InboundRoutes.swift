@@ -1,11 +1,11 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import DomainSupport
-internal import HTTPTypes
-internal import Hummingbird
-internal import MailParsing
-internal import NIOCore
+import APIKit
+import APIPlatform
+import DomainMeetings
+import DomainSupport
+import HTTPTypes
+import Hummingbird
+import MailParsing
+import NIOCore
 
 /// `POST /v1/inbound`: mail to the cluster, forwarded by the receiving mail server, and messages from chat.
 struct InboundRoutes: PlatformRouteGroup {

@@ -1,5 +1,5 @@
-internal import DomainMeetings
-internal import MailParsing
+import DomainMeetings
+import MailParsing
 
 extension MeetingReplies {
     /// Returns whether a meeting has taken a mail: as a calendar's answer, or as a message to its organizers.

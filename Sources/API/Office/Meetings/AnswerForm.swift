@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// The buttons with which an attendee answers, for the partial `meeting-answer`.
 struct AnswerForm: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// Invites and removes a meeting's attendees, and lists them with their answers for one date.
 struct AttendeePages: MeetingPageGroup {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIPlatform
+import DomainMeetings
 
 /// Shows organizers what attendees have written, and lets them enter an answer that they got in another way.
 struct AttendeeReplyPages: MeetingPageGroup {

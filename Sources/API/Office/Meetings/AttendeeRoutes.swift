@@ -1,8 +1,8 @@
 package import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import HTTPTypes
-internal import Hummingbird
+import APIPlatform
+import DomainMeetings
+import HTTPTypes
+import Hummingbird
 
 /// Invitations, answers and feedback.
 struct AttendeeRoutes: SimpleRouteGroup {

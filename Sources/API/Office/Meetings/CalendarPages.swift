@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The downloads of a meeting's calendar file, and the page of a user's feed.
 struct CalendarPages: PlatformPageGroup {

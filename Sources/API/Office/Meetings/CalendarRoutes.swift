@@ -1,9 +1,9 @@
 package import APIKit
 package import APIPlatform
 package import DomainMeetings
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 /// The iCalendar files of meetings, and users' feeds.
 struct CalendarRoutes: SimpleRouteGroup {

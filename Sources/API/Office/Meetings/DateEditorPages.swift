@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
+import KVStore
 
 /// Changes one date of a series: its time, place, agenda, minutes and files.
 struct DateEditorPages: MeetingPageGroup {

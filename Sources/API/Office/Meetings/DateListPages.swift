@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// Lists the dates of a series.
 struct DateListPages: MeetingPageGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// Serves a meeting's files to the holder of an invitation's link.
 struct InvitationFilePages: PlatformPageGroup {

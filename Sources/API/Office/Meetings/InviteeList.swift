@@ -1,5 +1,5 @@
-internal import APIKit
-internal import DomainMeetings
+import APIKit
+import DomainMeetings
 
 /// Parses the people to invite, as they are typed, or pasted from a mail program or a spreadsheet:
 ///

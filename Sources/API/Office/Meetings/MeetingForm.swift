@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// The fields of the meeting editor. Agenda, minutes and files have a form of their own.
 enum MeetingForm {

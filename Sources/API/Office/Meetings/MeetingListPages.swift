@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// Lists and searches the meetings that a user can read.
 struct MeetingListPages: MeetingPageGroup {

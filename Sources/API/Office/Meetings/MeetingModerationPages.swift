@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
+import KVStore
 
 /// Lets admins hide or cancel a meeting that was reported to them.
 struct MeetingModerationPages: MeetingPageGroup {

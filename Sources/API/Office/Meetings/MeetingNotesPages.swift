@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
+import KVStore
 
 /// Edits the agenda, minutes and files of a single meeting, or those that the dates of a series share.
 struct MeetingNotesPages: MeetingPageGroup {

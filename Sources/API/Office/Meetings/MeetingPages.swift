@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
+import KVStore
 
 /// The page of a date, on which attendees answer. A meeting's overview is the page of its next date.
 ///

@@ -1,10 +1,10 @@
-internal import APIFrame
+import APIFrame
 package import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIPlatform
+import DomainMeetings
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// `/v1/meetings`: meetings and their occurrences.
 struct MeetingRoutes: SimpleRouteGroup {

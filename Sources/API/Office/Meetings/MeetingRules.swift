@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
+import APIKit
+import APIPlatform
+import DomainMeetings
 
 /// A date and time without an offset.
 struct MeetingTimeRule: Rule {

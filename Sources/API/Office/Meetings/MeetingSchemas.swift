@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
 package import DomainMeetings
-internal import NIOCore
+import NIOCore
 
 /// Response schemas for meetings.
 package enum MeetingSchemas {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainMeetings
+import APIFrame
+import APIPlatform
+import DomainMeetings
 
 extension MeetingsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

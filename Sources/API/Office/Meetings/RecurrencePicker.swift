@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The fields with which people choose a recurrence rule, for the partial `recurrence-picker`.
 ///

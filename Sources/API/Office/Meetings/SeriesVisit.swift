@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainMeetings
-internal import Hummingbird
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainMeetings
+import Hummingbird
 
 /// The parts of a series that a visitor may read, which the pages show as one meeting. A single meeting has one part
 /// with one date.

@@ -1,6 +1,6 @@
 package import APIKit
-internal import DomainQueries
-internal import HTTPTypes
+import DomainQueries
+import HTTPTypes
 
 extension ProblemKind {
     package static let invalidQuery = ProblemKind("invalid-query", 422, "The query is invalid.")

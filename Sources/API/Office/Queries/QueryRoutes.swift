@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
 package import DomainQueries
-internal import HTTPTypes
+import HTTPTypes
 
 extension QueriesCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [QueryRoutes.self]

@@ -1,7 +1,7 @@
 package import APIKit
-internal import APIPlatform
-internal import DomainQueries
-internal import NIOCore
+import APIPlatform
+import DomainQueries
+import NIOCore
 
 package enum QuerySchemas {
     /// Fits the longest query even if each character is escaped as a surrogate pair.

@@ -1,6 +1,6 @@
 package import APIPlatform
-internal import DomainReports
-internal import PDF
+import DomainReports
+import PDF
 
 /// Renders reports on the thread for long documents.
 package struct PDFReportPrinter: ReportPrinter {

@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainQueries
-internal import DomainReports
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainQueries
+import DomainReports
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Writes, previews and saves queries.
 struct QueryEditorPages: PageGroup {

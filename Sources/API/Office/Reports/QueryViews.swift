@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import DomainQueries
-internal import DomainReports
+import APIFrame
+import DomainQueries
+import DomainReports
 
 /// The line of a query that has a mistake, split around the wrong word.
 struct QueryExcerpt: Sendable {

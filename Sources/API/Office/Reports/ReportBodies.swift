@@ -1,6 +1,6 @@
 package import APIKit
-internal import APIPlatform
-internal import DomainQueries
+import APIPlatform
+import DomainQueries
 package import DomainReports
 
 /// Request bodies for reports and schedules.

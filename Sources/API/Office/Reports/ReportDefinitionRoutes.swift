@@ -1,9 +1,9 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainQueries
-internal import DomainReports
-internal import Hummingbird
-internal import KVStore
+import APIKit
+import APIPlatform
+import DomainQueries
+import DomainReports
+import Hummingbird
+import KVStore
 
 struct ReportDefinitionRoutes: SimpleRouteGroup {
     static let title = "Report definitions"

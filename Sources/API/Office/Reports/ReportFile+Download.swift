@@ -1,9 +1,9 @@
 package import APIKit
-internal import DomainReports
-internal import HTTPTypes
+import DomainReports
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 extension ReportFile {
     /// The number of attempts to read a part, a second apart, so that a download survives a change of leader.

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainQueries
-internal import DomainReports
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainQueries
+import DomainReports
+import KVStore
 
 /// The lookups that the pages of reports, queries and schedules share.
 struct ReportLookup: Sendable {

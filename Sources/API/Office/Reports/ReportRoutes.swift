@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainReports
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import DomainReports
+import Hummingbird
 
 struct ReportRoutes: SimpleRouteGroup {
     static let title = "Reports"

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainReports
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainReports
 
 /// The fields of the template `report-schedule-editor`.
 enum ReportScheduleForm {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainQueries
-internal import DomainReports
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainQueries
+import DomainReports
+import Hummingbird
+import KVStore
 
 /// Lists, creates, changes, pauses and deletes schedules.
 struct ReportSchedulePages: PageGroup {

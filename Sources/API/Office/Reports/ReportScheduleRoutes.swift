@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainReports
+import APIKit
+import APIPlatform
+import DomainReports
 
 struct ReportScheduleRoutes: SimpleRouteGroup {
     static let title = "Report schedules"

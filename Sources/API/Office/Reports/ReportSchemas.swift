@@ -1,8 +1,8 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import DomainQueries
+import DomainQueries
 package import DomainReports
-internal import KVStore
+import KVStore
 
 /// Response schemas for reports, definitions and schedules.
 package enum ReportSchemas {

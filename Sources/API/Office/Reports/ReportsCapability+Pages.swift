@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainReports
+import APIFrame
+import APIPlatform
+import DomainReports
 
 extension ReportsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

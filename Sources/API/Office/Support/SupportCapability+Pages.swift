@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainSupport
+import APIFrame
+import APIPlatform
+import DomainSupport
 
 extension SupportCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

@@ -1,7 +1,7 @@
 package import APIKit
 package import APIPlatform
 package import DomainSupport
-internal import MailParsing
+import MailParsing
 
 extension SupportCapability: RouteProvider, ProblemProvider {
     package static let routeGroups: [any RouteGroup.Type] = [

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainSupport
+import KVStore
 
 extension SupportCasePages {
     /// All forms of a case's page post to it, and name what they do in `step`.

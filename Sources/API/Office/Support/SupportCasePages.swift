@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainSupport
+import KVStore
 
 /// One case: its conversation, live updates and history. `SupportCasePages+Forms.swift` handles its forms.
 struct SupportCasePages: SimplePageGroup {

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIKit
+import APIPlatform
+import DomainSupport
+import KVStore
 
 extension SupportCaseRoutes {
     /// The client then reconnects, which checks its token again.

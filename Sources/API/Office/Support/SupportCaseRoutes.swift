@@ -1,8 +1,8 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import HTTPTypes
-internal import KVStore
+import APIKit
+import APIPlatform
+import DomainSupport
+import HTTPTypes
+import KVStore
 
 /// `/v1/support/cases`.
 struct SupportCaseRoutes: PlatformRouteGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainSupport
+import KVStore
 
 /// What only agents see beside a case: the queue, the requester, and the forms that change and merge it.
 struct SupportDeskView: Sendable {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
-internal import MailParsing
+import APIFrame
+import APIPlatform
+import DomainSupport
+import KVStore
+import MailParsing
 
 /// The agents' pages for telephone calls and held mail.
 struct SupportIntakePages: SimplePageGroup {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import HTTPTypes
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainSupport
+import HTTPTypes
 
 /// The ways to a case for people who do not raise it from their account.
 struct SupportIntakeRoutes: PlatformRouteGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainSupport
 
 extension SupportListPages {
     private enum Action {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainSupport
+import KVStore
 
 /// A user's cases, the agents' queue, and the form for a new case.
 struct SupportListPages: SimplePageGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIFrame
+import APIPlatform
+import DomainSupport
+import KVStore
 
 struct SupportMessageRow: Sendable {
     let author: String

@@ -1,7 +1,7 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import Hummingbird
+import APIKit
+import APIPlatform
+import DomainSupport
+import Hummingbird
 
 /// `/v1/support/teams`.
 struct SupportTeamRoutes: SimpleRouteGroup {

@@ -1,5 +1,5 @@
 package import APIKit
-internal import DomainSupport
+import DomainSupport
 
 /// A message's text. People paste tables and logs, so tabs become spaces.
 package struct SupportTextRule: Rule {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainSupport
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainSupport
+import KVStore
 
 /// The names of the people on a support page.
 struct SupportNames: Sendable {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import DomainAnalytics
+import APIFrame
+import DomainAnalytics
 
 extension AnalyticsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

@@ -1,9 +1,9 @@
-internal import APIKit
-internal import APIPlatform
-internal import DomainAnalytics
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIKit
+import APIPlatform
+import DomainAnalytics
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The dashboard of an organization and the analytics of an event.
 struct AnalyticsRoutes: PlatformRouteGroup {

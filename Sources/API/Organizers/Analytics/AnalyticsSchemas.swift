@@ -1,6 +1,6 @@
-internal import APIKit
-internal import DomainAnalytics
-internal import KVStore
+import APIKit
+import DomainAnalytics
+import KVStore
 
 enum AnalyticsSchemas {
     private static let aboutSnapshot = "The snapshot timestamp, for use in `?at=`."

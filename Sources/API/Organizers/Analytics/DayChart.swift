@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import DomainAnalytics
+import APIFrame
+import APIPlatform
+import DomainAnalytics
 
 /// Consecutive days of an event's activity.
 struct DayWindow: Sendable {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainAnalytics
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainAnalytics
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// An event's activity by day, and the ages of its people.
 struct EventAnalyticsPages: OrganizerPageGroup {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import DomainAnalytics
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import DomainAnalytics
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// An organization's overview: the work that waits, this year by month, and the live figures of all its events.
 struct OrganizationDashboardPages: SimplePageGroup {

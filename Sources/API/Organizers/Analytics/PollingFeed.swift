@@ -1,4 +1,4 @@
-internal import APIKit
+import APIKit
 
 /// Drives a feed whose every event is a complete state, so that a client needs no cursor to resume.
 ///

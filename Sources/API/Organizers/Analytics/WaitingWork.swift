@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// The routine work that waits for an organization's managers. ``NextSteps`` has what its owner sets up once.
 struct WaitingWork: Sendable {

@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// One currency's income in this year and the last, for the partial `year-by-month`.
 struct YearByMonth: Sendable {

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import APITickets
-internal import DomainAnalytics
-internal import DomainCommitments
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import APITickets
+import DomainAnalytics
+import DomainCommitments
+import KVStore
 
 /// Loads an event's dashboard data, for the initial page and for its live updates.
 struct Dashboard: Sendable {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 /// An event's figures, for the templates `dashboard` and `dashboard-…`. The latter are resent whenever they change.
 struct DashboardView: Sendable {

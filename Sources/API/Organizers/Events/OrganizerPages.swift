@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import APITickets
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import APITickets
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Lists, creates, edits and ends an organizer's events.
 struct OrganizerPages: PageGroup {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The form for an event's story, suggested amounts, thank-you text and short URL.
 enum StoryForm {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 extension APIKeysCapability: PageProvider {
     static let menuEntries = [MenuEntry("API keys", APIKeyPages.path, in: .team, rank: 20).admittingAdmins]

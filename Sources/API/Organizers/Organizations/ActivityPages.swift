@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// An organization's activity log.
 struct ActivityPages: OrganizerPageGroup {

@@ -1,7 +1,7 @@
-internal import APIBooks
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIBooks
+import APIFrame
+import APIPlatform
+import KVStore
 
 extension CharitiesCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

@@ -1,4 +1,4 @@
-internal import APIBooks
+import APIBooks
 package import APIPlatform
 
 extension CharitiesCapability: RouteProvider {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The page that an invitation's mail links to. Opening it changes nothing, because mail scanners follow links.
 struct InvitationPages: PlatformPageGroup {

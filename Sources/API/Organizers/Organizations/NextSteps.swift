@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// What an owner has yet to set up, for the partial `next-steps`. A step disappears when it is done.
 struct NextSteps: Sendable {

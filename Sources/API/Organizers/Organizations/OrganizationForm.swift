@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
 
 /// The fields of the partial `organization-fields`.
 struct OrganizationForm: Sendable {

@@ -1,8 +1,8 @@
-internal import APIAccounts
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIAccounts
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Creates an organization, and edits its profile.
 struct OrganizationProfilePages: OrganizerPageGroup {

@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 /// An organization's profile, logo and bank account.
 struct OrganizationProfileRoutes: SimpleRouteGroup {

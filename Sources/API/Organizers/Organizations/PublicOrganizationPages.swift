@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// `/o/{slug}`: an organization's causes and events, and its legal texts. The id works in place of the slug.
 ///

@@ -1,7 +1,7 @@
-internal import APIAccounts
+import APIAccounts
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Invitations to an organization's team, its activity log, and its managers' notifications.
 package struct TeamRoutes: PlatformRouteGroup {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// The console's form for `site.organization` and `site.operator`.
 struct SiteKindPages: PlatformPageGroup {

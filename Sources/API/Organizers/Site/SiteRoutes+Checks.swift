@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import KVStore
+import APIPlatform
+import KVStore
 
 extension SiteRoutes {
     /// Bounds the reads of one check.

@@ -1,7 +1,7 @@
-internal import APIKit
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
-internal import KVStore
+import HTTPTypes
+import KVStore
 
 /// Whose site this is, and the link to the first-run page.
 struct SiteRoutes: PlatformRouteGroup {

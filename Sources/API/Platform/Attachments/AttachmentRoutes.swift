@@ -1,7 +1,7 @@
 package import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 struct AttachmentRoutes: SimpleRouteGroup {
     static let title = "Attachments"

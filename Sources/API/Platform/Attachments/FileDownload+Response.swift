@@ -1,7 +1,7 @@
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 extension FileDownload {
     /// Returns a response that browsers save and never display or run. It reads one part at a time.

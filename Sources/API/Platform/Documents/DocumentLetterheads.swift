@@ -1,6 +1,6 @@
 package import KVStore
 package import PDF
-internal import Synchronization
+import Synchronization
 
 /// Prepares letterheads for printing. A recently used logo or signature is neither read nor decoded again.
 package final class DocumentLetterheads: Sendable {

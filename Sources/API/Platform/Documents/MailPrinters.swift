@@ -1,5 +1,5 @@
 package import PDF
-internal import Synchronization
+import Synchronization
 
 /// A capability whose mails carry documents. See ``MailDocument``.
 package protocol MailDocumentProvider: Capability {

@@ -1,7 +1,7 @@
 package import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 /// A PDF file and its download name.
 package struct PDFFile: Sendable {

@@ -1,5 +1,5 @@
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 /// Makes the client's network available to the limit on declined cards. It must run after ``ForwardedClient``.

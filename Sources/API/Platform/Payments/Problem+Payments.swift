@@ -1,5 +1,5 @@
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 
 extension GatewayUnavailable: ProblemConvertible {
     package var problem: Problem {

@@ -1,6 +1,6 @@
 package import APIKit
-internal import ChildProcesses
-internal import HTTPTypes
+import ChildProcesses
+import HTTPTypes
 
 package struct ConvertedPicture: Sendable {
     package let content: [UInt8]

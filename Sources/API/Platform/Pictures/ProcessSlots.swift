@@ -1,5 +1,5 @@
-internal import APIKit
-internal import ChildProcesses
+import APIKit
+import ChildProcesses
 
 /// Limits how many child processes run at once, and how many requests wait for their turn.
 package actor ProcessSlots {

@@ -1,5 +1,5 @@
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
 
 extension Response {

@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import DomainQueries
+import APIPlatform
+import DomainQueries
 
 /// One row for each line, with a debit account, a credit account and a positive amount. A balance has one account.
 struct BookCSV: BookEncoder {

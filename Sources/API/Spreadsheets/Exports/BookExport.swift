@@ -1,8 +1,8 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 /// A period of an organization's books as a file. It holds nothing that can change once its months are closed, unless
 /// donors' names are asked for.

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// A journal for hledger.
 ///

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 package import DomainCommitments
 
 extension DonorExport {

@@ -1,10 +1,10 @@
 package import APIKit
 package import APIPlatform
-internal import DomainQueries
-internal import HTTPTypes
+import DomainQueries
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
-internal import NIOCore
+import KVStore
+import NIOCore
 
 /// A list of gifts or donors as a CSV file, which is read one page at a time.
 package struct DonorExport: Sendable {

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import APIPlatform
-internal import NIOPosix
+import APIKit
+import APIPlatform
+import NIOPosix
 
 /// Yields an uploaded file as text. CSV passes through as it arrives; a workbook is collected and converted.
 package struct ImportSource {

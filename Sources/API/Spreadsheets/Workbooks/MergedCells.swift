@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Repeats the value of a merged cell in each row that it spans. A sheet stores it only in the first.
 ///

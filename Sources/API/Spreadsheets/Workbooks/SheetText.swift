@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Collects the value of a cell or a shared string, without its formula and its phonetic guide.
 struct CellText {

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Converts a sheet of an .xlsx workbook (ECMA-376) to CSV, whose line numbers are the sheet's row numbers.
 ///

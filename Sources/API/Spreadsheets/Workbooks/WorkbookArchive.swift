@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import CArchive
+import APIPlatform
+import CArchive
 
 /// The ZIP container of a workbook, read by libarchive. Nothing is written to disk, and no part is held whole.
 struct WorkbookArchive {

@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import CLibXML
+import APIPlatform
+import CLibXML
 
 /// Parses XML piece by piece with libxml2. It refuses a document type, so no entity is ever expanded or fetched.
 final class XMLEvents {

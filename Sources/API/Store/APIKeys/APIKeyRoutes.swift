@@ -1,7 +1,7 @@
 package import APICore
 package import APIKit
-internal import HTTPTypes
-internal import KVService
+import HTTPTypes
+import KVService
 
 package struct APIKeyRoutes: CoreRouteGroup {
     package static let title = "API keys"

@@ -1,6 +1,6 @@
 package import APICore
-internal import APIKit
-internal import KVService
+import APIKit
+import KVService
 
 /// The API keys of namespaces, for routes and pages. Keys of deleted namespaces are hidden, and removed with the next
 /// creation.

@@ -1,6 +1,6 @@
-internal import APICore
-internal import DomainBackup
-internal import KVStore
+import APICore
+import DomainBackup
+import KVStore
 
 /// The findings of `galactl doctor`. Those about backups are warnings, because the cluster itself works: its repairs
 /// wait for `doctor` to pass.

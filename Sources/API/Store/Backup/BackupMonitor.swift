@@ -1,10 +1,10 @@
 package import APICore
-internal import APIKit
-internal import BackupFormat
-internal import DomainBackup
+import APIKit
+import BackupFormat
+import DomainBackup
 package import KVStore
-internal import NIOConcurrencyHelpers
-internal import ServiceLifecycle
+import NIOConcurrencyHelpers
+import ServiceLifecycle
 
 /// Follows the records of the cluster's backups, so that every node can report their age from memory, and raises
 /// the incidents about them.

@@ -1,11 +1,11 @@
-internal import APICore
-internal import APIKit
-internal import BackupFormat
-internal import DomainBackup
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APICore
+import APIKit
+import BackupFormat
+import DomainBackup
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// The routes behind `galactl backup`.
 package struct BackupRoutes: CoreRouteGroup {

@@ -1,6 +1,6 @@
-internal import APIKit
-internal import BackupFormat
-internal import KVStore
+import APIKit
+import BackupFormat
+import KVStore
 
 extension BackupRow {
     /// - Parameter entry: Nil for a deletion.

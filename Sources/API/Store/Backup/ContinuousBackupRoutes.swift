@@ -1,10 +1,10 @@
-internal import APICore
-internal import APIKit
-internal import BackupFormat
-internal import DomainBackup
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APICore
+import APIKit
+import BackupFormat
+import DomainBackup
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The routes behind `galactl backup follow`.
 struct ContinuousBackupRoutes: Sendable {

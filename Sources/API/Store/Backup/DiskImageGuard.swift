@@ -1,7 +1,7 @@
 package import APICore
-internal import DomainBackup
-internal import KVStore
-internal import ServiceLifecycle
+import DomainBackup
+import KVStore
+import ServiceLifecycle
 
 /// Runs the jobs, but after a long stop, delays their outbound calls until a continuous backup has reported.
 ///

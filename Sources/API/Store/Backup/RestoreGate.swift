@@ -1,11 +1,11 @@
-internal import APICore
+import APICore
 package import APIKit
 package import DomainBackup
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
-internal import NIOCore
-internal import Synchronization
+import KVStore
+import NIOCore
+import Synchronization
 
 /// Keeps a node's requests and services away from the store while a restore fills it.
 ///

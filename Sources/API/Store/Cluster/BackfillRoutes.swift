@@ -1,6 +1,6 @@
-internal import APICore
-internal import APIKit
-internal import KVStore
+import APICore
+import APIKit
+import KVStore
 
 /// The progress of building new indexes for existing data.
 package struct BackfillRoutes: CoreRouteGroup {

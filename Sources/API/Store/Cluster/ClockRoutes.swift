@@ -1,7 +1,7 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import KVStore
+import APICore
+import APIKit
+import HTTPTypes
+import KVStore
 
 /// The difference between the nodes' clocks and cluster time, and the confirmation of a jump.
 package struct ClockRoutes: CoreRouteGroup {

@@ -1,8 +1,8 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 extension ClusterRoutes {
     /// `{"from": "1", "to": "4"}` → 204 once the order is recorded. `/v1/cluster` shows its progress.

@@ -1,9 +1,9 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// The routes that change the cluster's nodes.
 extension ClusterRoutes {

@@ -1,8 +1,8 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 extension ClusterRoutes {
     /// The longest key to cut at, in hexadecimal digits.

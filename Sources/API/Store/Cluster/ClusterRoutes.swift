@@ -1,8 +1,8 @@
 package import APICore
 package import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// `/v1/cluster`: cluster status and administration. Restricted to operators, because it reveals addresses and key
 /// placement.

@@ -1,7 +1,7 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import KVStore
+import APICore
+import APIKit
+import HTTPTypes
+import KVStore
 
 /// The routes behind `galactl partition compare`.
 package struct ComparisonRoutes: CoreRouteGroup {

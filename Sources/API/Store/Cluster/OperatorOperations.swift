@@ -1,6 +1,6 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
+import APICore
+import APIKit
+import HTTPTypes
 
 /// Documents the operator routes, which are implemented separately.
 package struct OperatorOperations: CoreRouteGroup {

@@ -1,8 +1,8 @@
-internal import APICore
-internal import APIKit
-internal import DomainBackup
-internal import HTTPTypes
-internal import KVStore
+import APICore
+import APIKit
+import DomainBackup
+import HTTPTypes
+import KVStore
 
 /// The route behind `galactl partition recover`. It is under `/v1/cluster`, which a node serves without a majority.
 package struct RecoveryRoutes: CoreRouteGroup {

@@ -1,8 +1,8 @@
-internal import APICore
+import APICore
 package import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// `/v1/config`: cluster-wide settings that administrators change at run time.
 package struct ConfigRoutes: CoreRouteGroup {

@@ -1,8 +1,8 @@
 package import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// The bodies of `/v1/config`.
 package enum ConfigSchemas {

@@ -1,8 +1,8 @@
 package import APICore
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import KVStore
+import KVStore
 
 /// Makes a request wait for the cluster's configuration if this node has not read it since it started.
 ///

@@ -1,6 +1,6 @@
 package import APICore
 package import APIKit
-internal import NIOCore
+import NIOCore
 
 extension SettingValue {
     /// Returns nil if the input contains null, a fraction or a number beyond 64 bits.

@@ -1,7 +1,7 @@
 package import APICore
 package import APIKit
-internal import KVStore
-internal import ServiceLifecycle
+import KVStore
+import ServiceLifecycle
 
 /// Finds nodes that differ in who can log in. Each node stores its ``AccessSettings`` when they change, and compares
 /// its own with those of the other running nodes.

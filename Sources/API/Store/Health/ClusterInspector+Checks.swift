@@ -1,5 +1,5 @@
 package import APICore
-internal import APIKit
+import APIKit
 
 extension ClusterInspector {
     /// Returns all readiness checks of this node, as reported by `/readyz`.

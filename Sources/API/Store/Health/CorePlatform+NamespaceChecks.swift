@@ -1,6 +1,6 @@
-internal import APICore
-internal import KVService
-internal import KVStore
+import APICore
+import KVService
+import KVStore
 
 extension CorePlatform {
     /// The share of its quota from which a namespace is reported, as in the alert `GalaNamespaceNearQuota`.

@@ -1,6 +1,6 @@
 package import APICore
 package import APIKit
-internal import Hummingbird
+import Hummingbird
 
 /// `/livez`, `/readyz` and `/metrics`, for monitoring. They expose no user data.
 package struct HealthRoutes: Sendable {

@@ -1,6 +1,6 @@
 package import APICore
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 
 /// `/v1/cluster/checks`: the set-up checks of all route groups.
 package struct SetupRoutes {

@@ -1,7 +1,7 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
 
 /// `/v1/jobs`: administration of background jobs.
 package struct JobRoutes: CoreRouteGroup {

@@ -1,7 +1,7 @@
 package import APICore
-internal import APIKit
-internal import Logging
-internal import NIOConcurrencyHelpers
+import APIKit
+import Logging
+import NIOConcurrencyHelpers
 public import ServiceLifecycle
 
 /// Runs the rounds of ``Maintenance`` until graceful shutdown, and logs their errors.

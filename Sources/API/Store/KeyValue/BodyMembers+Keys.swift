@@ -1,7 +1,7 @@
-internal import APICore
-internal import APIKit
-internal import KVService
-internal import KVStore
+import APICore
+import APIKit
+import KVService
+import KVStore
 
 /// Keys, ranges and versions in JSON bodies.
 extension BodyMembers {

@@ -1,7 +1,7 @@
-internal import APICore
-internal import APIKit
-internal import Hummingbird
-internal import NIOCore
+import APICore
+import APIKit
+import Hummingbird
+import NIOCore
 
 /// A piece of a JSON text that is generated while it is sent. Values are not copied, so a slow client holds only one part
 /// of the text.

@@ -1,5 +1,5 @@
 package import APIKit
-internal import KVStore
+import KVStore
 
 /// Extracts the key from a path: everything after `/v1/kv/`, percent-decoded, including slashes.
 ///

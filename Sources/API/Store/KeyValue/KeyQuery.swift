@@ -1,9 +1,9 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
 
 /// The query of a request for a range of keys, in `/v1/kv` and in a namespace.
 struct KeyQuery {

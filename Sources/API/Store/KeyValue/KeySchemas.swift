@@ -1,6 +1,6 @@
-internal import APIKit
-internal import KVService
-internal import KVStore
+import APIKit
+import KVService
+import KVStore
 
 /// The schemas that `/v1/kv` and the namespaces share.
 enum KeySchemas {

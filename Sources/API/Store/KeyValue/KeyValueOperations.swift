@@ -1,8 +1,8 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import KVService
-internal import KVStore
+import APICore
+import APIKit
+import HTTPTypes
+import KVService
+import KVStore
 
 /// Documents the key-value routes, which are implemented separately.
 package struct KeyValueOperations: CoreRouteGroup {

@@ -1,10 +1,10 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
-internal import NIOCore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
+import NIOCore
 
 /// A page of entries as JSON: `{"items": [{"key", "value", "version"}], "nextCursor"}`.
 ///

@@ -1,9 +1,9 @@
 package import APIKit
-internal import HTTPTypes
+import HTTPTypes
 package import Hummingbird
-internal import KVService
+import KVService
 package import KVStore
-internal import NIOCore
+import NIOCore
 
 /// `/v1/kv`: direct access to the store, for operators. Values are raw bytes, and versions are entity tags.
 package struct KeyValueRoutes: Sendable {

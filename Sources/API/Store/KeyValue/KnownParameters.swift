@@ -1,6 +1,6 @@
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
+import APIKit
+import HTTPTypes
+import Hummingbird
 
 /// Refuses a query parameter that a key-value route would ignore although it was probably meant to have an effect: one
 /// that resembles one of the route's own, or that belongs to another route. Others, such as a cache buster, are ignored.

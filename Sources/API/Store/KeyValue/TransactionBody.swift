@@ -1,9 +1,9 @@
-internal import APICore
-internal import APIKit
-internal import Hummingbird
-internal import KVService
-internal import KVStore
-internal import NIOCore
+import APICore
+import APIKit
+import Hummingbird
+import KVService
+import KVStore
+import NIOCore
 
 /// The body of a transaction. A `range` is any of `"prefix"`, `"start"` and `"end"`, and each key can be sent in base64
 /// under its name followed by `Base64`.

@@ -1,6 +1,6 @@
-internal import APICore
-internal import KVService
-internal import KVStore
+import APICore
+import KVService
+import KVStore
 
 /// Removes the expired records of operators' transactions.
 struct TransactionRecordCollector: Sendable {

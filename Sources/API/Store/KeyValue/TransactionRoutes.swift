@@ -1,9 +1,9 @@
 package import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
+import HTTPTypes
+import Hummingbird
+import KVService
 package import KVStore
-internal import NIOCore
+import NIOCore
 
 /// `/v1/kv/transactions`: atomic transactions over the operators' keys.
 ///

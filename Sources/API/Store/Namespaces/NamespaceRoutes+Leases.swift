@@ -1,10 +1,10 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
-internal import ServiceLifecycle
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
+import ServiceLifecycle
 
 extension NamespaceRoutes {
     private static let leaseTexts = texts.merging(["lease": KeySchemas.number]) { first, _ in first }

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import KVService
+import APIKit
+import KVService
 
 extension NamespaceRoutes {
     func metrics() async -> [MetricFamily] {

@@ -1,8 +1,8 @@
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import NIOCore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVService
+import NIOCore
 
 extension NamespaceRoutes {
     /// How long a refused connection stays open, so that its client can finish sending and read the response.

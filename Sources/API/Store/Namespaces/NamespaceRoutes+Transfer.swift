@@ -1,9 +1,9 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
 
 /// Export, import and revert. Each request handles one page.
 extension NamespaceRoutes {

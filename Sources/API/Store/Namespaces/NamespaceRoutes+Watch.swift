@@ -1,11 +1,11 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
-internal import NIOCore
-internal import ServiceLifecycle
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
+import NIOCore
+import ServiceLifecycle
 
 /// A watch, as a long poll or as server-sent events.
 ///

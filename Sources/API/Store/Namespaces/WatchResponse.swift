@@ -1,7 +1,7 @@
-internal import APIKit
-internal import Hummingbird
-internal import KVService
-internal import KVStore
+import APIKit
+import Hummingbird
+import KVService
+import KVStore
 
 /// A page of a watch. Its text is generated while it is sent, from the copy of the events that all watchers share.
 struct WatchResponse: Sendable {

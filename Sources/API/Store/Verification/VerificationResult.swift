@@ -1,6 +1,6 @@
 package import APICore
-internal import APIKit
-internal import NIOConcurrencyHelpers
+import APIKit
+import NIOConcurrencyHelpers
 
 /// The result of this node's latest ledger verification, for monitoring.
 package final class VerificationResult: Sendable {

@@ -1,10 +1,10 @@
-internal import APICore
-internal import APIKit
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import Logging
-internal import NIOCore
+import APICore
+import APIKit
+import HTTPTypes
+import Hummingbird
+import KVStore
+import Logging
+import NIOCore
 
 /// The streamed form of the response, which has one JSON object on each line:
 ///

@@ -1,11 +1,11 @@
 package import APICore
 package import APIKit
-internal import DomainBackup
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVService
-internal import KVStore
-internal import ServiceLifecycle
+import DomainBackup
+import HTTPTypes
+import Hummingbird
+import KVService
+import KVStore
+import ServiceLifecycle
 
 /// `POST /v1/verify`: verifies all financial records at one snapshot. Restricted to operators, because it reads
 /// everything.

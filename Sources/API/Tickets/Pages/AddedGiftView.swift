@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import KVStore
 
 /// The gift that a buyer adds to a purchase, for the template `added-gift`.
 struct AddedGiftView: Sendable {

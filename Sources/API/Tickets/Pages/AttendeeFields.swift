@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The name and the organizer's questions for one ticket, for the partial `attendee-fields`.
 struct AttendeeFields: Sendable {

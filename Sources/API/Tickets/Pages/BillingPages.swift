@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The page on which a buyer or an organizer asks for a sale's invoice, or corrects it.
 struct BillingPages: SimplePageGroup {

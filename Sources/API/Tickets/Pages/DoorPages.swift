@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import NIOCore
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import NIOCore
 
 /// Ticket scanning on a phone at an event's door. The page works as a plain form; `door.js` adds scanning without page
 /// loads, camera input and offline operation.

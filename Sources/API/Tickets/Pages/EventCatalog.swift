@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// Events and their ticket types, loaded once for a page that shows several tickets.
 struct EventCatalog: Sendable {

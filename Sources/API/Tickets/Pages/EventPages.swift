@@ -1,11 +1,11 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
-internal import NIOCore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
+import NIOCore
 
 /// An event's page: its total, the way to the gift form, and its ticket selection, which is preserved across sign-in.
 struct EventPages: PlatformPageGroup {

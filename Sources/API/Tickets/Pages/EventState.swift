@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import KVStore
 
 /// The data of an event's page that is the same for all visitors and languages, read from one snapshot.
 final class EventState: SharedState {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import KVStore
 
 /// The public view of an event, for the template `event`.
 struct EventView: Sendable {

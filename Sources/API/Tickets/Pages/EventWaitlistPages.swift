@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// An event's waitlist, for its organizers.
 struct EventWaitlistPages: OrganizerPageGroup {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// A guest's free places, which wait for the link that was mailed for them.
 struct GuestConfirmationPages: SimplePageGroup {

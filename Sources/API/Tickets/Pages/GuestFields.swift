@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// The inputs for one guest in a form with many, for the partial `guest-row-fields`.
 struct GuestFields: Sendable {

@@ -1,9 +1,9 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// An event's guest list, in the office and at the door. It is one form: every button first saves the edited rows.
 struct GuestListPages: PageGroup {

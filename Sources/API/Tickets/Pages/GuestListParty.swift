@@ -1,5 +1,5 @@
-internal import APIFrame
-internal import APIPlatform
+import APIFrame
+import APIPlatform
 
 /// The guests of one order on a page of the guest list.
 struct GuestListParty: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
 
 /// Takes many guests at once, pasted or from a file: for one party, or for the whole event.
 struct GuestNamePages: OrganizerPageGroup {

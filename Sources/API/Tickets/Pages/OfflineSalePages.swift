@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Offline payments for tickets, and those that staff must refund.
 struct OfflineSalePages: OrganizerPageGroup {

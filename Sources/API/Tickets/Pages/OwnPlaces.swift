@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// The places at one event that a visitor holds or is waiting for, with their account or as a guest.
 struct OwnPlaces: Sendable {

@@ -1,4 +1,4 @@
-internal import APIPlatform
+import APIPlatform
 
 /// Guests as staff paste or upload them: one a line, with cells between tabs, commas or semicolons.
 ///

@@ -1,10 +1,10 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
+import KVStore
 
 /// Paying for a reservation by card. By default the buyer pays on the gateway's page; see ``CheckoutPages``. With
 /// `gateway.cardPage`, the card is entered there and charged when the buyer returns:

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIPlatform
 
 extension ResultView {
     /// Describes a reservation that was paid and has no valid ticket now. Returns nil for every other one.

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIKit
+import APIPlatform
 
 /// A scan result in type large enough to read at arm's length, for the template `verdict`.
 struct ScanResultView: Sendable {

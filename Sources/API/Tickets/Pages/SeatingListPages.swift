@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIPlatform
-internal import Hummingbird
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIPlatform
+import Hummingbird
+import KVStore
 
 /// Lists to print for the night: guests by last name and by table, the answers for the kitchen, and place cards.
 struct SeatingListPages: OrganizerPageGroup {

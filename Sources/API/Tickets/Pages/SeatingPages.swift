@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
+import KVStore
 
 /// An event's tables, the parties that have none yet, and paddles. Single guests are seated in the guest list.
 struct SeatingPages: OrganizerPageGroup {

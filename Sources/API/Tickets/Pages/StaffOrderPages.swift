@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// Adds a guest or a table, and collects the payment of one that pays later.
 struct StaffOrderPages: OrganizerPageGroup {

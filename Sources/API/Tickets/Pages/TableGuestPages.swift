@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIKit
+import APIPlatform
+import KVStore
 
 /// The page on which the buyer of a table names its guests, and sends them their tickets.
 struct TableGuestPages: SimplePageGroup {

@@ -1,6 +1,6 @@
-internal import APIFrame
-internal import APIPlatform
-internal import KVStore
+import APIFrame
+import APIPlatform
+import KVStore
 
 /// A holder's tickets, for the partial `ticket-list`.
 struct TicketListView: Sendable {

@@ -1,8 +1,8 @@
-internal import APIFrame
-internal import APIKit
-internal import APIPlatform
-internal import HTTPTypes
-internal import Hummingbird
+import APIFrame
+import APIKit
+import APIPlatform
+import HTTPTypes
+import Hummingbird
 
 /// The editor for what an organizer asks about each ticket. One form holds all questions and an empty one.
 struct TicketQuestionPages: OrganizerPageGroup {

@@ -1,7 +1,7 @@
-internal import APIGiving
-internal import APIKit
+import APIGiving
+import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Gifts that are added to a purchase of tickets.
 struct AddedGiftRoutes: SimpleRouteGroup {

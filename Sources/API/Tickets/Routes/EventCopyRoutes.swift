@@ -1,4 +1,4 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
 

@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// Correcting, replacing and mailing guests, for staff and for the host of a table.
 struct GuestChangeRoutes: SimpleRouteGroup {

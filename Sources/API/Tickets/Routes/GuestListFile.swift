@@ -1,9 +1,9 @@
 package import APIKit
 package import APIPlatform
-internal import DomainQueries
-internal import HTTPTypes
+import DomainQueries
+import HTTPTypes
 package import Hummingbird
-internal import NIOCore
+import NIOCore
 
 /// An event's guest list as a CSV file, which is read one page at a time.
 package struct GuestListFile: Sendable {

@@ -1,5 +1,5 @@
-internal import APIPlatform
-internal import COpenSSL
+import APIPlatform
+import COpenSSL
 
 /// Ed25519, using libcrypto.
 package struct OpenSSLTicketSigner: TicketSigner {

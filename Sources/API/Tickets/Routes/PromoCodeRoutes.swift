@@ -1,7 +1,7 @@
-internal import APIFrame
+import APIFrame
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Discount codes for tickets.
 package struct PromoCodeRoutes: PlatformRouteGroup {

@@ -1,7 +1,7 @@
 package import APIKit
-internal import APIPlatform
-internal import ChildProcesses
-internal import HTTPTypes
+import APIPlatform
+import ChildProcesses
+import HTTPTypes
 
 /// Finds QR codes in a camera frame with ZBar, for browsers that have no `BarcodeDetector`.
 package struct QRCodeReader: Sendable {

@@ -1,7 +1,7 @@
-internal import APIGiving
+import APIGiving
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Holding and buying places.
 package struct ReservationRoutes: PlatformRouteGroup {

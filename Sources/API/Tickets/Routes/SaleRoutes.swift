@@ -1,4 +1,4 @@
-internal import APIFrame
+import APIFrame
 package import APIKit
 package import APIPlatform
 

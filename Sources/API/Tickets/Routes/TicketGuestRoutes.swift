@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Names and questions on tickets, the guest list, and admission by name.
 package struct TicketGuestRoutes: PlatformRouteGroup {

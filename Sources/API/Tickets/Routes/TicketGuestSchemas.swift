@@ -1,5 +1,5 @@
-internal import APIKit
-internal import APIPlatform
+import APIKit
+import APIPlatform
 
 /// Request and response schemas for the organizer's questions, the names on tickets and the guest list.
 enum TicketGuestSchemas {

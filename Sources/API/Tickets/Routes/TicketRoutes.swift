@@ -1,6 +1,6 @@
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIPlatform
+import HTTPTypes
 
 /// Tickets and check-in.
 struct TicketRoutes: SimpleRouteGroup {

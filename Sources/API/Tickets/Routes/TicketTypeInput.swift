@@ -1,7 +1,7 @@
-internal import APIFrame
-internal import APIGiving
-internal import APIKit
-internal import APIPlatform
+import APIFrame
+import APIGiving
+import APIKit
+import APIPlatform
 
 /// The details of a ticket type, and the currency that a request has named with the price.
 struct TicketTypeInput: Sendable {

@@ -1,7 +1,7 @@
-internal import APIFrame
+import APIFrame
 package import APIKit
-internal import APIPlatform
-internal import HTTPTypes
+import APIPlatform
+import HTTPTypes
 
 /// Ticket types and their availability.
 struct TicketTypeRoutes: SimpleRouteGroup {

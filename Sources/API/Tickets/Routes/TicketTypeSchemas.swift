@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import KVStore
+import KVStore
 
 /// Response schemas for ticket types and availability.
 package enum TicketTypeSchemas {

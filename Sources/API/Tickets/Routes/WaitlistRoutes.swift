@@ -1,6 +1,6 @@
 package import APIKit
 package import APIPlatform
-internal import HTTPTypes
+import HTTPTypes
 
 /// Waitlists for sold-out ticket types.
 package struct WaitlistRoutes: PlatformRouteGroup {

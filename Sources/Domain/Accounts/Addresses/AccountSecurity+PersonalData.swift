@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension AccountsCapability {
     /// The export omits the TOTP secret and the recovery codes: a token alone is enough to request it.

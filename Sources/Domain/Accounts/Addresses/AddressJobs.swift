@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A job about one occurrence in a user's account. It holds only ids.
 package struct AccountJob<Kind: AccountJobKind>: Job {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that the current and former addresses of users are listed.
 struct AddressRule: VerificationRule {

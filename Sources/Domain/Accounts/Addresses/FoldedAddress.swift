@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// An email address in the form by which addresses are compared.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Membership {
     package var namedUser: NamedUser { NamedUser(user, addedBy == nil ? .accepted : .invited) }

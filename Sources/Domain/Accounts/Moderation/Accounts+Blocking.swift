@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Accounts {
     /// Blocks a user and ends their sessions in the same commit. Requires an admin. Idempotent.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     static let privateProfiles: FeatureLevel = 4

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension Table {
     static let storageCharges = Table.extended(62)

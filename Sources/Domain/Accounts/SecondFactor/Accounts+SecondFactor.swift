@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Adding and removing a second factor. A ``Accounts/LoginCandidate`` parameter represents a verified password.
 extension Accounts {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The second step of a login, and the rights that depend on it.
 ///

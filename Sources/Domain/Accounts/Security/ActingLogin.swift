@@ -1,6 +1,6 @@
 package import DomainCore
-internal import KVStore
-internal import Synchronization  // impure: the tasks of one request share its findings
+import KVStore
+import Synchronization  // impure: the tasks of one request share its findings
 
 /// How the caller of the current request has authenticated, and what the request has to report to the log.
 package final class ActingLogin: Sendable {

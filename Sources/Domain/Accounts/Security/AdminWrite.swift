@@ -1,6 +1,6 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
-internal import Synchronization  // impure: the tasks of one request share its state
+import Synchronization  // impure: the tasks of one request share its state
 
 /// Guards and logs a request that writes with the admin role, under `security.staffLogins: strict`.
 ///

@@ -1,5 +1,5 @@
 package import KVStore
-internal import Synchronization  // impure: the tasks of one request share its state
+import Synchronization  // impure: the tasks of one request share its state
 
 /// Makes the first write of an operation conditional, whichever service runs the transaction.
 ///

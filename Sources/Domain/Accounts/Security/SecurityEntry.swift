@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An entry of the security log. It names people only by id, and holds no body or query of a request.
 package struct SecurityEntry: Record, Hashable {

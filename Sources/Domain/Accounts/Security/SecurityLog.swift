@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The stored log of sensitive actions and refused logins, for admins.
 package struct SecurityLog: Sendable {

@@ -1,5 +1,5 @@
 public import DomainCore
-internal import KVStore
+import KVStore
 
 /// Password reset through a link sent by mail.
 extension Accounts {

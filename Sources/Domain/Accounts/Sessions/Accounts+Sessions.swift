@@ -1,5 +1,5 @@
 public import DomainCore
-internal import KVStore
+import KVStore
 
 /// Sessions, which start with a login and issue access tokens until they end.
 extension Accounts {

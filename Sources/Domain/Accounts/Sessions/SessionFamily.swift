@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The rotating refresh tokens of one session. Each is valid once and yields the next.
 ///

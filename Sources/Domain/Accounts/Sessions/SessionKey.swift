@@ -1,5 +1,5 @@
 public import DomainCore
-internal import KVStore
+import KVStore
 
 /// A reusable session credential for browsers. They send concurrent requests and may lose any response, so they would
 /// present a ``RefreshToken`` twice and end the session.

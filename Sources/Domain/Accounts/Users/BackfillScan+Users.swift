@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension BackfillScan {
     /// Writes a ``UsernameEntry`` for each user for whom `key` returns one.

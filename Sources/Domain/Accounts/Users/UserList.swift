@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The list of all users, newest first. It is sharded over a few buckets so that sign-ups do not create a hot spot.
 enum UserList {

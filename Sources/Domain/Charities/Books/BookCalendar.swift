@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// An organization's closed months and the open days after them. The calendar decides the day on which a commit is
 /// booked, and which cause names and account codes apply to a day.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Reads a period's lines, oldest first, in bounded memory.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The monthly income of this calendar year and the last, and the open items of the books. It is computed from stored
 /// sums.

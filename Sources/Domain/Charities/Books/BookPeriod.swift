@@ -1,8 +1,8 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainLedger
+import DomainDonors
+import DomainEvents
+import DomainLedger
 package import DomainPayments
 package import KVStore
 

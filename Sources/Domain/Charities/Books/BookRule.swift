@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// Checks that bookings add up to their gifts and deposits, and that the last closed day has its closing.
 struct BookRule: VerificationRule {

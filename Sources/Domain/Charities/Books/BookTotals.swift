@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The count and the sum of some lines, grouped by each property that a trial balance distinguishes.
 struct BookTotals: Record, Hashable {

@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// The stored lines of one subject outside the ledger: a deposit, an offline sale, a Gift Aid claim, a movement of the
 /// gateway's account or of an order, or an offline gift whose record no longer determines its lines.

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// Books each change outside the ledger in the transaction that makes the change, so that a closed month never changes.
 final class Bookkeeper {

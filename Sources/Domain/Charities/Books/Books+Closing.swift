@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainDonors
-internal import DomainPayments
-internal import KVStore
+import DomainDonors
+import DomainPayments
+import KVStore
 
 extension Books {
     /// Returns a page of the closings, newest first.

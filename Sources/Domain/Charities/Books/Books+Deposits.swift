@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 extension Books {
     /// Returns a page of the deposits, the most recently recorded first.

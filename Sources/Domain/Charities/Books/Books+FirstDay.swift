@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
-internal import KVStore
+import KVStore
 
 extension Books {
     package func firstDay() async throws -> CalendarDate? { try await snapshot().firstDayOfBooks(of: organization) }

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainEvents
+import DomainLedger
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 /// The part of a gateway payout that one organization may see.
 package struct VisibleGatewayPayout: Sendable {

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 extension Books {
     /// The personal data in the books of a user's personal organization, which has the same id as the user.

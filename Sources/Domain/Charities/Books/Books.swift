@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 /// One organization's double-entry books, for one of its managers or owners.

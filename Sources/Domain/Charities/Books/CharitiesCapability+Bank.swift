@@ -1,11 +1,11 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
-internal import DomainDonations
-internal import DomainDonors
+import DomainDonations
+import DomainDonors
 package import DomainImports
-internal import DomainLedger
-internal import DomainPayments
-internal import DomainTickets
+import DomainLedger
+import DomainPayments
+import DomainTickets
 package import KVStore
 
 extension CharitiesCapability: BankAccountKeeper {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainEvents
+import DomainLedger
 package import DomainPayments
 package import KVStore
 

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import DomainPayments
 package import KVStore
 

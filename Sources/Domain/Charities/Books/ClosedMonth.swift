@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// Gift Aid by cause, and closed months that show bounces apart.

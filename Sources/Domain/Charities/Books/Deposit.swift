@@ -1,4 +1,4 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
 

@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// Writes the lines of the gateway's account and of orders in one transaction.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import KVStore
+import DomainDonations
+import DomainDonors
+import KVStore
 
 /// A claim is income on the day on which it is made, and receivable until HMRC pays it.
 extension GiftAid {

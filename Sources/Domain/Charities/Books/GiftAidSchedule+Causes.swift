@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 extension GiftAidSchedule {
     /// The most causes in a claim's booking, because each costs two operations in the transaction. The smallest parts

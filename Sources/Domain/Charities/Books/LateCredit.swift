@@ -1,10 +1,10 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainTickets
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
+import DomainTickets
+import KVStore
 
 extension FeatureLevel {
     fileprivate static let lateCredits: FeatureLevel = 6

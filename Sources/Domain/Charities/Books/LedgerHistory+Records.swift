@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 extension LedgerHistory {
     /// The end of an account's stored segments, which hold exactly the entries that were committed up to `through`.

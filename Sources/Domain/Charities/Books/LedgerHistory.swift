@@ -1,9 +1,9 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainEvents
+import DomainLedger
+import DomainPayments
+import KVStore
 
 /// The ledger entries of an event's account in all its homes (shards), cut into segments by the times of their commits.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// An organization's lines outside the ledger, by their booking days, which are counted from 1970.
 ///

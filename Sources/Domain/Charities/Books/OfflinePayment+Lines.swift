@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
+import DomainCore
+import DomainDonors
+import DomainTickets
 
 extension BookAccount {
     init(_ account: OfflinePayment.Account) {

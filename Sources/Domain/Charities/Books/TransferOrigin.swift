@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonations
+import DomainCore
+import DomainDonations
 package import DomainLedger
-internal import DomainPayments
-internal import DomainTickets
+import DomainPayments
+import DomainTickets
 package import KVStore
 
 /// The fields by which a transfer refers to its gift, reservation, refund, payment or payout.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// Replaces a donor's receipts that were issued in another donor's name while the two were merged, a page at a time.
 struct DonorSeparated: Job {

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// A backfill that lists the wrong documents that earlier releases have left. It cancels nothing and sends no email.
 enum OutdatedDocuments {

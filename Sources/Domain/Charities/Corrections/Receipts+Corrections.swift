@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// A ``PendingCorrection`` with what staff need for its letter.
 package struct ListedCorrection: Sendable {

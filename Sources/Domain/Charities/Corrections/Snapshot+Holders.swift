@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainDonors
+import DomainNotifications
+import KVStore
 
 /// A person who holds a document, or should receive it. See ``Receipts`` for the roles around a document.
 ///

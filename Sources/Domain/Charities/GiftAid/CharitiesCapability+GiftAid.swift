@@ -1,8 +1,8 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
+import DomainEvents
+import DomainNotifications
 package import KVStore
 
 extension CharitiesCapability {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension GiftAid {
     /// The gifts that a claim may add. A claim adjusts earlier claims regardless of the selection.

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonations
 package import DomainDonors
-internal import KVStore
+import KVStore
 
 extension GiftAidDeclaration {
     /// A written or oral declaration, as staff enter it.

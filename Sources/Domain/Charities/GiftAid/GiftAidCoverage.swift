@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainDonors
+import KVStore
 
 /// Decides which declarations cover a gift. It uses the donor's current records, so neither a merge nor a separation of
 /// donors has to rewrite a declaration.

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainDonations
+import DomainDonors
+import DomainEvents
+import KVStore
 
 extension GiftAidDeclaration {
     /// Returns the writes that store the declarations made with some gifts. Reads nothing if no gift has a declaration.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// Records on a declaration which gifts and donor records staff have taken from its donor.
 ///

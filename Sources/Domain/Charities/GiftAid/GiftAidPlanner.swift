@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonations
+import DomainDonors
+import KVStore
 
 /// Computes the next claim from one snapshot. For each gift, it takes the amount that qualifies now, less the amount
 /// that has been claimed.

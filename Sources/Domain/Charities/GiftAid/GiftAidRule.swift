@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Replays each organization's claims: none is missing, each adds up, nothing is claimed or repaid twice, and every
 /// line has its declaration.

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainDonors
+import KVStore
 
 extension FeatureLevel {
     /// Gift Aid declarations, claims and exclusions.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import DomainDonations
 
 /// The sentences of a declaration, which follow HMRC's model. They are not translated, so that the stored text is the

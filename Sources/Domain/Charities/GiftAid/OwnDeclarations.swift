@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import KVStore
+import DomainDonations
+import KVStore
 
 /// Lets a user read and cancel their own Gift Aid declarations, including those made as a guest. A merge of donors
 /// gives access to no further declaration.

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 package import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainTickets
+import KVStore
 
 /// Emails a cancelled invoice and its replacement to the buyer, or lists the invoice for the post.
 struct InvoiceMail: Job {

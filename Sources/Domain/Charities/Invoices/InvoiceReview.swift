@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainEvents
-internal import DomainTickets
+import DomainTickets
 package import KVStore
 
 /// Replaces the invoices whose event has moved to another day, or which lack a required note, a page at a time.

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// Moves a payment between orders, or between an order and a gift. A payment's id is tied to its gift or order, so the
 /// old payment is removed and a new one replaces it in the same deposit.

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainDonors
-internal import DomainEvents
+import DomainDonors
+import DomainEvents
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 /// Corrects, bounces and refunds the payments that staff have recorded by hand. Requires a manager or an owner.
 ///

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonors
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 /// A change that staff make to an offline payment.
 package enum PaymentChange: Sendable {

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainNotifications
+import DomainTickets
+import KVStore
 
 /// Checks that the movements of a changed payment can have happened, and reports errors at the fields of the change.
 struct PaymentCheck {

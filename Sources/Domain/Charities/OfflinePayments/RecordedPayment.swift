@@ -1,8 +1,8 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 /// An offline payment with its purpose and its deposit.
 package struct RecordedPayment: Sendable {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainDonors
 package import DomainNotifications
 package import KVStore

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainDonors
+import KVStore
 
 /// Updates the register after offline gifts were recorded, changed or removed, or gifts moved to another donor.
 struct DonorBookChanged: Job {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// The latest receipt of an anonymous donation. It is stored under the user who gave, and appears in no register.
 struct PrivateReceipt: Record {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 package import DomainNotifications
 
 /// A receipt or a yearly statement, with everything that it prints. Comments call either one a *document*.

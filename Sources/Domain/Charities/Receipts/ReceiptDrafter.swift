@@ -1,14 +1,14 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainNotifications
-internal import DomainPayments
-internal import DomainTickets
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainDonations
+import DomainDonors
+import DomainEvents
+import DomainLedger
+import DomainNotifications
+import DomainPayments
+import DomainTickets
+import KVStore
 
 /// Drafts one organization's receipts at a snapshot. The figures of gifts come from ``GiftReader``.
 struct ReceiptDrafter {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// One gift, or one purchase of tickets, on a ``Receipt``.
 package struct ReceiptLine: Record, Hashable {

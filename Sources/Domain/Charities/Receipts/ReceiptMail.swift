@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Emails a document of the register, or the notification of its cancellation.
 ///

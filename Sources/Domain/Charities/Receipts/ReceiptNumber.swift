@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The number on a receipt or statement. It is unique within an organization.
 package enum ReceiptNumber: Hashable, Sendable, LosslessStringConvertible {

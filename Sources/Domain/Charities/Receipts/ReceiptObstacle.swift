@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Why a receipt does not certify its gift.
 package enum ReceiptObstacle: Hashable, Sendable, CaseIterable {

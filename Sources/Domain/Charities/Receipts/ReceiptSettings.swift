@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 package import KVStore
 

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 extension FeatureLevel {

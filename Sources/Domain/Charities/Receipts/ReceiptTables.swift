@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Table {
     static let receiptRegister = Table.extended(170)

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainTickets
+import KVStore
 
 extension PersonalDataPart {
     /// The register keeps its documents after an erasure.

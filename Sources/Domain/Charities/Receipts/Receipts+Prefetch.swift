@@ -1,11 +1,11 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
 package import DomainNotifications
-internal import DomainPayments
-internal import DomainTickets
+import DomainPayments
+import DomainTickets
 package import KVStore
 
 /// Prefetches the receipts for a batch of emails in four round trips: payments, causes, organizations and documents.

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
 package import DomainTickets
 package import KVStore
 

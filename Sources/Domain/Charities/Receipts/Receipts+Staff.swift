@@ -1,11 +1,11 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainEvents
+import DomainNotifications
+import DomainTickets
+import KVStore
 
 /// The operations of an organization's managers on the register. The admin role gives no access, as with donor records.
 extension Receipts {

@@ -2,8 +2,8 @@ package import DomainAccounts
 package import DomainCore
 package import DomainDonations
 package import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
+import DomainEvents
+import DomainNotifications
 package import KVStore
 
 /// Issues an organization's receipts and yearly statements, and corrects them when their gifts change.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Checks that a series has no gaps, that replacements and their predecessors cite each other, and that signatures exist.
 struct RegisterRule: VerificationRule {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// What the register should say about one payment, or about one donor's year.
 struct RegisterTarget: Sendable {

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 extension FeatureLevel {
     /// One email for all documents of a holder that one change has cancelled.

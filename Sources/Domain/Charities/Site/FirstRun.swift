@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
 package import DomainEvents
-internal import KVStore
+import KVStore
 
 /// Turns a new site into the site of one charity. Any user who has the set-up link from an admin can do this.
 ///

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 package import DomainEvents
-internal import KVStore
+import KVStore
 
 /// Changes to an organization's ``StartPage``. Each change is idempotent. Pictures must have been encoded by the
 /// platform itself, because they are served as they are.

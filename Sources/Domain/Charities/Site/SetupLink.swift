@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 extension Table {
     static let setupLinks = Table.extended(207)

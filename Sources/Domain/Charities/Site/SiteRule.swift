@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
 
 /// Checks that ``SiteOwners`` and the settings agree, and that the organizations exist.
 struct SiteRule: GlobalVerificationRule {

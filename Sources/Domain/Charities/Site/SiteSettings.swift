@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainConfiguration
-internal import DomainCore
-internal import DomainEvents
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainPayments
+import KVStore
 
 extension CharitiesCapability: SettingsProvider {
     package static let settings: [any AnySetting] = [

@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainPayments
+import DomainEvents
+import DomainLedger
+import DomainPayments
 package import KVStore
 
 extension Snapshot {

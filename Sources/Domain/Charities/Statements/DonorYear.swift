@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainDonors
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// The documents that one donor should hold for a tax year: a statement, and a tax receipt for each gift that can have
 /// one. Each gift keeps its own receipt, and the register has one key for each gift, so no gift is certified twice.

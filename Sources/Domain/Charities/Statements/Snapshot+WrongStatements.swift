@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 extension Snapshot {
     /// Returns targets that cancel each statement of these donors that lists a gift which has changed or been removed.

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
 package import DomainDonations
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
+import DomainDonors
+import DomainEvents
+import DomainNotifications
 package import KVStore
 
 /// Drafts all yearly statements. It alone decides a gift's day, tax year and figures on a statement.

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Prepares the emails of one step of a ``StatementMailing`` or a ``YearEnd``.
 struct StatementMailer {

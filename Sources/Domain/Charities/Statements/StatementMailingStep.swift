@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import DomainEvents
+import DomainLedger
+import DomainNotifications
+import KVStore
 
 /// Advances a ``StatementMailing`` by one page. Only this job writes a running mailing, so its snapshot is current.
 struct StatementMailingStep: Job {

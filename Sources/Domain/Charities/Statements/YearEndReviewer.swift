@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Finds the documents that one donor lacks. For the task `issue`, it also issues them and prepares the email or
 /// letter.

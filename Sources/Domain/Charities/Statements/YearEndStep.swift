@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import DomainNotifications
+import KVStore
 
 /// Advances a ``YearEnd`` by one page.
 struct YearEndStep: Job {

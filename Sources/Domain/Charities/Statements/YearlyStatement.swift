@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import DomainDonors
+import DomainDonations
+import DomainDonors
 package import KVStore
 
 /// The gifts that one user paid to one organization in one of its tax years, including anonymous gifts.

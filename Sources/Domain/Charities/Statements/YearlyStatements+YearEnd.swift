@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonors
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// The operations of an organization's managers on a ``YearEnd``. They name donors, so the admin role gives no access.
 extension YearlyStatements {

@@ -1,9 +1,9 @@
 package import DomainAccounts
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import KVStore
+import DomainDonations
+import DomainEvents
+import KVStore
 
 /// Starts and reports the two ways in which staff send yearly statements to all of an organization's donors.
 ///

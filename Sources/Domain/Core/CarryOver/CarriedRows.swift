@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The first rows of a live cluster, while ``CarryOver`` collects them.
 ///

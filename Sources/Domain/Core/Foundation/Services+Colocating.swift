@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A source that passes the ids which one caller rejects on to the next, so that choosing wastes few of them.
 package protocol ExchangingIdentifierSource: IdentifierSource {

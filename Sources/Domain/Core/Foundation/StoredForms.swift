@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension Database {
     /// Whether formats that the first release would misread may be written. From feature level 2, no node runs that

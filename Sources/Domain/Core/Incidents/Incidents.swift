@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// A node's access to the cluster's incidents, cheap enough to call after every request to a provider.
 ///

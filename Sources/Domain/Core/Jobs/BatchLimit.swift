@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Learns how many jobs fit into one transaction.
 ///

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension Table {
     /// due │ kind │ subject │ revision → ``JobRecord``; in the first bucket of its home.

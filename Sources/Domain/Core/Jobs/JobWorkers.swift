@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Runs the jobs of the homes whose partitions this node leads.
 ///

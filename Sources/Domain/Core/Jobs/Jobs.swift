@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The operator interface to waiting and dead jobs.
 public struct Jobs: Sendable {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Jobs that make outbound calls.
 ///

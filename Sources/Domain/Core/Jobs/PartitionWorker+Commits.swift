@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Jobs that consist of one commit. They are batched if possible.
 extension PartitionWorker {

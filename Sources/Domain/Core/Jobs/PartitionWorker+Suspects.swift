@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Jobs that may have crashed a node. See ``Takeover``.
 extension PartitionWorker {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Runs the jobs of a partition's homes while this node leads it.
 ///

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Lets the calls of one kind share the commits that record their results.
 ///

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// The personal data in the tables that belong to no capability.
 package enum CorePersonalData {

@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Checks every row against its ``TableDeclaration``:
 ///

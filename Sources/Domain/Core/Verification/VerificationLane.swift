@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 /// Verifies a run of consecutive homes, a page at a time, with its own instances of the rules.
 ///

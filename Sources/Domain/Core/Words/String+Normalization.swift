@@ -1,4 +1,4 @@
-@_spi(_Unicode) internal import Swift
+@_spi(_Unicode) import Swift
 
 /// Unicode normalization (UAX #15).
 ///

@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainLedger
-internal import DomainPayments
+import DomainPayments
 package import KVStore
 
 /// A ledger entry of an associate's account, with the order that it belongs to.

@@ -1,8 +1,8 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 /// A transfer from an associate's wallet that lowers their debt.
 package struct AssociateRepayment: Hashable, Sendable {

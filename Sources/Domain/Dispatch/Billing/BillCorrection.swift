@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A manager's statement of what an order costs, until it is paid. The price never exceeds that of the minutes, which
 /// ``Order/maxMinutes(at:hasTrustedSeller:)`` limits.

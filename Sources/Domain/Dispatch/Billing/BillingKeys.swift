@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 enum BillingKeys {
     private static let promoBucket = Bucket(of: "dispatch-promos")

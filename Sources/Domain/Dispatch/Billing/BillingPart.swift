@@ -1,7 +1,7 @@
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainLedger
-internal import DomainPayments
+import DomainConfiguration
+import DomainCore
+import DomainLedger
+import DomainPayments
 
 /// What bills, payments, invoices and promo codes contribute to ``DispatchCapability``.
 enum BillingPart {

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A request to create a promo code. Amounts are in minor units.
 package struct DispatchPromoDraft: Hashable, Sendable {

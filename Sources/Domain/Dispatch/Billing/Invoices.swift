@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An invoice as one caller sees it.
 package struct InvoiceView: Hashable, Sendable {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Orders that end while Gala cannot know how long the work took, because a step was late or missing.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainPayments
+import DomainPayments
 
 /// The amounts of an order, or the part of them that a refund or a chargeback reverses. In minor units.
 package struct OrderBill: Record, Hashable {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainLedger
+import DomainCore
+import DomainLedger
 
 /// The transfers that book a bill, or that reverse it.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainLedger
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainLedger
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 /// The money side of an order's changes. Each writes its transfers and its invoice in the editor's transaction.
 ///

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// The statements of an associate or a manager about the cash for an unpaid order.
 extension OrderEditor {

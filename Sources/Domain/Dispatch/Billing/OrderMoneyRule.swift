@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import DomainPayments
+import DomainCore
+import DomainLedger
+import DomainPayments
 
 /// Verifies that bills equal transfers:
 ///

@@ -1,8 +1,8 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 /// How a requester pays an order.
 package enum OrderPaymentSource: Hashable, Sendable {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 extension DispatchCapability: PaymentPurposeProvider {
     package static func paymentPurpose(in registry: ServiceRegistry) -> any PaymentPurpose {

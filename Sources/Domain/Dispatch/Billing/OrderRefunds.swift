@@ -1,8 +1,8 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 /// A refund of an order, with its credit note.
 package struct OrderRefund: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Verifies that budgets add up:
 ///

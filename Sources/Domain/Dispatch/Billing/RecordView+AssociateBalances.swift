@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 /// An associate's balance is what the platform owes them. It is negative if they owe commission and tax for cash orders.

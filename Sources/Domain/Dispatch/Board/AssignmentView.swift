@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainPositions
-internal import KVStore
+import KVStore
 
 /// An assignment as its associate sees it. Only its order reveals the client and their note.
 package struct AssignmentView: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainConfiguration
+import DomainAccounts
+import DomainConfiguration
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Managers' offers to chosen associates, and the answers. Repeating an operation changes nothing.
 package struct Assignments: Sendable {

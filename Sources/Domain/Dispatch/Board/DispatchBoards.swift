@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Reads what managers need in order to dispatch.
 package struct DispatchBoards: Sendable {

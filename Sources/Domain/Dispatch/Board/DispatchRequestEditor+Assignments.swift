@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// The life cycle of a ``RequestAssignment``. Each step also writes the associate's record, which wakes their feed.
 extension DispatchRequestEditor {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension DispatchRequests {
     /// Removes a caller's personal data from their request and its orders, as a user's erasure would. A caller has no

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The time that an associate needs for the journey to a place and for the work there.
 ///

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainLedger
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainLedger
+import DomainPayments
+import KVStore
 
 /// Notes an ``OrderMovement`` for each transfer of an earlier feature level.
 enum EarlierMovements {

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 package import DomainPayments
-internal import KVStore
+import KVStore
 
 /// A month's tax with its seller's present name.
 package struct SellerTax: Sendable {

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainLedger
-internal import DomainPayments
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainLedger
+import DomainPayments
+import KVStore
 
 /// What the books need to know of an order beside its transfers.
 struct MovementSource {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Verifies feedback:
 ///

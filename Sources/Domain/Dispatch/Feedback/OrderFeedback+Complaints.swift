@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// A party must be able to complain about somebody who knows where they live, and to rate without fear of revenge.
 extension OrderFeedback {

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Takes and lists the feedback on orders.
 package struct OrderFeedbacks: Sendable {

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Takes posts from social networks and attaches them to orders.
 package struct SocialPosts: Sendable {

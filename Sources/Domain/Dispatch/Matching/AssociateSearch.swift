@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
-internal import Synchronization  // impure: a briefly held lock around a hint, which only shortens scans
+import DomainCore
+import DomainPositions
+import KVStore
+import Synchronization  // impure: a briefly held lock around a hint, which only shortens scans
 
 /// A searching request's entry in the ``SearchQueue``. It has all that choosing an associate depends on.
 struct AssociateSearch: Record, Hashable {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainPositions
+import DomainPositions
 package import KVStore
 
 /// Engages associates, and keeps their shifts.

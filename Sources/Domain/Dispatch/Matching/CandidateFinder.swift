@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainPositions
+import KVStore
 
 /// Finds free associates for searches, in one snapshot.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// An associate's answers to offers. Repeating an answer changes nothing.
 package struct DispatchOffers: Sendable {

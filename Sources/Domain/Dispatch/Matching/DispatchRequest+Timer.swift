@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension DispatchRequest {
     /// Begins the search of a scheduled request, expires an offer, advances an assignment, or ends a search.

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainConfiguration
+import DomainAccounts
+import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
-internal import DomainPositions
-internal import KVStore
+import DomainEvents
+import DomainPositions
+import KVStore
 
 /// A request, and whether its reader may see the commission.
 package struct DispatchRequestView: Sendable {

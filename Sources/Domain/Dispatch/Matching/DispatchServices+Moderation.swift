@@ -1,8 +1,8 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 extension DispatchServices {
     // MARK: The public's view

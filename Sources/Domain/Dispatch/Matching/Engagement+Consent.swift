@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 extension Engagement {
     package var namedUser: NamedUser { NamedUser(user, isAccepted ? .accepted : .invited) }

@@ -1,8 +1,8 @@
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
-internal import Synchronization  // impure: a briefly held lock around a count, which only sheds optional work
+import DomainConfiguration
+import DomainCore
+import DomainPositions
+import KVStore
+import Synchronization  // impure: a briefly held lock around a count, which only sheds optional work
 
 /// Makes offers.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainPositions
+import KVStore
 
 /// A user's data are their requests, their engagements, shift and offers, and the services of their personal
 /// organization.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 enum MatchingKeys {
     /// The bucket of the indexes that span all organizations.

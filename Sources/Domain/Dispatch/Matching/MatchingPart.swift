@@ -1,5 +1,5 @@
 package import DomainConfiguration
-internal import DomainCore
+import DomainCore
 
 /// What services, associates, requests and offers contribute to ``DispatchCapability``.
 enum MatchingPart {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Looks for associates for all waiting requests: see ``Matcher``.
 ///

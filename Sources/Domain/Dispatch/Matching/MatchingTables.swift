@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Table {
     static let dispatchServices = Table(0xD4)

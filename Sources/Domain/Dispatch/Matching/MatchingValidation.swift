@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension DispatchService.Details {
     @inline(never) func check() throws {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension FeatureLevel {
     /// ``DispatchEvent`` and its new templates, reminders of unpaid orders, and associates whom a search avoids.

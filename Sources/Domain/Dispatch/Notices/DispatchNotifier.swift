@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Sends the notices that the ``NoticeTable`` has for an event.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// An event with the records that its notices depend on, as they are when its job runs.
 struct EventContext {

@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 /// A row of the ``NoticeTable``: one recipient's notice.
 struct NoticeRow {

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Maps each event of dispatch to its recipients and their notices.
 ///

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainLedger
+import DomainCore
+import DomainLedger
 
 /// The money that one refund, or one change of a chargeback, has moved. In minor units.
 struct OrderReversal: Record {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The encodings of a ``DispatchEvent`` up to feature level 6. They are written until the upgrade is finished, and
 /// read for ever.

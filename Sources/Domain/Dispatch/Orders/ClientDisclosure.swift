@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// How much a reader of an order or its invoice learns about the client. An associate's access ends with its reason.
 enum ClientDisclosure {

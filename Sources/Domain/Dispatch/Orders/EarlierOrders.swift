@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainPayments
+import KVStore
 
 /// Derives from the orders of earlier feature levels what a new order records itself: that its associate has accepted
 /// the engagement, and that they may be in debt.

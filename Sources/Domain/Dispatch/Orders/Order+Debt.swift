@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// An unpaid order gets one reminder, and is not archived until it is closed.
 extension Order {

@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainPositions
 

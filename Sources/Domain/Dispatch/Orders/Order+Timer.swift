@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainCore
+import DomainPositions
+import KVStore
 
 extension Order {
     /// Releases the associate, reminds of the bill, or archives the order. Below feature level 8, it also takes the step

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainCore
+import DomainPositions
+import KVStore
 
 extension FeatureLevel {
     /// Orders store ``Order/stoppedAt``.

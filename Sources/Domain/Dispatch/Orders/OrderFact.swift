@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// A change of an order, committed with it. Its job passes it to the ``DispatchNotifier`` and the organization's
 /// webhooks. The facts of one order run in sequence.

@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 package import KVStore
 
 /// An order as one caller sees it.

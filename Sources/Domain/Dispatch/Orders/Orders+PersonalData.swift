@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainPositions
+import KVStore
 
 /// An order's place, notes and all that is said about it are its requester's data. An associate's is their comment.
 extension Orders {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
+import DomainPositions
+import KVStore
 
 extension Orders {
     /// Makes a request's next offer to the associate whom a manager has chosen. They may still decline it.

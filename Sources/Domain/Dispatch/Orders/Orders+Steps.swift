@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainPositions
+import KVStore
 
 extension Orders {
     /// Takes a step. Repeating the last one changes nothing.

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 package import DomainPositions
-internal import KVStore
+import KVStore
 
 /// An order as one of its parties follows it, at one snapshot.
 package struct OrderTracking: Sendable {

@@ -1,6 +1,6 @@
 package import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension Order {
     /// A client who does not answer the door may need help, so the order stays on the board until a manager has seen it.

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainPositions
-internal import KVStore
+import DomainPositions
+import KVStore
 
 /// Reads orders and takes their steps, for the two parties and the organization's managers.
 package struct Orders: Sendable {

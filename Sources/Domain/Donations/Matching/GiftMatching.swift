@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension FeatureLevel {
     fileprivate static let restoredMatches: FeatureLevel = 6

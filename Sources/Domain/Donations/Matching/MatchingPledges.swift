@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Lets organizers announce and end matching pledges. ``GiftMatching`` applies them to gifts.
 package struct MatchingPledges: Sendable {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainLedger
+import DomainCore
+import DomainLedger
 
 /// Checks that each pledge is used within its limit, by exactly the shares of its gifts, and that each share belongs to
 /// a settled donation that is at least as large.

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// The ledger histories of some causes in all of their homes (key shards), merged newest first.
 struct CauseHistories: Sendable {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 extension DonorLists {
     /// The maximum number of gifts that ``sum(of:_:for:)`` reads.

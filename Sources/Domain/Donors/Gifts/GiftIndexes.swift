@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonations
-internal import KVStore
+import DomainCore
+import DomainDonations
+import KVStore
 
 extension Table {
     static let indexedDonations = Table.extended(120)

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainDonations
-internal import DomainPayments
-internal import DomainRecurringGifts
+import DomainDonations
+import DomainPayments
+import DomainRecurringGifts
 package import KVStore
 
 /// The members of a ``ReceivedGift`` that cost further reads.

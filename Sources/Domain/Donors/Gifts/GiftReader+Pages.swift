@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension GiftReader {
     /// One page reads this many batches of up to a thousand gifts, and then returns a cursor.

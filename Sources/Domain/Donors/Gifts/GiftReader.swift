@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCalendar
 package import DomainCore
 package import DomainDonations

@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainLedger
-internal import DomainPayments
+import DomainPayments
 package import KVStore
 
 /// Reads an organization's gifts in bulk, for queries.

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainPayments
+import KVStore
 
 /// Finds gifts by one of their numbers, or by words.
 ///

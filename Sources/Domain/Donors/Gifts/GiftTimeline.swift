@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// The causes' ledger histories and offline gifts, merged latest first, and limited roughly to the filter's period.
 ///

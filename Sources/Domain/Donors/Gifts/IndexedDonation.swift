@@ -1,9 +1,9 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainLedger
+import DomainPayments
+import KVStore
 
 /// The values by which a settled donation can be found, other than its donor and its ids. The record has no amounts.
 ///

@@ -1,10 +1,10 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 package import DomainDonations
-internal import DomainLedger
+import DomainLedger
 package import DomainPayments
 package import DomainRecurringGifts
-internal import KVStore
+import KVStore
 
 /// A gift as its organization sees it: one cause's share of a donation, or an offline gift. ``GiftReader`` creates
 /// these values.

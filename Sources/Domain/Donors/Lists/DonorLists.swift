@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
 package import DomainEvents
-internal import KVStore
+import KVStore
 
 /// An organization's gifts and donors across all its causes, for its managers and owners.
 package struct DonorLists: Sendable {

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonations
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainDonations
+import DomainLedger
+import KVStore
 
 /// The list of donors: first those who gave online, by their latest gift, and then the others, newest first.
 extension DonorScope {

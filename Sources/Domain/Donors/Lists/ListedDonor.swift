@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import DomainRecurringGifts
 
 /// A donor as an organization sees them: a user, a guest or a contact.

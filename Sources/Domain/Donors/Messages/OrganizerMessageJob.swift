@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainTickets
-internal import KVStore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import DomainTickets
+import KVStore
 
 /// Queues the emails of a message for one page of its audience, and schedules the next page.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Sends and stops the bulk emails of organizations that an admin has approved.
 package struct OrganizerMessages: Sendable {

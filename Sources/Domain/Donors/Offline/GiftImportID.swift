@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Identifies an import. The gifts and donor records that an import creates or changes store its id.
 package struct GiftImportID: Identifier {

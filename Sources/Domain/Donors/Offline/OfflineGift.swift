@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 package struct OfflineGiftID: Identifier {
     package let rawValue: UInt64

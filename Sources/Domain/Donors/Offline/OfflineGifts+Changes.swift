@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 /// Changes of gifts in the caller's transaction. ``DonorBook`` updates the totals, books, receipts and promises.

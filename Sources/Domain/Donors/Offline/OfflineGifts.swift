@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainEvents
-internal import DomainNotifications
-internal import DomainPayments
+import DomainNotifications
+import DomainPayments
 package import KVStore
 
 /// Records and changes offline gifts.

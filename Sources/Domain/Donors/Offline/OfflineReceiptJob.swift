@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
+import DomainEvents
+import DomainNotifications
 package import KVStore
 
 /// Emails the receipt of an offline gift to its contact.

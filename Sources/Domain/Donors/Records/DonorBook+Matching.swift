@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Decides which records are the same donor without asking staff. Records match if they have the same name and email
 /// address. Without an email address, they match if they have the same name and their postal addresses do not differ.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension DonorBook {
     /// A donor's records are limited because they are read and written together.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension DonorBook {
     /// Estimates the operations for adding a gift from a new donor. A change of a known donor can take more.

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 /// Writes an organization's donor records and offline gifts, for one transaction. Only an erasure and the backfills

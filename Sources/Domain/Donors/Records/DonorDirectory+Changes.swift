@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
-internal import DomainLedger
-internal import KVStore
+import DomainDonations
+import DomainLedger
+import KVStore
 
 /// These changes are idempotent, and none touches an account or a donation.
 extension DonorDirectory {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Finds the known donors that staff may mean in a form. Neither method reads gifts.
 extension DonorDirectory {

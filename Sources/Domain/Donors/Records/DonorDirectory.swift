@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
-internal import DomainNotifications
+import DomainEvents
+import DomainNotifications
 package import DomainRecurringGifts
 package import KVStore
 

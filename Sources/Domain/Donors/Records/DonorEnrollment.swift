@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import KVStore
 
 /// Stores the donor records of donations, for the job after a gift and for the backfill.
 ///

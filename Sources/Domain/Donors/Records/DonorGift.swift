@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainDonations
-internal import KVStore
+import KVStore
 
 /// A gift whose donor can be looked up.
 package enum DonorGift: Sendable {

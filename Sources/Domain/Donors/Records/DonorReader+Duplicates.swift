@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Two donors who may be the same.
 package struct DonorDuplicate: Sendable {

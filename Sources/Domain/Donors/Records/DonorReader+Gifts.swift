@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCalendar
 package import DomainCore
-internal import DomainDonations
-internal import DomainEvents
-internal import KVStore
+import DomainDonations
+import DomainEvents
+import KVStore
 
 /// A donor's online gifts are read from their users' histories, so a gift from a known donor adds no row.
 extension DonorReader {

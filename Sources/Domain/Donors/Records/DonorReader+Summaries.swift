@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import DomainRecurringGifts
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonations
+import DomainRecurringGifts
+import KVStore
 
 extension DonorReader {
     /// Returns the donors who have given online, keyed by their latest online gift. `donors` must be distinct.

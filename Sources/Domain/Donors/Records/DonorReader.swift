@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import KVStore
 
 /// Reads an organization's donors from one snapshot, in batches. Each record is read only once.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 
 /// One source of an organization's gifts. A record belongs to one organization, and has one of three kinds:
 ///

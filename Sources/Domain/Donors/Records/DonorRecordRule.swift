@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Verifies that a donor's records agree about their tree, and that each counts the offline gifts that name it.
 ///

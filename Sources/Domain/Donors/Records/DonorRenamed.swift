@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 /// Copies a user's current name and address to their donor records, a page at a time, so that searches find them.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// What a donor's record said before an import changed it.
 struct DonorRevision: Record, Hashable {

@@ -1,8 +1,8 @@
 package import DomainCore
 package import DomainDonations
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
-internal import DomainPayments
+import DomainPayments
 package import KVStore
 
 /// A capability that keeps an organization's records about its online gifts that are not anonymous.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonations
+import DomainCore
+import DomainDonations
 
 /// Assigns an online gift to a donor other than its payer. The donation itself is the payer's, and does not change.
 struct MovedGift: TableRecord, Hashable {

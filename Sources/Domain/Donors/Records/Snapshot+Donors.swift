@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonations
+import DomainDonations
 package import KVStore
 
 /// Methods with which other capabilities read donors. They check no permission, follow merges, and work at every

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 extension Events {
     /// Each event has a marker in up to 64 homes and 64 slices.

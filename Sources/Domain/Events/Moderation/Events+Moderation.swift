@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// Hiding events and approving organizers. All changes require an admin and are idempotent.
 extension Events {

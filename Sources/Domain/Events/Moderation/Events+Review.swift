@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Events {
     /// An event as admins review it.

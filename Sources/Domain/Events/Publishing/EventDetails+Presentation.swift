@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension EventDetails {
     package static let storyCharacters = 1...10_000

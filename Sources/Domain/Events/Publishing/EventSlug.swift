@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The readable part of an event's short URL, such as `clean-water`.
 ///

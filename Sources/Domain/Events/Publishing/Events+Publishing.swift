@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// Drafts, short URLs and pictures.
 extension Events {

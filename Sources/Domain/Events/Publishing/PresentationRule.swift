@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that an event has claimed its slug, and that events and their picture files refer to each other.
 struct PresentationRule: VerificationRule {

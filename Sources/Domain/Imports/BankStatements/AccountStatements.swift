@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// The statements of one bank account. Most files do not name their account, so the account is inferred from the lines.
 ///

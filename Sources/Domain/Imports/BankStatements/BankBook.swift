@@ -1,8 +1,8 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import KVStore
+import DomainDonors
+import DomainEvents
+import KVStore
 
 /// A movement of the account `bank` that the books have, or that a line can record.
 package struct BankEntry: Sendable {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 /// The bank's description of a line. A booked line has none if it was booked below
 /// ``FeatureLevel/bankProof`` or by the API, or if it pays for tickets or a helper's work.

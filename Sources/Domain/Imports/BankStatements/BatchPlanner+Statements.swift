@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 extension BatchPlanner {
     /// Stores a statement's line as undecided, unless it has a decision or an import without decisions has booked it.

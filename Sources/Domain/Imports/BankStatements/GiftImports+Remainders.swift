@@ -1,7 +1,7 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainDonors
+import KVStore
 
 /// The differences between the statements and the books, each list oldest first.
 package struct BankRemainders: Sendable {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainDonors
+import DomainDonors
 
 extension ImportLayout {
     /// The column that says which of a statement's amounts went out, if they have no sign.

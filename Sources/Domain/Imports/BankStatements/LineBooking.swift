@@ -1,9 +1,9 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainDonors
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 extension GiftImports {
     /// Books each line in its own commit, with all of its parts or none. Idempotent.

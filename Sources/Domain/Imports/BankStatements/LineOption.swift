@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// One or several entries of the ``BankBook`` that may account for a line, or for a part of it.
 package struct LineOption: Sendable {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// A record's names and reference, prepared for comparing them with many lines.
 struct MoneyLabel {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Compares a line with the other lines of the statements, whether or not those are decided.
 struct NearbyLines {

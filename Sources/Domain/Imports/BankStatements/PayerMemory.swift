@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainEvents
+import KVStore
 
 /// The decisions that staff have asked to remember, each for one payer, purpose and amount.
 ///

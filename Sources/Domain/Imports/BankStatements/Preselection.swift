@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Preselects a decision only if there is proof for it and nothing else is likely. A nearer day never decides between
 /// two options.

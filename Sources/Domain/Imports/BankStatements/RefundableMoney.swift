@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The payments whose payer's account no statement shows, such as cheques and cash.
 ///

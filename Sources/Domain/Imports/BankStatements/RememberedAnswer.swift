@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// What the ``PayerMemory`` preselects: a gift, or leaving the line out.
 struct RememberedAnswer: Record, Hashable {

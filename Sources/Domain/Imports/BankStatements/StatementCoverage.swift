@@ -1,4 +1,4 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 
 /// Some days for which the bank may have lines that no statement has brought.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Reads the rows of a bank statement. Unlike ``RowClassifier``, it does not judge what the money is.
 struct StatementReader {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Finds the facts that allow a second reading of a line.
 extension StatementRow {

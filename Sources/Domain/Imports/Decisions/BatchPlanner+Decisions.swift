@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// Follows the stored decisions of lines, and stores new ones.
 extension BatchPlanner {

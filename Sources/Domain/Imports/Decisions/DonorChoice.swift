@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainDonors
-internal import KVStore
+import KVStore
 
 /// The donor that staff have named for a line: an existing one, or the name of a new one.
 package struct DonorChoice: Record, Hashable {

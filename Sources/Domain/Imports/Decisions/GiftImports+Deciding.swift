@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainTickets
+import KVStore
 
 extension GiftImports {
     package struct NewDecision: Sendable {

@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainDonors
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// A stored decision, with what else its line could be today.
 package struct DecidedLine: Sendable {

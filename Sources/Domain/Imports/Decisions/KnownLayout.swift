@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// What staff have answered about files with the same header row. For a file that is not from a bank, the record stores
 /// only that fact.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// The donor of a payer's latest line. The donor is read from that line's gift, and so reflects merges, undos and
 /// erasures.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Numbers a file's equal lines for its preview, and finds their stored decisions.
 ///

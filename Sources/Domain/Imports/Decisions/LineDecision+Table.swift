@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainDonors
+import KVStore
 
 /// The prefixes of decisions and their indexes. Every key ends with a ``LineID``.
 enum DecisionKeys {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
+import DomainAccounts
+import DomainCore
+import DomainDonors
 
 /// Identifies a line across an organization's files.
 package struct LineID: Hashable, Sendable {

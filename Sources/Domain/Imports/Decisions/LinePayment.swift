@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainTickets
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainTickets
+import KVStore
 
 /// A line that pays an invoice or a promise, with the same effects as a payment that staff record.
 struct LinePayment {

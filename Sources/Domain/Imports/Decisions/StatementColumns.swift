@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The columns that only a bank statement has. Stored digests depend on the description and the account.
 struct StatementColumns {

@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonations
-internal import DomainDonors
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonations
+import DomainDonors
+import KVStore
 
 /// Finds the possible donors of a file's lines, and the gifts of those donors.
 extension DonorFinder {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// What a line says about its payer and purpose.
 struct LineFacts {

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainDonors
-internal import DomainEvents
-internal import KVStore
+import DomainCore
+import DomainDonors
+import DomainEvents
+import KVStore
 
 /// An organization's sales, deposits, invoices and promises in one currency, indexed for matching.
 struct MoneyCatalog {

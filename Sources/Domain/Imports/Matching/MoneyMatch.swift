@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// Recorded money that has a line's amount and a nearby day.
 struct MoneyMatch {

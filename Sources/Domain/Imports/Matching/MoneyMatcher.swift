@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// Finds the recorded and expected money that may match some lines: by reference, and then by amount, name and day.
 ///

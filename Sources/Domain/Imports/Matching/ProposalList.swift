@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Turns the matches of a file's new lines into questions.
 ///

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainNotifications
+import KVStore
 
 extension CalendarEntry {
     /// The purpose of the token in an attendee's `ORGANIZER` address.

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// The `VEVENT`s of one meeting: one for the meeting, and one for each occurrence that differs from its rule.
 struct CalendarEntry {

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// An iCalendar object with whole meetings (RFC 5545, RFC 5546).
 package struct CalendarFile: Sendable {

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// One `VEVENT` of an iTIP `REPLY` or `COUNTER` (RFC 5546, sections 3.2.3 and 3.2.7): an answer, or a proposed change,
 /// for a meeting or an occurrence.

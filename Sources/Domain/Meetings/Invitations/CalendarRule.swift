@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Checks that a feed has a valid secret, and does not outlast its owner's erasure.
 ///

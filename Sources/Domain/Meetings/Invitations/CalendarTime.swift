@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// A `DATE` or `DATE-TIME` value in a calendar's reply.
 enum CalendarTime: Hashable {

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// A change of a time zone's UTC offset. Offsets are in seconds east of UTC.
 struct ClockChange: Hashable {

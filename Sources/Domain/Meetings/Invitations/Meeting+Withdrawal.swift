@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension Meeting {
     /// The `SEQUENCE` of the `CANCEL` for a removed attendee, which must be a new one (RFC 5546, section 2.1.4).

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
+import DomainAccounts
+import DomainCalendar
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 extension RequestSubject.Kind {
     static let calendarFeed = RequestSubject.Kind(125, isPreexisting: true)

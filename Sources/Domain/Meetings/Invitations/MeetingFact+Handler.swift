@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// Turns a fact into one job for each recipient.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// The part of the meetings capability that tells people and their calendars about meetings.
 enum MeetingInvitations {

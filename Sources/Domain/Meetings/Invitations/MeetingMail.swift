@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Completes a mail about a meeting with its details, the link for answering, and the calendar part.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainNotifications
+import DomainCalendar
+import DomainCore
+import DomainNotifications
 
 /// What a notification about a meeting says, to whomever it goes.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Notifies one user or guest. It holds no name or address of a person, so erasure need not look for it.
 struct MeetingNoticeJob: Job {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import KVStore
 
 extension MeetingReplies {
     /// Records one event of a calendar's reply, and returns a remark for the organizers on what it could not record.

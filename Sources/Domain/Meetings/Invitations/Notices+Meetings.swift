@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 /// The templates of meetings. ``MeetingMessage`` has their arguments, and ``MeetingMail`` adds `{details}` and `{link}`.
 extension Notices {

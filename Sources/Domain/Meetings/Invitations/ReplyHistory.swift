@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// The latest replies of an attendee's calendar, one for each occurrence and one for the whole meeting.
 ///

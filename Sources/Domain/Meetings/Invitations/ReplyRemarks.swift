@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// Describes to the organizers the part of a calendar's reply that was not recorded as an answer.
 struct ReplyRemarks {

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// A `VTIMEZONE`: a zone's clock changes during a period, as yearly rules.
 ///

@@ -1,6 +1,6 @@
 package import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Resolves the links that confirm an email address and that undo a change of it. Resolving a link changes nothing.
 package struct AccountLinks: Sendable {

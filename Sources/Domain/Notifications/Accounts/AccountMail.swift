@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Adds links and codes to a notification when it is sent. They are not stored with it, so the inbox cannot show them.
 extension DeliveryService {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension AccountPhones {
     /// The export omits the pending code, or it would confirm a stranger's number.

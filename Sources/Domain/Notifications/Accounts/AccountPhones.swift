@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Confirms users' phone numbers with a code sent by text message. A number is confirmed for one user at a time.
 package struct AccountPhones: Sendable {

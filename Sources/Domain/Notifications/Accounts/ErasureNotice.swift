@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension PersonalDataPart {
     /// Tells the admins of an erasure. A restore undoes it, and their mailboxes are the only record outside the store.

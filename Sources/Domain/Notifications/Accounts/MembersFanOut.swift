@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Schedules an ``OwnerNotification`` for each of some members, if a message has too many recipients for one commit.
 struct MembersFanOut: Job {

@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 
 /// The announcements of sensitive actions.
 extension Notices {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Creates a reset link for a user and sends it.
 struct PasswordResetGranted: Job {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 extension RoleChanged {
     /// Announces the change, pauses the webhooks of a former manager, and hands over their work.

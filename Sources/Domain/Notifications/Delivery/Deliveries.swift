@@ -1,5 +1,5 @@
 public import DomainCore
-internal import KVStore
+import KVStore
 
 /// The delivery log for managers and administrators.
 public struct Deliveries: Sendable {

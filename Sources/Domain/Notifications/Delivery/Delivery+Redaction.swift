@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A provider's error can quote the recipient. Next to the time of a receipt, that would identify an anonymous donor.
 extension Delivery {

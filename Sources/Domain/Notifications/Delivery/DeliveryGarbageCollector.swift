@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 public import KVStore
 
 /// Deletes deliveries older than ``Deliveries/kept``, in small steps.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Sends one delivery.
 ///

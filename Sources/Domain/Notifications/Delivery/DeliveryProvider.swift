@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A service that the operator has chosen, and through which all deliveries of a channel go.
 enum DeliveryProvider: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that a notification has at most one delivery per address, and that each delivery belongs to its notification.
 struct DeliveryRule: VerificationRule {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 extension DeliveryService {
     /// After this many attempts, a document that cannot be rendered no longer holds up its mail.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Decides when deliveries are attempted.
 extension DeliveryService {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 extension DeliveryService {
     /// Fills a snapshot's cache for a batch of deliveries, so that its round trips do not grow with their number.

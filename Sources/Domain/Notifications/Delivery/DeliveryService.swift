@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// Sends deliveries: renders the message, calls the provider, and records the result.
 final class DeliveryService: Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// What one node has learned from the providers' responses: the mail server's rate, and whether an account is refused.
 actor ProviderMonitor {

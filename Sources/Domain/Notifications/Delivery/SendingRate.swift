@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Which mail goes first when the mail server cannot take all of it.
 enum MailPriority: Int, Sendable {

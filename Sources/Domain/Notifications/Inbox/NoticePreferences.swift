@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 public import DomainCore
 
 /// A user's notification preferences.

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The mail queue is in the store, so an incident that keeps the store from writing is mailed without it.
 extension MailDiagnostics {

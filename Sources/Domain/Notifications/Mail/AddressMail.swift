@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A mail to an address that belongs to no account, such as a meeting's guest. Needs level 3.
 ///

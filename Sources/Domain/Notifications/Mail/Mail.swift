@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// A mail with plain text and HTML versions of one text (RFC 5322, RFC 2045 to 2047).
 ///

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// Lays out a mail's text on its letterhead, as plain text and as HTML.
 ///

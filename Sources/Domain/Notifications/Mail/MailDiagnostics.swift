@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A transport that can record its conversation with the mail server.
 package protocol TracingMailTransport: OutboundTransport {

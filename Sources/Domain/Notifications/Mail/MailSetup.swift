@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
-internal import Synchronization  // impure: one flag, which jobs read without suspending
+import KVStore
+import Synchronization  // impure: one flag, which jobs read without suspending
 
 /// Compares a node's mail settings with those that the cluster has been using.
 ///

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension Transaction {
     /// Makes a new mail the one whose fate its tracking shows.

@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCore
+import DomainCore
 
 /// Signs ids for use in links, reply addresses and message ids, so that nothing needs to be stored or indexed.
 ///

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// Lets a user stop one sender's mails of one kind, in a topic that they cannot turn off.
 struct SenderOptOut {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The mail that the mail server has not accepted so far, whichever node tried to send it.
 package struct WaitingMail: Sendable {

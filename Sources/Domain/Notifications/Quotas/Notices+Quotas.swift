@@ -1,4 +1,4 @@
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// The notification that a sender's mail is delayed.

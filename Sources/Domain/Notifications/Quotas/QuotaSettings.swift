@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainConfiguration
-internal import DomainCore
+import DomainCore
 
 extension Setting where Value == Int {
     package static let unconfirmedMailQuota = Setting(

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// A notification stores a person's id, and their name is looked up when it is shown. An erasure thus need not find it.
 extension Notice {

@@ -1,6 +1,6 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// A rendered notification.
 public struct NoticeText: Hashable, Sendable {

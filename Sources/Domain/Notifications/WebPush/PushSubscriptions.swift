@@ -1,6 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Users' Web Push subscriptions, and the key that browsers subscribe with.
 ///

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// Schedules a notification for each owner of an organization whose webhook was disabled after failures.
 struct WebhookDisabled: Job {

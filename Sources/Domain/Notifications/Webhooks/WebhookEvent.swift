@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// The event types that a webhook can subscribe to.
 public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {

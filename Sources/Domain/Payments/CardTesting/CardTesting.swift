@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// A payer or a client address has had too many cards declined. The request had no effect.
 package struct TooManyDeclines: Error, Hashable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Distinguishes a crowd behind one network address from a card tester: most of a crowd's payments succeed.
 ///

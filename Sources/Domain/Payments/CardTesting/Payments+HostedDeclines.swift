@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Payments {
     /// Counts a card that was declined on the gateway's own page, and closes that page once a limit is reached.

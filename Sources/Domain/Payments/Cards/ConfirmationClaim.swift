@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// The right to send one confirmation of a payment's intent. The claim is committed before the request is sent.
 ///

@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 /// Why a payment ended without a charge. The cause selects the message to the payer. The raw values are persisted.
 package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {

@@ -1,5 +1,5 @@
 public import DomainCore
-internal import DomainEvents
+import DomainEvents
 
 /// The record of one card payment through the payment gateway. ``Payments`` creates and advances it.
 ///

@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// Polls the gateway until a payment's outcome and fee are known. The job is written in the same commit as the payment,
 /// so it runs even if the request fails.

@@ -1,6 +1,6 @@
-internal import DomainCore
+import DomainCore
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Notifies the payer that a payment was declined after it had been reported as processing.
 struct PaymentDeclined: Job {

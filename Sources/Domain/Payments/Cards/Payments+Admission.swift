@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The checks that come before a call to the gateway: the ledger's mode, and the limits on declined cards.
 extension Payments {

@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// A callback cannot be processed now because the gateway is not responding.
 public struct GatewayUnavailable: Error {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Requests that fail although nothing is wrong with the card.
 extension Payment {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// The level that stores a checkout's turn, claim and last poll.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The sessions that this node is creating, or has created and not yet stored.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The sessions that this node is reading from the gateway, so that concurrent readers of a payment share one call.
 actor SessionReads {

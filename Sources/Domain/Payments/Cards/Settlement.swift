@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// The commit that applies a gateway report to a payment. It writes all consequences atomically, or only a late fee if
 /// the payment has already ended.

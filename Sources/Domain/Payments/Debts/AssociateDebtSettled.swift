@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Notifies an associate that an admin has written off their debt or recorded its repayment.
 struct AssociateDebtSettled: Job {

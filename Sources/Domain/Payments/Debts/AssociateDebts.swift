@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 extension FeatureLevel {

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// A write-off of a debt, its reversal, or a repayment outside the platform. Income and chargebacks change a debt
 /// without such a record.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The owner of accounts that can go below zero.
 package enum Debtor: Hashable, Sendable {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainEvents
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 /// Lists and settles debts, for administrators. A debt is a balance below zero; see ``Ledger``.

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// An event for which the platform has advanced money that it has not recovered.
 struct EventShortfall: Sendable {

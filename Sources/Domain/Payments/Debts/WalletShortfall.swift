@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// A wallet that has spent card money which was then taken back, and has not repaid it.
 struct WalletShortfall: Sendable {

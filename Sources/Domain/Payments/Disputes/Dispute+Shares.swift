@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Allocates a chargeback to accounts, in this order:
 ///

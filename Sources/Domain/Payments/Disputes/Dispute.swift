@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The record of one dispute: the payer has asked their bank to reverse a payment. The money that the bank has taken
 /// back is the *chargeback*. ``Disputes`` books it.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// The commit that changes the amount of a chargeback: it moves the difference between the old and the new shares.
 struct DisputeChange: Sendable {

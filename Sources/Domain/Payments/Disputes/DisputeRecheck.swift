@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Apportions a payment's chargebacks again after a refund that was made earlier but booked later. If the refund and a
 /// chargeback have taken the same money from an event, that part of the chargeback passes to the other recipients or to

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Fetches an open dispute from the gateway until it is decided. Losing a dispute moves no money, so reconciliation
 /// would not notice the loss if its callback never arrived.

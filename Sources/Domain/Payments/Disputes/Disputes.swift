@@ -1,5 +1,5 @@
 public import DomainCore
-internal import KVStore
+import KVStore
 
 /// Books chargebacks and their reversals, by the amounts that the gateway has moved. Gala never starts a dispute, and
 /// administrators respond to one in the gateway's dashboard.

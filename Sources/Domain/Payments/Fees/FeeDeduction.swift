@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Moves a payment's fees from its recipients to `gateway-fees`, or back if the gateway has returned a fee.
 ///

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainLedger
+import DomainCore
+import DomainLedger
 
 /// Checks the fees that recipients bear:
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The gateway's fees for a payment whose recipients bear them.
 ///

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension CardRefund {
     package enum Step: Hashable, Sendable {

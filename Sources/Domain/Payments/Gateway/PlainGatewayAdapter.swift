@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Presents a library user's ``PaymentGateway`` as an ``ExtendedGateway``, so that callers need one code path.
 struct PlainGatewayAdapter: ExtendedGateway {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that each organization's share of a payout is the sum of its lines, which precede it in the bucket.
 struct GatewayPayoutRule: VerificationRule {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 /// Money that the platform owes a guest, because their card could not take a refund.

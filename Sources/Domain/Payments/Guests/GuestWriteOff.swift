@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Writes off a guest user's debt. Only the release of feature level 3 leaves such a debt, and schedules this job.
 struct GuestWriteOff: Job {

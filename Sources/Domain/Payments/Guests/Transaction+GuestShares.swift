@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 extension FeatureLevel {
     /// The level that stores the amount written off for each payment of a guest.

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
+import DomainCore
+import DomainEvents
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 extension Disputes {
     /// Reports a dispute's deadline to the admins, who can respond, and to the organizers, who have the evidence.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Turns the gateway's responses into metrics and incidents.
 extension Payments {

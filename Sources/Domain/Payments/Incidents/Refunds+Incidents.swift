@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// Incidents for refunds that do not complete. All refunds share one incident of each kind, because a cancelled event
 /// can have thousands of refunds. When one refund resolves the incident, those that still wait raise it again with

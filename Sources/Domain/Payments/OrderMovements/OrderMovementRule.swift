@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Checks that each seller's tax is the sum of its movements and, after the backfill, that the movements of each part add
 /// up to the ledger's transfers.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import DomainLedger
 package import KVStore
 

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Applies the outcome of a payment with a ``GiftPart`` to both purposes in one commit. The gift is made only if the
 /// sale succeeds.

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Notifies an associate that their payout was requested or has ended. The notification of the request lets them stop a
 /// payout that somebody else has requested with their password.

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import KVStore
 
 extension Snapshot {
     /// Returns the risk that a payout repeats an earlier one that was lost in a gap in the cluster's data. Only the

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// Finds the risks of open payouts in one snapshot.
 ///

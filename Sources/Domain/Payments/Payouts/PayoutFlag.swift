@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Marks an event or an associate that was paid from a wallet, after the wallet got a top-up or a refund that was later
 /// taken back. The recipient may hold stolen money, so its payouts need an override. The flag lapses if the dispute is

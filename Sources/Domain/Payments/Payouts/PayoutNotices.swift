@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 extension Payouts {
     /// Notifies the owners of the event's organization that a payout was requested or has ended. Any manager can

@@ -1,7 +1,7 @@
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// An event's payout after a change of status, for webhooks. It omits the bank account and the people involved.
 package struct PayoutPayload: WebhookPayload {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// A reason why a payout needs an administrator's override.
 struct PayoutRisk: Hashable, Sendable {

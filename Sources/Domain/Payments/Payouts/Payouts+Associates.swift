@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 /// Payouts of associates' earnings. Administrators decide on them as they do on events' payouts. They require feature

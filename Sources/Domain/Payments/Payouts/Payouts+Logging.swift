@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// Checks the caller's login, and logs each step of a payout. `event` is nil if an associate is paid.
 extension Payouts {

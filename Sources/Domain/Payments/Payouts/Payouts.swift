@@ -1,8 +1,8 @@
 package import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// Pays out the money of events and the earnings of associates. ``Payout`` shows the states.
 ///

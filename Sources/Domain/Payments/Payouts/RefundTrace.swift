@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Follows wallet money that no card money backs to the events and associates that it has paid (the *payees*).
 ///

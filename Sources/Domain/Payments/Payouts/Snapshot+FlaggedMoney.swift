@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension Snapshot {
     /// Returns the part of an event's balance that must not be refunded to a card.

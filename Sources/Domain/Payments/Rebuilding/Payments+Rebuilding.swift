@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Rebuilds the payments that a restore or a recovery has lost, from the ``ChargeMemo`` of their charges.
 ///

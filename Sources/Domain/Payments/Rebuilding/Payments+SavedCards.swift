@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Queries the gateway before a saved card is charged, because the store may have lost an earlier charge unnoticed.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 package import KVStore
 
 /// A purpose that can write the first commit of a lost payment again.

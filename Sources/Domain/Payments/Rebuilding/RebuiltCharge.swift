@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension Table {
     static let rebuiltCharges = Table.extended(27)

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// An administrator's decision on a charge in `suspense`: it becomes a gift, or goes back to the card.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// A ``BalanceEntry`` with its outcome, ready to be committed. The commit also posts the transfers that no payment,
 /// refund or dispute posts for the entry.

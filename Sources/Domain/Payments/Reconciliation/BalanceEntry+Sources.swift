@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 extension Table {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Finds transactions that the gateway listed after the cursor had passed their position.
 ///

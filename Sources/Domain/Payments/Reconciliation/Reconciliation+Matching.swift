@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainLedger
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainLedger
+import DomainNotifications
+import KVStore
 
 /// Finds the payment, refund or dispute that a balance transaction belongs to, and has that service book it.
 extension Reconciliation {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// The level at which the books of the site's charity explain the gateway's whole balance, and a gateway payout

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Makes the ledger agree with the gateway, even if callbacks were lost or staff acted in the gateway's dashboard.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The state of reconciliation. It names only the gateway's ids, so it does not reveal anonymous donors.
 package struct ReconciliationReport: Hashable, Sendable {

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainLedger
+import DomainCore
+import DomainLedger
 
 /// Checks that the stored totals are the sums of the balance entries, and that each entry has its transfers.
 struct ReconciliationRule: GlobalVerificationRule {

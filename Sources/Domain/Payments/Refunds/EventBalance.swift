@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// The counters that hold an event's money: one for sales, and one for gifts in each of its homes.
 ///

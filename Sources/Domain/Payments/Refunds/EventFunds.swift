@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// Counters of the money that has left an event's accounts, by reason. Income needs no counter: it is the balance plus
 /// these outflows.

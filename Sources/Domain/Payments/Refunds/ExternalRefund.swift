@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 /// A refund that the gateway has made without a request from this cluster, usually in its dashboard.

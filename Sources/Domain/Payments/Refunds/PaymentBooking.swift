@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Writes the transfers of one commit in which the gateway takes back or returns money of a payment.
 struct PaymentBooking {

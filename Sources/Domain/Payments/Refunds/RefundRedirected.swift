@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Notifies a payer that a refund announced for their card has gone to their wallet. A guest has no usable wallet, so
 /// the admins are notified too.

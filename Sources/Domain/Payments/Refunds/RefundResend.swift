@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Refunds a payment's withheld money, once the chargeback or dashboard refund that blocked it is booked. See
 /// ``Repayment``.

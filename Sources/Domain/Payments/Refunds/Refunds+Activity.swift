@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import KVStore
 
 extension Refunds {
     /// Logs a refund for each organization that funds it. Nothing is logged if buyers return their own tickets.

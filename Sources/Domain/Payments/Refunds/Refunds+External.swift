@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Books the refunds that the gateway reports, including external ones. Each method is idempotent and safe to run
 /// concurrently.

@@ -1,7 +1,7 @@
 public import DomainCore
-internal import DomainLedger
-internal import DomainNotifications
-internal import KVStore
+import DomainLedger
+import DomainNotifications
+import KVStore
 
 extension FeatureLevel {
     /// The level that repeats a refund which has failed for lack of funds. A node of an earlier level would also credit

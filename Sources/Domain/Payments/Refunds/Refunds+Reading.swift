@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Queries for refunds and event balances.
 extension Refunds {

@@ -1,7 +1,7 @@
 public import DomainAccounts
 public import DomainCore
-internal import DomainEvents
-internal import DomainLedger
+import DomainEvents
+import DomainLedger
 public import KVStore
 
 /// Issues refunds, and books the refunds that the gateway reports. ``Refund`` shows the states.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// The difference between what the gateway has returned to a payer and what the events have paid for it.
 ///

@@ -1,7 +1,7 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainLedger
+import KVStore
 
 /// A planned withdrawal from events' accounts, computed before the transaction that performs it.
 ///

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// Finds the top-ups that the built-in gateway made. No real money was received for them.
 ///

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// The money that the built-in gateway put into a live ledger under an earlier release.
 ///

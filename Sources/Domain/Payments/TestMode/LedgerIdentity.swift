@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// The two values that tie the stored books to a payment gateway: the ledger id, and the mode (test or live).
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainNotifications
+import DomainNotifications
 
 extension PaymentsCapability: TestModeProvider {
     package static func testMode(in registry: ServiceRegistry) -> @Sendable () async -> Bool {

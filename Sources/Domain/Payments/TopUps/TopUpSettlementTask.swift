@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainLedger
+import DomainLedger
 
 /// Settles the top-ups that the gateway decided late.
 package struct TopUpSettlementTask: MaintenanceTask {

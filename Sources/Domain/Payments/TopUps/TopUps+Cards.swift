@@ -1,5 +1,5 @@
 public import DomainCore
-internal import DomainLedger
+import DomainLedger
 public import KVStore
 
 /// Top-ups through the payment gateway.

@@ -1,6 +1,6 @@
 public import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainLedger
+import KVStore
 
 /// Settles top-ups that the gateway decides late and that no client polls.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// A payment, refund, payout or dispute row, decoded for verification.
 enum PaymentRecord {

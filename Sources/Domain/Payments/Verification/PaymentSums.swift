@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Sums refunds, disputes and payouts, and compares the sums with the counters of payments and events.
 ///

@@ -1,6 +1,6 @@
-internal import DomainCore
-internal import DomainLedger
-internal import KVStore
+import DomainCore
+import DomainLedger
+import KVStore
 
 /// Sums each user's top-ups and payments, and compares the sums with the counters of ``TopUpLimits`` at the end of each
 /// bucket.

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Groups and sorts source rows in memory. Its size is bounded by ``QueryLimits/groups``.
 ///

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The point up to which a run has returned its rows. It is valid only with the same query, scope and snapshot.
 package struct QueryCursor: Record, Hashable {

@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// A row or a group, before the query's items are evaluated.
 struct QueryRow: Sendable {

@@ -1,7 +1,7 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonors
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonors
+import KVStore
 
 /// The rows that one step of a run has produced.
 package struct QueryBatch: Sendable {

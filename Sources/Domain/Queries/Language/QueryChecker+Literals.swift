@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// A literal that its column can never equal is normalized if its meaning is certain, and otherwise gets a warning. It
 /// is not refused, because saved queries must keep running.

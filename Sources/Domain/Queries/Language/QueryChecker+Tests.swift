@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension QueryChecker {
     /// Returns nil after an error.

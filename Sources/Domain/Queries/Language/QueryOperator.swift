@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Arithmetic on whole numbers and on minor units of money.
 enum QueryOperator: String, Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCalendar
+import DomainCalendar
 
 /// A query that has been parsed and checked. It depends on no organization, period or time zone.
 ///

@@ -1,11 +1,11 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDispatch
-internal import DomainDonors
-internal import DomainLedger
-internal import DomainMeetings
-internal import DomainPayments
-internal import DomainTickets
+import DomainCalendar
+import DomainCore
+import DomainDispatch
+import DomainDonors
+import DomainLedger
+import DomainMeetings
+import DomainPayments
+import DomainTickets
 
 /// The values that a column or a function can have, where they are fewer than those of its type.
 enum ValueDomain: Equatable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Writes CSV (RFC 4180) in which no text is evaluated by a spreadsheet.
 ///

@@ -1,7 +1,7 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 package import DomainTickets
-internal import KVStore
+import KVStore
 
 /// An event's guest list as CSV, with a column for each of its questions, and for seats if it has tables or paddles.
 package struct GuestListCSV: Sendable {

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 /// Encodes a result in pieces: the header, any number of batches, and the footer. It has no state, so another node can

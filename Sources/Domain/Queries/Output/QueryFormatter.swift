@@ -1,5 +1,5 @@
-internal import DomainCalendar
-internal import DomainCore
+import DomainCalendar
+import DomainCore
 
 /// Formats values for people: money with decimals and times in a time zone.
 package struct QueryFormatter: Sendable {

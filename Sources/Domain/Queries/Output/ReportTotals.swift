@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainDonors
+import DomainCore
+import DomainDonors
 
 /// The sums that a printed default report states, since its reader cannot have a spreadsheet add up the rows.
 package struct ReportTotals: Sendable {

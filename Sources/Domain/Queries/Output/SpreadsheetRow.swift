@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Writes rows of CSV for exports other than queries, with the protection of ``CSVWriter``.
 package enum SpreadsheetRow {

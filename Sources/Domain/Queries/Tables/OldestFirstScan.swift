@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Reads lists whose keys end in an inverted id, merged and oldest first. The store scans only forwards, which for
 /// these lists is newest first.

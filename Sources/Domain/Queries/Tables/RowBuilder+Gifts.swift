@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDonors
-internal import DomainLedger
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDonors
+import DomainLedger
+import KVStore
 
 extension RowBuilder {
     func giftNeeds(of table: QueryTable) -> GiftScan.Needs {

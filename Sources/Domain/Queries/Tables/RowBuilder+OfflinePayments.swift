@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainPayments
-internal import DomainTickets
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainPayments
+import DomainTickets
+import KVStore
 
 /// A movement that changes the income: a receipt or a bounce.
 struct OfflineIncome {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainDispatch
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainDispatch
+import DomainEvents
+import KVStore
 
 extension RowBuilder {
     /// - Parameter events: The organization's events. A requester can name any other, whose name must stay hidden.

@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainLedger
-internal import DomainPayments
-internal import DomainTickets
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import DomainLedger
+import DomainPayments
+import DomainTickets
+import KVStore
 
 extension RowBuilder {
     mutating func tickets(

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainLedger
-internal import DomainMeetings
-internal import DomainPayments
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainLedger
+import DomainMeetings
+import DomainPayments
+import KVStore
 
 /// Turns a page of entries into source rows. It reads further records in batches, and only for the columns in use.
 struct RowBuilder: Sendable {

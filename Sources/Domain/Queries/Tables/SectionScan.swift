@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Reads the entries of one section of a table by ascending id, a page at a time.
 enum SectionScan: Sendable {

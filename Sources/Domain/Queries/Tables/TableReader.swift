@@ -1,13 +1,13 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainDispatch
-internal import DomainDonors
-internal import DomainEvents
-internal import DomainLedger
-internal import DomainMeetings
-internal import DomainPayments
-internal import DomainTickets
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainDispatch
+import DomainDonors
+import DomainEvents
+import DomainLedger
+import DomainMeetings
+import DomainPayments
+import DomainTickets
+import KVStore
 
 /// Reads the source rows of a query: section by section, each oldest first.
 ///

@@ -1,8 +1,8 @@
-internal import DomainCore
-internal import DomainEvents
-internal import DomainMeetings
-internal import DomainPayments
-internal import KVStore
+import DomainCore
+import DomainEvents
+import DomainMeetings
+import DomainPayments
+import KVStore
 
 /// What the rows of an event have in common, and what is needed to find them.
 struct EventSummary: Sendable {

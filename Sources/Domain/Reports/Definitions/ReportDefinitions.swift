@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainQueries
+import DomainQueries
 package import KVStore
 
 /// Saves, changes and deletes an organization's named queries. Every method requires an organizer.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 extension Report {
     /// Ends a lease, expires the report, and finally deletes its record.

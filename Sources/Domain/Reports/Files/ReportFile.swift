@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// The file of a report that is ready, to be read a part at a time.
 package struct ReportFile: Sendable {

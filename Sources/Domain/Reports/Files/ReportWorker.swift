@@ -1,10 +1,10 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainNotifications
-internal import DomainPayments
-internal import DomainQueries
-internal import KVStore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
+import DomainNotifications
+import DomainPayments
+import DomainQueries
+import KVStore
 
 /// Runs one ``ReportSlice``.
 struct ReportWorker {

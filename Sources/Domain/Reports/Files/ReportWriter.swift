@@ -1,8 +1,8 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainNotifications
-internal import DomainQueries
-internal import KVStore
+import DomainCalendar
+import DomainCore
+import DomainNotifications
+import DomainQueries
+import KVStore
 
 /// The state in memory of a running report: its query, and the output that is not stored yet.
 struct ReportWriter: Sendable {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// The result of a report's work.
 enum ReportOutcome: Sendable {

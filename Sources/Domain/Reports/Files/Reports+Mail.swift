@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 package import DomainNotifications
-internal import DomainQueries
-internal import KVStore
+import DomainQueries
+import KVStore
 
 extension ReportsCapability {
     /// Adds the file and its warnings to the mail about a report, or says why the file is missing.

@@ -1,6 +1,6 @@
 package import DomainCalendar
 package import DomainCore
-internal import DomainQueries
+import DomainQueries
 
 /// The time that a slot's report covers. The raw values are persisted.
 package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {

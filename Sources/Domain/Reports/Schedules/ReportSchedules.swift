@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCalendar
 package import DomainCore
-internal import DomainQueries
+import DomainQueries
 package import KVStore
 
 /// Creates, changes and deletes schedules. Every method requires an organizer.

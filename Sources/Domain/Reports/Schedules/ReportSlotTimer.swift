@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCalendar
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCalendar
+import DomainCore
+import KVStore
 
 /// Queues the report of a schedule's next slot. The same commit moves ``ReportSchedule/nextAt``, so a slot gets exactly
 /// one report. Unlike other timers it has its own type, because it schedules itself again while the queue is full.

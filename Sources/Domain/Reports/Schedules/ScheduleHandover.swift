@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Passes a former organizer's schedules to an owner. They are paused, because nobody vouches for their recipients.
 struct ScheduleHandover: Sendable {

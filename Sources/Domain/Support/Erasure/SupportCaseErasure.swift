@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Finishes an agent's erasure of a case: the cases that were merged into it, and all messages, a page at a time.
 struct SupportCaseErasure: Job {

@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainAttachments
-internal import DomainCore
-internal import KVStore
+import DomainAttachments
+import DomainCore
+import KVStore
 
 /// Each of these takes commits of its own, because deleting files and indexed words takes many operations.
 extension SupportCases {

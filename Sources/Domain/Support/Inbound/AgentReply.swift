@@ -1,4 +1,4 @@
-internal import DomainAccounts
+import DomainAccounts
 
 /// An agent's mail without the notification that it quotes.
 package struct AgentReply: Sendable {

@@ -1,6 +1,6 @@
 package import DomainAttachments
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension FeatureLevel {
     /// Held spam and answers, the case of a held mail, and the language of a case.

@@ -1,4 +1,4 @@
-internal import DomainAttachments
+import DomainAttachments
 
 /// The text and the files of an inbound message, within the limits of a support message.
 ///

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Finds the case that an inbound message answers, provided that its sender may write in it.
 ///

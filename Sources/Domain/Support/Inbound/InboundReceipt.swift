@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// Records that an inbound message was added to a case. It is written in the same commit, and kept as long as the case.
 struct InboundReceipt: Record {

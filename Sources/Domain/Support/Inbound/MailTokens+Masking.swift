@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 /// Whoever reads an agent's reply address can answer in their name, so no stored mail keeps its token.
 extension MailTokens {

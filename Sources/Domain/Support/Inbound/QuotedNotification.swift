@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainAttachments
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainAttachments
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// What the quotation in an agent's reply proves about the notification that they answered.
 ///

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainAttachments
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainAttachments
+import DomainCore
+import DomainNotifications
+import KVStore
 
 extension FeatureLevel {
     /// The level from which a refused answer becomes a note at once. An earlier node lacks the text that tells its author.

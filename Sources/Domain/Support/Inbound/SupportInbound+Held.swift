@@ -1,8 +1,8 @@
 package import DomainAccounts
-internal import DomainAttachments
+import DomainAttachments
 package import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainNotifications
+import KVStore
 
 /// The queue of held mail. Only agents use it.
 extension SupportInbound {

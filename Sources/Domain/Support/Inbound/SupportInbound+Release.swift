@@ -1,7 +1,7 @@
 package import DomainAccounts
-internal import DomainAttachments
-internal import DomainCore
-internal import KVStore
+import DomainAttachments
+import DomainCore
+import KVStore
 
 extension SupportInbound {
     /// What an agent's held reply becomes.

@@ -1,5 +1,5 @@
-internal import DomainAttachments
-internal import DomainCore
+import DomainAttachments
+import DomainCore
 
 extension SupportInbound {
     /// Stores a message's files and its original, and returns the draft that binds them.

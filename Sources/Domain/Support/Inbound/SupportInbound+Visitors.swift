@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainConfiguration
-internal import DomainCore
+import DomainAccounts
+import DomainConfiguration
+import DomainCore
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// A request for help from somebody who is not signed in.
 package struct SupportQuestion: Sendable {

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainAttachments
+import DomainAccounts
+import DomainAttachments
 package import DomainConfiguration
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Adds mail and chat messages to support cases, each exactly once.
 ///

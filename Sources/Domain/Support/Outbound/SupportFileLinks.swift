@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainAttachments
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Signed links to files that are too large for a mail. A link ends when its case is erased or gets another requester.
 package struct SupportFileLinks: Sendable {

@@ -1,7 +1,7 @@
-internal import DomainConfiguration
-internal import DomainCore
-internal import DomainNotifications
-internal import KVStore
+import DomainConfiguration
+import DomainCore
+import DomainNotifications
+import KVStore
 
 /// Records that an answer did not reach the requester, reopens its case, and notifies the agents.
 struct SupportMailFailure: Job {

@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 /// The fixed sentences in the mail about a case.
 struct SupportPhrases {

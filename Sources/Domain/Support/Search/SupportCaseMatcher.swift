@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import KVStore
 
 /// Compares cases with the words of one search, by what the caller may read of them.
 struct SupportCaseMatcher {

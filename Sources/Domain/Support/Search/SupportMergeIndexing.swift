@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Copies the messages of a merged case to the search texts of its target, a page at a time. A merged case gets no
 /// further messages.

@@ -1,5 +1,5 @@
 package import DomainAccounts
-internal import DomainCore
+import DomainCore
 package import KVStore
 
 /// Copies a user's current name to the search texts of the cases that they raised, a page at a time.

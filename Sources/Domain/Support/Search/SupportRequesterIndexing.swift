@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Copies a new requester's name to the search texts of a case and of those merged into it.
 struct SupportRequesterIndexing: Job {

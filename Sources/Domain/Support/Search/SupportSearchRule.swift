@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Verifies that search texts equal their subjects and messages and, once the backfill is complete, that each case has
 /// those of its subject, its requester and its own messages.

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// A copy of one text by which agents find a case. The word index is an index of these records.
 ///

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainEvents
+import DomainCore
+import DomainEvents
 
 /// Checks that an event's ``TicketCounts`` equal its counted tickets. Both are in the event's bucket.
 struct TicketCountRule: VerificationRule {

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// A ``ScanResult`` with further details, which that enum cannot get because it is released.
 package struct DoorVerdict: Hashable, Sendable {

@@ -1,6 +1,6 @@
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Admitting a guest without a code, and undoing an admission.
 extension Doors {

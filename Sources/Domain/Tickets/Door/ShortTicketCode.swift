@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// A ticket's code for typing: eight digits of Crockford's base 32, such as `7K3M-Q9XA`.
 ///

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 
 /// A change to the guest of one place. A property that is nil leaves that detail as it is; `.some(nil)` removes it.
 package struct GuestChange: Hashable, Sendable {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
 package import DomainEvents
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// A ticket with what the event's team may know about its holder.
 package struct GuestListEntry: Hashable, Sendable {

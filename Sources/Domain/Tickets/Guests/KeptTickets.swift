@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Maintains the tickets of guests without an email address, which ``UserID/keeper(of:)`` holds for the organization.
 enum KeptTickets {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 /// Manages the organizer's questions, and the names and answers on tickets. Every change is safe to repeat.
 package struct TicketAttendees: Sendable {

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainEvents
+import KVStore
 
 extension Reservation {
     /// The holder, and whether they have agreed that the organization sees their details. An organizer can make a

@@ -1,5 +1,5 @@
-internal import DomainAccounts
-internal import DomainCore
+import DomainAccounts
+import DomainCore
 package import KVStore
 
 /// What an event's team may know about the people behind a ticket.

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 /// The questions that an organizer asks about each ticket of an event. They are stored in ``TicketSales``, and belong
 /// to feature level 3.

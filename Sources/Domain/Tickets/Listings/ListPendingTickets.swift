@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Writes the listings for the tickets of a ``PendingListing``, and then removes that record. The job is stored in the
 /// event's home.

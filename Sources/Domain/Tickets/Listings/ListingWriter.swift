@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// Rebuilds ``TicketListing`` records from a snapshot.
 ///

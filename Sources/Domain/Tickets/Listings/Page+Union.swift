@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension Page {
     /// Merges pages that were read from several lists with the same request. Items with the same cursor count once.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Tickets of one event and holder whose ``TicketListing`` may be missing or stale.
 struct PendingListing: TableRecord {

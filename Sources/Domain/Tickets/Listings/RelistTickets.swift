@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Rebuilds listings after an event's dates or a user's profile have changed, one page at a time.
 struct RelistTickets: Job {

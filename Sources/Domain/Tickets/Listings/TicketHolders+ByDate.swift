@@ -1,6 +1,6 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension TicketHolders {
     /// Returns a user's tickets with their codes. Valid tickets for events that are not over come first, soonest first.

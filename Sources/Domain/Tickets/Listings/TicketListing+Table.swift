@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 extension TicketListing: TableRecord {
     static let table = RecordTable<TicketListing>(

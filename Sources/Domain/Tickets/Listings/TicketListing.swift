@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainEvents
+import DomainCore
+import DomainEvents
 
 /// A copy of the names and dates by which a ticket is searched and sorted. The copy is needed because an index is
 /// computed from one record, while these values are spread over the ticket, its reservation, its event and two users.

@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Checks that, after the backfill, each ticket is pending or is listed with its holder and its name, and that pending
 /// listings are counted. All these rows are in the event's bucket, where the tickets come first.

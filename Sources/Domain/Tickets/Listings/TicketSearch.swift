@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Finds the tickets of an event that may match a search. The results have the same order and cursors as the list of
 /// all the event's tickets.

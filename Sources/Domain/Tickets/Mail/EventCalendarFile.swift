@@ -1,7 +1,7 @@
-internal import DomainCalendar
+import DomainCalendar
 package import DomainCore
 package import DomainEvents
-internal import KVStore
+import KVStore
 
 /// An event as an iCalendar file (RFC 5545). Its id stays the same, so a calendar replaces an earlier version.
 package struct EventCalendarFile: Sendable {

@@ -1,7 +1,7 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import KVStore
 
 /// Schedules ``TicketNews`` for each ticket holder of an event whose date or venue has changed, one page of tickets at
 /// a time.

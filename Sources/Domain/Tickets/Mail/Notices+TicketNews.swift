@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 /// The templates of ``TicketNews``.
 extension Notices {

@@ -1,6 +1,6 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
+import DomainAccounts
+import DomainCore
+import DomainEvents
 package import DomainNotifications
 package import KVStore
 

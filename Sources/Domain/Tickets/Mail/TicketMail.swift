@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
+import DomainAccounts
+import DomainCore
+import DomainEvents
 package import DomainNotifications
-internal import KVStore
+import KVStore
 
 /// Adds the event's date and venue, links, the tickets and the calendar file to emails about tickets. All of them are
 /// read when the email is sent.

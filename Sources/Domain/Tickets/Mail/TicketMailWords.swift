@@ -1,7 +1,7 @@
-internal import DomainCalendar
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
+import DomainCalendar
+import DomainCore
+import DomainEvents
+import DomainNotifications
 
 /// The texts that are added to emails about tickets when they are sent.
 struct TicketMailWords {

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies one user of a change to an event or a ticket. The job is stored in the user's home, and belongs to feature
 /// level 3.

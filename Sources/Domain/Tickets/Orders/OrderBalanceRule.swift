@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import KVStore
+import DomainCore
+import KVStore
 
 /// Checks that the sums from which an order's balance is derived equal the sums of its offline payments.
 ///

@@ -1,9 +1,9 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainPayments
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import DomainPayments
+import KVStore
 
 /// Emails a buyer about the payment of an order. The job is stored in the buyer's home.
 struct OrderMail: Job {

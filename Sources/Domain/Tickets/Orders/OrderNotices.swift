@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 extension Notices {
     static let paymentRequested = Notice(

@@ -1,8 +1,8 @@
-internal import DomainAccounts
-internal import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import DomainNotifications
+import KVStore
 
 /// Notifies the managers that an order was not paid in time. The order stays valid, and the managers decide what to do.
 struct OrderOverdue: Job {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import DomainEvents
+import DomainEvents
 package import KVStore
 
 /// Offline payments for a sale that a card or wallet has already paid. Staff must return all of this money.

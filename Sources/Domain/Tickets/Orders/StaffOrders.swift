@@ -1,8 +1,8 @@
-internal import DomainAccounts
+import DomainAccounts
 package import DomainCore
-internal import DomainEvents
-internal import DomainNotifications
-internal import DomainPayments
+import DomainEvents
+import DomainNotifications
+import DomainPayments
 package import KVStore
 
 /// Manages the tickets that organizers add for a guest. An order is free, paid offline, unpaid, or held until the guest

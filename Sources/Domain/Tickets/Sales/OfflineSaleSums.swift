@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainEvents
-internal import DomainPayments
+import DomainPayments
 package import KVStore
 
 /// What an event's tickets have brought in, after refunds, chargebacks and returns.

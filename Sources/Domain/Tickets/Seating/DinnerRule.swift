@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// Checks that seats are at tables of the plan, and that staff orders and their offline money agree.
 struct DinnerRule: VerificationRule {

@@ -1,5 +1,5 @@
 package import DomainCore
-internal import KVStore
+import KVStore
 
 extension Seating {
     /// The default first paddle number. It has three digits, so that a paddle number is not mistaken for a table

@@ -1,4 +1,4 @@
-internal import DomainCore
+import DomainCore
 
 /// An event's tables and its expected guests, from one snapshot.
 package struct SeatingChart: Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A handle to a simulated directory, valid for one incarnation.
 final class SimulatedDirectory: DiskDirectory {

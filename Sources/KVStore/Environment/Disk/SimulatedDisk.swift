@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An in-memory disk that loses unsynced data and supports fault injection.
 ///

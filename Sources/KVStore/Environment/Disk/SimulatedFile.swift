@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The contents of a simulated file as a running process sees them, plus undo data for reverting to the durable state.
 ///

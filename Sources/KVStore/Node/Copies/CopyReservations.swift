@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The disk space that a node has reserved for the steps that it proposed, until their copies are written.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A one-round commit or a prepare whose copies are being measured, or wait for disk space. It holds its latches.
 final class CopyingStep {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// This node's view of the ``CopySpace`` of all nodes.
 extension StoreLoop {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The state of a node's admission by copied bytes. The participants' limit on requests bounds its lists.
 struct CopyAdmission {

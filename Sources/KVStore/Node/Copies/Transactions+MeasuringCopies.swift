@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Finds the sizes of the values that a step replaces, without reading the disk on the loop.
 ///

@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import HeapModule
+import DequeModule
+import HeapModule
 
 /// A priority queue of alarms, earliest first.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The result of ``StoreLoop/execute(on:patience:trace:reply:operations:)``.
 public enum ExecutionResult: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Requests to other nodes that await a response. Each is removed exactly once: on its response, on timeout, or when
 /// its peer is lost.

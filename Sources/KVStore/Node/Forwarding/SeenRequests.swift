@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Deduplicates requests from other nodes, so that each is executed at most once. A late duplicate must not retry a
 /// transaction that was already refused.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A failure detector for peers. Quiescent groups send nothing, so nodes exchange keepalives on their behalf.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An error that prevented a store loop from starting.
 public enum StoreLoopError: Error, Hashable, Sendable {

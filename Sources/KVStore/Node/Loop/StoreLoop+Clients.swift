@@ -1,4 +1,4 @@
-internal import DequeModule
+import DequeModule
 public import Raft
 
 /// Client and operator requests, and the delivery of their results.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// How the nodes' clocks differ from cluster time, as one node sees it.
 package struct ClockReport: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Fatal errors that occur outside a turn.
 extension StoreLoop {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// What a node remembers in order to return the disk space of deleted data.
 struct Reclaiming {

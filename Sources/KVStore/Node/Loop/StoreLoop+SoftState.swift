@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// State that every node holds in memory only, and that the nodes exchange directly instead of through a log.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Keeps leaderships on nodes that can serve. A replica cannot serve while it has a backlog of committed entries, or
 /// while its node's reads hang.

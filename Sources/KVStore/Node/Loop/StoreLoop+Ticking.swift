@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The timer for a loop's next ticks.
 struct TickTimer {

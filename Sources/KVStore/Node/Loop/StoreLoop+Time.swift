@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Periodic work: ticks, keepalives and maintenance.
 extension StoreLoop {

@@ -1,4 +1,4 @@
-internal import DequeModule
+import DequeModule
 public import Raft
 
 /// The event loop that drives a node's store: it runs turns, ticks and maintenance, and delivers results.

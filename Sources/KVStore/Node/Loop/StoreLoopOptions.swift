@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Timing and limits of a store loop.
 public struct StoreLoopOptions: Sendable, Hashable {

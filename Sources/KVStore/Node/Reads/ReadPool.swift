@@ -1,4 +1,4 @@
-internal import DequeModule
+import DequeModule
 
 /// An executor that runs several blocking reads at once. Any other executor runs them on its one reader.
 package protocol ConcurrentReadExecutor: LoopExecutor {

@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Raft
+import DequeModule
+import Raft
 
 /// The progress of one replica's prefetches.
 struct PrefetchState {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The progress of a read of keys. It is confined to the loop.
 final class PendingLookups {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A read that the loop could not finish, because it missed the cache or spent its budget.
 ///

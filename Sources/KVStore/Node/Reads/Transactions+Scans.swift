@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 struct PendingScan {
     let read: PendingRead

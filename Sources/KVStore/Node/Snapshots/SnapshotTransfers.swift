@@ -1,5 +1,5 @@
-internal import DequeModule
-internal import Raft
+import DequeModule
+import Raft
 
 /// A snapshot being sent to a follower.
 struct OutgoingSnapshot {

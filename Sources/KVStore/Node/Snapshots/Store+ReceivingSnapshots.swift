@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Receiving snapshots. Chunks are staged beside the live data until the snapshot is complete and the leader requests
 /// its installation.

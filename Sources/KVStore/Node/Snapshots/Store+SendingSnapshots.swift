@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Sending snapshots: a limited number of concurrent transfers, each sending one chunk per request.
 extension Store {

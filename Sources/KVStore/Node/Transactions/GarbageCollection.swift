@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Paces garbage collection of a locally led partition: passes over all its keys, one batch at a time. Passes over an
 /// idle partition back off exponentially.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A leader's garbage collection of one partition: the schedules of its two passes, and its backlog.
 struct PartitionCollection {

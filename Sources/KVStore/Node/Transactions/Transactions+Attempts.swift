@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An attempt that this node is coordinating.
 final class RunningAttempt {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Decides when a leader proposes its ``CleanupQueue``.
 extension Transactions {

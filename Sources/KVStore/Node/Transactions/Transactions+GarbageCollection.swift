@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Garbage collection. Leaders propose the removal of expired versions and records, and settle transactions whose
 /// coordinator crashed, so that their records can be removed too.

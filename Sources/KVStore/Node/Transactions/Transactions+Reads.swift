@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Reads across partitions at a single timestamp.
 extension Transactions {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A request to a partition's leader, retried across leader changes until it gets a response or times out.
 final class LeaderRequest {

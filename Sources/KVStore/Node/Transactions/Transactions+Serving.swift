@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The leader's side: receives partition requests and executes the participant's actions.
 extension Transactions {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Timestamps: the oracle on the meta partition's leader, and the request batcher on every node.
 extension Transactions {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A step that waits in the ``WriteQueue``.
 final class QueuedWrite {

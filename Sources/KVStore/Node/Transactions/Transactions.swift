@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A node's transaction runtime: it serves the partitions that the node leads and coordinates the transactions of local
 /// callers.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An entry with its command decoded.
 struct DecodedEntry {

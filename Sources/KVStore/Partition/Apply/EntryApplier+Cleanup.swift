@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Resolves and settles several transactions in one entry.
 extension EntryApplier {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Bounds checks for counter additions.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The large values that the current entry replaces. They are remembered across its attempts.
 struct ReplacedValues {

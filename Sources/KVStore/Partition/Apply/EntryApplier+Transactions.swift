@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Applies transaction steps. Validation and version storage are in the neighbouring extensions.
 extension EntryApplier {

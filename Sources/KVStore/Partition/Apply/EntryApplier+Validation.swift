@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Validates one partition's part of a transaction.
 extension EntryApplier {

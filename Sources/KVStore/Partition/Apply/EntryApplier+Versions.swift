@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Reads and writes of versions, transaction records and intents, in the engine and the pending batch.
 extension EntryApplier {

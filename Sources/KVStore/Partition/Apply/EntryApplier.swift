@@ -1,5 +1,5 @@
-internal import Glibc  // impure: memcmp and its like
-internal import Raft
+import Glibc  // impure: memcmp and its like
+import Raft
 
 /// Applies a partition's entries: holds the applied state and builds the write batches for the engine. It is reused
 /// across batches to avoid allocations and copies.

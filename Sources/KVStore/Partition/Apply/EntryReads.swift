@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An entry's predicted read set. It is only a hint for prefetching.
 struct EntryReads {

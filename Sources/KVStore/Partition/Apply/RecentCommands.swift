@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A ring buffer of a partition's most recent commands, used for deduplication.
 ///

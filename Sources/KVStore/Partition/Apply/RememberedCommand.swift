@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The deduplication record of a decided command, which must not be evaluated again.
 ///

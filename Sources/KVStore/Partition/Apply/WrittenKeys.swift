@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// An approximate map from keys to the entry that last wrote them. For almost every key, it can prove without an engine
 /// read that the key was not written after a given entry.

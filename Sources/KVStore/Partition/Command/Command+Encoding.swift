@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The log encoding of a command. Plain operations use version 1 and transaction steps version 2:
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The encoding of a transaction step, after the common command header:
 ///

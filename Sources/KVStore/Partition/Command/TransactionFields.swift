@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Field encodings shared by transaction steps, outcomes and records.
 extension [UInt8] {

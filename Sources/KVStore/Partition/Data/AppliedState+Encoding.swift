@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The encoding of an applied state:
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// One self-describing chunk of a snapshot:
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Validates a snapshot's content: keys ascend and match their key space, values are within limits, and nothing is
 /// missing at the end. The sender may be faulty, and its data is about to replace this replica's.

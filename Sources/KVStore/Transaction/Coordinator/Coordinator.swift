@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Coordinates one attempt of a transaction, on the node that received it. A pure state machine: events in, actions
 /// out.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A possibly stale map from keys to partitions.
 protocol PartitionRouting {

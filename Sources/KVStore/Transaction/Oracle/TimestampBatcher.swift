@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Batches a node's timestamp requests: all callers that arrive before a batch is sent share one request.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Issues timestamps on the meta partition's leader. A pure state machine: events in, actions out.
 ///

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Reads block no other request. They wait for writes that may commit at or below their timestamp.
 extension Participant {

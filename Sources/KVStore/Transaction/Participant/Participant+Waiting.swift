@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Wait queues and timeouts.
 extension Participant {

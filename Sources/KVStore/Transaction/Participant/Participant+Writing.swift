@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Write steps: they acquire latches, are proposed, and complete when they are applied.
 extension Participant {

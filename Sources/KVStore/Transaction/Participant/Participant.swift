@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// Concurrency control on a partition's leader: decides which requests proceed and which wait. A pure state machine:
 /// events in, actions out.

@@ -1,4 +1,4 @@
-internal import DequeModule
+import DequeModule
 
 /// A hash table from latched keys to the requests that use them.
 ///

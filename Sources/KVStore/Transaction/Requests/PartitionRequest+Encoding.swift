@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The encoding of a partition request: a version, a tag and its fields. Any change other than a new kind of request
 /// needs a new version.

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// A request from a coordinating node to a partition's leader. Requests may be lost, duplicated, delayed or sent to a
 /// former leader; retries are safe.

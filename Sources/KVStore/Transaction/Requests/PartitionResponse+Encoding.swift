@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 /// The encoding of a partition response: a version, a tag and its fields.
 extension PartitionResponse {

@@ -1,4 +1,4 @@
-internal import Raft
+import Raft
 
 extension FeatureLevel {
     /// A read request can carry a ``ReadWitness``.

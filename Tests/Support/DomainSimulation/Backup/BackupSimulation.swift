@@ -1,6 +1,6 @@
-internal import Domain
-internal import IDGen
-internal import KVStore
+import Domain
+import IDGen
+import KVStore
 package import Simulation
 
 /// Backs up one simulated cluster and restores the backup into another, both under faults.

@@ -1,8 +1,8 @@
-internal import Domain
-internal import IDGen
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Simulation
+import Domain
+import IDGen
+import KVStore
+import NIOConcurrencyHelpers
+import Simulation
 
 /// A backup that takes three times the retention, while writers move amounts between counters and replace and delete
 /// keys. It must finish, and hold what a fast scan at its timestamp found. A continuous backup copies the changes

@@ -1,7 +1,7 @@
-internal import Domain
-internal import IDGen
-internal import KVStore
-internal import Simulation
+import Domain
+import IDGen
+import KVStore
+import Simulation
 
 /// Restores a backup into a cluster whose clocks are behind those of the lost one, by up to 55 seconds.
 ///

@@ -1,6 +1,6 @@
-internal import Domain
-internal import KVStore
-internal import Simulation
+import Domain
+import KVStore
+import Simulation
 
 /// Keeps a copy of all keys as `galactl backup follow` does, with each request at any node. At every checkpoint the copy
 /// must equal a scan at that timestamp, in values and versions.

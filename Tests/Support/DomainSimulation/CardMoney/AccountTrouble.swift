@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
+import Simulation
 
 /// A gateway account that is paused, loses permissions, runs out of funds and stores server errors, while a gift recurs.
 ///

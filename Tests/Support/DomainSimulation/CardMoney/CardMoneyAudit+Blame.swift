@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
 
 extension CardMoneyAudit {
     /// A card is blamed only for what it has done: declining a payment, or rejecting a refund.

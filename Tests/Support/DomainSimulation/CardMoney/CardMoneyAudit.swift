@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
 
 /// The final checks of ``CardMoneyWorkload``.
 ///

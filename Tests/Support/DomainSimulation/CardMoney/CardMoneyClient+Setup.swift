@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import Simulation
+import Domain
+import DomainHarness
+import Simulation
 
 extension CardMoneyClient {
     /// Waits until the cluster has the newest feature level.

@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Raft
+import Simulation
 
 /// Sends requests to any node. Clients may give up without knowing the outcome, because the audit takes it from the
 /// store and the gateway.

@@ -1,8 +1,8 @@
-internal import Domain
+import Domain
 package import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Raft
+import KVStore
+import PaymentSandbox
+import Raft
 package import Simulation
 
 /// Card money that also moves outside Gala, at a simulated cluster under faults.

@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import PaymentSandbox
+import Simulation
 
 /// All that happens at the gateway without Gala: its dashboard, payers' banks, and other systems on the same account.
 struct GatewayActors: Sendable {

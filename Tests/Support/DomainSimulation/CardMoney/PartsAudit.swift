@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
 
 /// Checks how each charge, its fees and its returns are divided among the events' funds. The expected amounts come from
 /// the gateway's records, and the actual ones from the ledger's transfers.

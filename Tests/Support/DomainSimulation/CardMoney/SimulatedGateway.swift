@@ -1,10 +1,10 @@
-internal import Domain
-internal import DomainHarness
-internal import IDGen
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import IDGen
+import KVStore
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// The payment gateway that all nodes of a run share. Until ``calm()``, it is sometimes slow, refuses requests, or loses
 /// requests and responses.

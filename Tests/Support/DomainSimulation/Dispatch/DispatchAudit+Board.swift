@@ -1,5 +1,5 @@
-internal import Domain
-internal import KVStore
+import Domain
+import KVStore
 
 /// The offers by hand and their acceptances that clients have sent, whatever the outcome. An assignment leaves no record
 /// once it has ended.

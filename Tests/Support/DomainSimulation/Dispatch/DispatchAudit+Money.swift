@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import PaymentSandbox
+import Domain
+import DomainHarness
+import PaymentSandbox
 
 extension DispatchAudit {
     /// The amounts of a bill, by the account that they move.

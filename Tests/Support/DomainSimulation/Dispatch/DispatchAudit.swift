@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
+import Domain
+import DomainHarness
+import KVStore
 
 /// The rules of dispatch, written again from its description and checked against the raw records.
 ///

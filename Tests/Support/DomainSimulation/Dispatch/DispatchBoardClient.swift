@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import Simulation
+import Domain
+import DomainHarness
+import Simulation
 
 /// A manager at the board, who offers requests by hand, enters and starts them for callers, and pauses the service.
 struct DispatchBoardClient: Sendable {

@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import PaymentSandbox
+import Simulation
 
 /// An associate who answers offers and works, and from a second device moves and changes shifts.
 struct DispatchAssociateClient: Sendable {

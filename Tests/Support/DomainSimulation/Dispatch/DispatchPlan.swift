@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import Raft
+import Domain
+import DomainHarness
+import Raft
 
 /// The people, places and prices of one run.
 struct DispatchPlan: Sendable {

@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Raft
+import Simulation
 
 /// Checks that need a calm cluster, because under faults nodes may rightly disagree about positions.
 struct DispatchProbes: Sendable {

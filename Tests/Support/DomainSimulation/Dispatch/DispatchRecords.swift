@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
+import Domain
+import DomainHarness
+import KVStore
 
 /// The stored state of dispatch in one snapshot. It comes from a scan, so no list or index can hide a record.
 struct DispatchRecords: Sendable {

@@ -1,7 +1,7 @@
-internal import Domain
+import Domain
 package import DomainHarness
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 package import Simulation
 
 /// All of dispatch, at a simulated cluster under faults.

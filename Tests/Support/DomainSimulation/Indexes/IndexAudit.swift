@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
+import Domain
+import DomainHarness
+import KVStore
 
 /// Compares the indexes of parcels with the parcels in one snapshot, without the declarations' own functions.
 struct IndexAudit: Sendable {

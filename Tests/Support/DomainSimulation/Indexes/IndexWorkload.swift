@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Raft
+import Domain
+import DomainHarness
+import KVStore
+import Raft
 package import Simulation
 
 /// Backfills two indexes during a rolling upgrade, while clients add, change and remove their records.

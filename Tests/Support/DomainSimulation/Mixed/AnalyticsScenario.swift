@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Simulation
 
 /// Compares the days and the dashboard with the ledger and the tickets of the same snapshot, while other clients move
 /// money, two nodes run the backfill, and counters are stored concurrently.

@@ -1,9 +1,9 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import PaymentSandbox
+import Simulation
 
 /// Guests promise with their own and shared paddles, and pay in parts. Meanwhile they pass their tickets on and are erased,
 /// and staff void, refund, attach, write off and merge donors.

@@ -1,9 +1,9 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import PaymentSandbox
+import Simulation
 
 /// A paddle raise in which everybody acts on the latest entries at once: clerks enter and undo them, guests pay by card
 /// on two devices, and treasurers record and void cheques. All money that arrives must belong to a commitment, once.

@@ -1,9 +1,9 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// Three admins race to change, remove and roll back settings that no other scenario depends on.
 ///

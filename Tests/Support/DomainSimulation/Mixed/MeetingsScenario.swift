@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import Simulation
 
 /// Attendees compete for few places while two organizers' clients change the capacity and the time, and remove and
 /// invite a guest. A second meeting keeps getting new reminder times that are already due, and a third ends by itself.

@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
+import Domain
+import DomainHarness
+import KVStore
 package import Simulation
 
 /// All capabilities in one cluster: ``CardMoneyWorkload`` moves money while each ``Scenario`` runs its clients.

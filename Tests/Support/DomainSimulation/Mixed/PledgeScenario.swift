@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Simulation
 
 /// Sponsors match the gifts that other clients make, refund and dispute. The first event has one pledge that never runs
 /// out, so it must match exactly what its gifts are still worth. The others get small pledges that come and go.

@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Simulation
 
 /// Runs the default reports while money moves, and ties them to the ledger's counters at the same timestamp.
 ///

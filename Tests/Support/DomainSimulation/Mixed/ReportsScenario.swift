@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import Simulation
 
 /// Requests reports of gifts while money moves and nodes fail, and has a schedule catch up across the end of summer time.
 ///

@@ -1,7 +1,7 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import Simulation
 
 /// Two owners demote each other, rename their organization and create events, while an admin blocks them and hides it.
 ///

@@ -1,6 +1,6 @@
-internal import Domain
-internal import DomainHarness
-internal import Simulation
+import Domain
+import DomainHarness
+import Simulation
 
 /// The clients and checks of one capability in ``MixedSimulation``. An instance serves one run.
 protocol Scenario: Sendable {

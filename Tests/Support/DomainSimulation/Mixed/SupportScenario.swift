@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import Simulation
 
 /// Requesters raise cases and write in them, while two agents race to claim, answer, annotate, merge and close them.
 /// The audit compares the store with the acknowledged requests.

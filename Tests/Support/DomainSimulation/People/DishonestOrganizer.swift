@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
+import Simulation
 
 /// One person with many accounts, who tries to have the same money paid out twice by ordinary requests.
 ///

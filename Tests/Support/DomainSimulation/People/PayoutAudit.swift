@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
+import Simulation
 
 /// Payouts without a warning never exceed the card money that came in, less the refunds to cards that their events
 /// could cover. None of the ``DishonestOrganizer``'s payments is charged back or refunded in the dashboard.

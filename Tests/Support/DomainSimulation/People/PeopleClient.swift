@@ -1,9 +1,9 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import PaymentSandbox
+import Simulation
 
 /// Ordinary requests of users. Each returns nil or false if it was refused or its outcome is unknown.
 struct PeopleClient: Sendable {

@@ -1,7 +1,7 @@
-internal import Domain
+import Domain
 package import DomainHarness
-internal import KVStore
-internal import Raft
+import KVStore
+import Raft
 package import Simulation
 
 /// The rules about people, at a simulated cluster under faults: a ``DishonestOrganizer``, ``SharedAddresses`` and

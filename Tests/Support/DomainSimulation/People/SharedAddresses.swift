@@ -1,8 +1,8 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import PaymentSandbox
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import PaymentSandbox
+import Simulation
 
 /// Guests, strangers who type their addresses, and accounts that confirm them.
 ///

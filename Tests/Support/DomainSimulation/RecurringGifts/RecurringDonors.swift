@@ -1,9 +1,9 @@
-internal import Domain
-internal import DomainHarness
-internal import KVStore
-internal import NIOConcurrencyHelpers
-internal import Raft
-internal import Simulation
+import Domain
+import DomainHarness
+import KVStore
+import NIOConcurrencyHelpers
+import Raft
+import Simulation
 
 /// Donors whose gifts recur every few seconds from wallets and cards, and are concurrently paused, resumed, rescheduled
 /// and ended.

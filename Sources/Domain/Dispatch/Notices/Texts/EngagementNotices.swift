@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// The notifications about engagements and shifts. They quote no name, because anybody can engage anybody.
 enum EngagementNotices {

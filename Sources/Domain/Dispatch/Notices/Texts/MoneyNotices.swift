@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// The notifications about an order's money after its bill.
 enum MoneyNotices {

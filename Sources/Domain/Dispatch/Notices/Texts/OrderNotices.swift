@@ -1,5 +1,5 @@
-internal import DomainCore
-internal import DomainNotifications
+import DomainCore
+import DomainNotifications
 
 /// The notifications about an order. They name no person and no place, so an erasure need not find them.
 enum OrderNotices {

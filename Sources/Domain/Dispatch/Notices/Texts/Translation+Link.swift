@@ -1,4 +1,4 @@
-internal import DomainNotifications
+import DomainNotifications
 
 extension Notice.Translation {
     /// A text whose mail ends with a link to the subject's page.
