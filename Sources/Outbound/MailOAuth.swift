@@ -103,7 +103,7 @@ final class MailAccessTokens: Sendable {
         let response = try? decoder.decode(Response.self, from: Data(call.response))
         if result == .done, let value = response?.accessToken, !value.isEmpty {
             if refreshToken != nil, let next = response?.refreshToken, !next.isEmpty { refreshToken = next }
-            let lifetime = Duration.seconds(min(max(0, response?.expiresIn ?? 600), 86_400))
+            let lifetime = min(Duration.seconds(max(0, response?.expiresIn ?? 600)), .days(1))
             return .success(Token(value: value, fetchedAt: start, usableUntil: start + lifetime - Self.margin))
         }
         guard (200..<500).contains(call.status), call.status != 429 else {

@@ -86,7 +86,7 @@ final class PostCall {
         case 200..<300: return .done
         case 410: return .refusedForGood(reason: "HTTP 410")
         case 300...:
-            let seconds = min(max(0, retryAfter), 366 * 86_400)
+            let seconds = min(max(0, retryAfter), 366 * .secondsPerDay)
             return .refusedForNow(reason: "HTTP \(status)", retryAfter: seconds > 0 ? .seconds(seconds) : nil)
         default: break
         }

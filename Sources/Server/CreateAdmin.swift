@@ -1,5 +1,6 @@
 import API
 import ArgumentParser
+import DomainCore
 import FoundationEssentials
 
 /// Creates the accounts and keys that a new cluster needs for the first login.
@@ -54,7 +55,7 @@ struct CreateAdmin: AsyncParsableCommand {
         let account = try FirstAdministrator.account(named: username, password: password)
         let keys = try TokenKeys.generate()
         let tokens = await AccessTokens(keys: keys, cluster: clusterId)
-        let token = try await tokens.issue(to: account, seconds: Int64(tokenDays) * 86_400)
+        let token = try await tokens.issue(to: account, seconds: Int64(tokenDays) * .secondsPerDay)
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys]

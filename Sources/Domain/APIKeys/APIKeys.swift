@@ -182,7 +182,7 @@ package struct APIKeys: Sendable {
         _ = try await services.database.transact { txn in
             guard let key = try await txn.apiKey(id) else { return }
             let now = try await txn.now()
-            if let last = key.lastUsedAt, now < last.advanced(by: .seconds(3_600)) { return }
+            if let last = key.lastUsedAt, now < last.advanced(by: .hours(1)) { return }
             var used = key
             used.lastUsedAt = now
             try await txn.save(used, replacing: key)

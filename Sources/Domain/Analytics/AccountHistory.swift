@@ -19,7 +19,7 @@ struct AccountHistory {
     /// and its late refund leave the balance unchanged.
     private static let overlap = 100
     /// Far more than the usual time between minting an entry's id and committing it.
-    private static let skew = Duration.seconds(600)
+    private static let skew = Duration.minutes(10)
     /// The number of uncounted entries from which a reader stores the counters of a busy account.
     private static let storeThreshold = 100
     /// The number of quarter hours in a block: 16 days.

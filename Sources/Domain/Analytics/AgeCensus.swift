@@ -12,7 +12,7 @@ import KVStore
 /// and a node therefore reuses the result for a large event for some minutes.
 actor AgeCensus {
     private static let largeEventRows = 10_000
-    private static let maxAge = Duration.seconds(600)
+    private static let maxAge = Duration.minutes(10)
 
     private var recent: [EventID: (at: Instant, counts: [AgeGroup: Int])] = [:]
 

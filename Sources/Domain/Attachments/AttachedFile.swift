@@ -80,9 +80,9 @@ package enum AttachmentLimits {
     /// The maximum number of unbound files of one user.
     package static let unbound = 50
     package static let nameCharacters = 255
-    package static let unboundLifetime = Duration.seconds(86_400)
+    package static let unboundLifetime = Duration.days(1)
     /// How long the parts of an interrupted upload are kept.
-    package static let stagedLifetime = Duration.seconds(900)
+    package static let stagedLifetime = Duration.minutes(15)
     /// The size of every part but a file's last. Stored files depend on it, so it never changes.
     package static let partBytes = 256 << 10
     /// Keeps a commit small enough not to delay the other writes of its partition noticeably.

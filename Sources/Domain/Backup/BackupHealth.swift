@@ -18,10 +18,10 @@ package struct BackupHealth: Hashable, Sendable {
 }
 
 extension ContinuousBackupRecord {
-    static let maxLag = Duration.seconds(600)
-    private static let maxLagWithoutReadBack = Duration.seconds(300)
-    private static let maxCopyTime = Duration.seconds(86_400)
-    private static let maxReadBackAge = Duration.seconds(2 * 86_400)
+    static let maxLag = Duration.minutes(10)
+    private static let maxLagWithoutReadBack = Duration.minutes(5)
+    private static let maxCopyTime = Duration.days(1)
+    private static let maxReadBackAge = Duration.days(2)
 
     private static let readLog = "read journalctl -u gala-backup-follow"
     private static let start = "start gala-backup-follow, or run galactl backup unfollow if it is off for good"

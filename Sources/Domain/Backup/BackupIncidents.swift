@@ -42,7 +42,7 @@ extension Incident.Kind {
         title: "A rehearsal of the restore has failed",
         remedy: "Ask the operator to remove the cause, and to run galactl backup drill --report again.",
         // Longer than the time between two monthly drills.
-        lifetime: .seconds(45 * 86_400)
+        lifetime: .days(45)
     )
 }
 
@@ -52,11 +52,11 @@ extension Incident.Kind {
 /// of its effects, by which time the operator may have started the continuous backup.
 package actor BackupIncidents {
     /// One nightly backup may fail.
-    package static let maxBackupAge = Duration.seconds(48 * 3_600)
+    package static let maxBackupAge = Duration.hours(48)
     /// Lets a continuous backup catch up after the whole cluster was off.
     package static let gracePeriod = Duration.seconds(60)
     /// How old the text of an open incident may become.
-    private static let refreshInterval = Duration.seconds(3_600)
+    private static let refreshInterval = Duration.hours(1)
 
     private struct Finding {
         let kind: Incident.Kind

@@ -29,7 +29,7 @@ struct POSIXZoneRule: Sendable {
                 let offset = (weekday - first.dayOfWeek.rawValue - 1).modulo(7) + 7 * (week - 1)
                 days = first.daysSince1970 + (offset < first.daysInMonth ? offset : offset - 7)
             }
-            return days * 86_400 + seconds
+            return days * .secondsPerDay + seconds
         }
     }
 
@@ -51,7 +51,8 @@ struct POSIXZoneRule: Sendable {
     /// Returns the seconds east of UTC at a time given in seconds since 1970.
     func offsetSeconds(at time: Int) -> Int {
         guard let daylight else { return standardOffset }
-        let year = CalendarDate(daysSince1970: 0).adding(days: (time + standardOffset).flooredQuotient(86_400)).year
+        let year = CalendarDate(daysSince1970: 0).adding(days: (time + standardOffset).flooredQuotient(.secondsPerDay))
+            .year
         let start = daylight.start.localSeconds(in: year) - standardOffset
         let end = daylight.end.localSeconds(in: year) - daylight.offset
         let isDaylight = start <= end ? (start..<end).contains(time) : !(end..<start).contains(time)

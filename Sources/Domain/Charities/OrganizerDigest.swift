@@ -38,7 +38,7 @@ struct OrganizerDigest: Job {
     var revision: UInt64 { frequency.rawValue }
     var unknownFields = UnknownFields()
 
-    private static let pause = Duration.seconds(15 * 60)
+    private static let pause = Duration.minutes(15)
     private static let dailyHour = 7
     /// The most events that a notification lists. The notification's count covers all events.
     private static let listedEvents = 20

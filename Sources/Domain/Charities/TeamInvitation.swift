@@ -28,7 +28,7 @@ package struct TeamInvitation: Record, Hashable {
     private var holderSuffix: String?
     package var unknownFields = UnknownFields()
 
-    static let lifetime = Duration.seconds(14 * 86_400)
+    static let lifetime = Duration.days(14)
 
     init(
         _ id: TeamInvitationID,

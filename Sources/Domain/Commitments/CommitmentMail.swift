@@ -11,8 +11,8 @@ struct CommitmentMail: Job {
     /// The link and two reminders.
     static let limit: Int64 = 3
     /// The time after the last entry, in which clerks can correct it and the raise goes on to lower levels.
-    static let quietTime = Duration.seconds(3_600)
-    static let interval = Duration.seconds(7 * 86_400)
+    static let quietTime = Duration.hours(1)
+    static let interval = Duration.days(7)
 
     let event: EventID
     let party: PromiserID

@@ -39,7 +39,7 @@ package struct CommitmentStatement: Sendable {
 
 extension Commitments {
     /// Clerks see and undo the entries of this time.
-    static let clerksView = Duration.seconds(86_400)
+    static let clerksView = Duration.days(1)
 
     /// Returns a page of an event's commitments, latest first and without the undone ones.
     ///

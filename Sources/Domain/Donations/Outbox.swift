@@ -41,7 +41,7 @@ public struct OutboxEntry: Record, Hashable {
 
 extension OutboxEntry {
     /// Older receipts are no longer sent.
-    private static let maxAge = Duration.seconds(86_400)
+    private static let maxAge = Duration.days(1)
 
     /// Converts each entry to a job exactly once, and drops expired entries.
     package static func migrateToJobs(_ entries: [EntryPage.Entry], in database: Database, _ now: Instant) async throws

@@ -38,7 +38,7 @@ package enum DonorKeys {
     package static func listed(_ key: [UInt8]) throws(RecordError) -> (date: CalendarDate, gift: OfflineGiftID) {
         var reader = try KeyReader(key)
         _ = (try reader.number(), try reader.byte(), try reader.number())
-        let day = Instant(milliseconds: min(try reader.newestFirst(), 3_000_000) * 86_400_000).utcDay
+        let day = Instant(milliseconds: min(try reader.newestFirst(), 3_000_000) * .millisecondsPerDay).utcDay
         return (day, OfflineGiftID(try reader.newestFirst()))
     }
 
@@ -99,8 +99,4 @@ package struct DonorReference: Record {
     package init(from reader: inout RecordReader) throws(RecordError) { id = try reader.number(1) }
 
     package func write(to writer: inout RecordWriter) { writer.number(1, id) }
-}
-
-extension Instant {
-    package var utcDay: CalendarDate { CalendarDate(daysSince1970: Int(milliseconds / 86_400_000)) }
 }

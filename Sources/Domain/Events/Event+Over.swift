@@ -4,7 +4,7 @@ package import DomainCore
 /// lists and labels all follow it. One-time gifts do not: they are accepted until an organizer closes the event.
 extension EventDetails {
     /// The length of an event that has a start and no end.
-    package static let assumedLength = Duration.seconds(24 * 3_600)
+    package static let assumedLength = Duration.hours(24)
 
     /// The first instant at which the event is over, or nil if it has no dates.
     package var overAt: Instant? { ends ?? starts?.advanced(by: Self.assumedLength) }

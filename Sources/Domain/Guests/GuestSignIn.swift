@@ -8,7 +8,7 @@ import KVStore
 /// A new link does not invalidate older ones, and only unused links count against the limit. Whenever a stranger has
 /// reached the limit, the owner therefore has that many working links in their mailbox.
 struct GuestSignIns: Record {
-    static let lifetime = Duration.seconds(3_600)
+    static let lifetime = Duration.hours(1)
     static let unusedLimit = 3
     private static let usedLimit = 5
 

@@ -10,7 +10,7 @@ import KVStore
 struct UnusedGuestCheck: Job {
     static let kind = JobKind(98, "unused-guest")
     /// Longer than a pass lasts, so no request can still be acting for the user.
-    static let delay = Duration.seconds(7 * 86_400)
+    static let delay = Duration.days(7)
 
     let user: UserID
     var unknownFields = UnknownFields()

@@ -26,7 +26,7 @@ package struct GiftImport: Record, Hashable {
     package static let maxRows = 1_000_000
     package static let maxBytes = 256 << 20
     static let partBytes = 512 << 10
-    static let previewLifetime = Duration.seconds(86_400)
+    static let previewLifetime = Duration.days(1)
 
     package let id: GiftImportID
     package let organization: OrganizationID

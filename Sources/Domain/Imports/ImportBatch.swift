@@ -56,7 +56,7 @@ struct ImportBatch {
             guard let id = gift.contact, book[id]?.kind == .contact, book[id]?.details.identity == donor.identity else {
                 continue
             }
-            book[id]?.learn(donor, at: Instant(milliseconds: UInt64(gift.date.daysSince1970) * 86_400_000))
+            book[id]?.learn(donor, at: gift.date.utcMidnight)
         }
         var upload = upload
         if upload.status == .undoing {

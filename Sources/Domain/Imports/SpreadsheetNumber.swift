@@ -26,7 +26,7 @@ enum SpreadsheetNumber {
         else { return nil }
         let date = CalendarDate(daysSince1970: day - epoch)
         if billionths == 0 { return date.description }
-        let minute = min(86_399, (billionths * 86_400 + 500_000_000) / 1_000_000_000) / 60
+        let minute = min(86_399, (billionths * .secondsPerDay + 500_000_000) / 1_000_000_000) / 60
         return "\(date) \(Digits.text(minute / 60, 2)):\(Digits.text(minute % 60, 2))"
     }
 

@@ -10,7 +10,7 @@ extension FeatureLevel {
 struct GuestErasure: Job {
     static let kind = JobKind(141, "meeting-guest-erasure")
     /// The guest's cancellation needs their address, and a mail quota can delay it by a week.
-    private static let delay = Duration.seconds(8 * 86_400)
+    private static let delay = Duration.days(8)
 
     let meeting: MeetingID
     let attendee: AttendeeID

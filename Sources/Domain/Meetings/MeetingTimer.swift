@@ -87,7 +87,7 @@ extension Meetings {
     /// A daily series has at most 29 occurrences within the longest reminder time. More can only be moved there.
     private static let remindersPerRun = 32
     /// New time zone rules can move a start, so a timer looks again this long before it has work.
-    private static let recheckLead = Duration.seconds(2 * 3_600)
+    private static let recheckLead = Duration.hours(2)
 
     var timerHandler: JobHandler {
         JobHandler.commit(MeetingTimer.self) { job, run in
@@ -123,7 +123,7 @@ extension Meetings {
             if meeting.status == .ended,
                 try await txn.parts(after: meeting).contains(where: { $0.status == .scheduled })
             {
-                state.archiveAt = now.advanced(by: .seconds(86_400 * max(1, settings[.meetingArchiveDays])))
+                state.archiveAt = now.advanced(by: .days(max(1, settings[.meetingArchiveDays])))
             } else {
                 try meeting.take(.archive, at: now)
             }
@@ -173,7 +173,7 @@ extension Meetings {
     private func nextRun(_ state: MeetingTimerState, of meeting: Meeting, at now: Instant) -> Instant? {
         let timetable = MeetingTimetable(meeting)
         let reminder = meeting.reminderMinutes.flatMap { minutes in
-            state.unreminded(in: timetable, at: now, limit: 1).first?.startsAt.advanced(by: .seconds(-60 * minutes))
+            state.unreminded(in: timetable, at: now, limit: 1).first?.startsAt.advanced(by: .minutes(-minutes))
         }
         let feedback = state.feedbackAskedUntil.flatMap { timetable.first(from: $0)?.endsAt }
         guard let next = [reminder, feedback, timetable.last?.endsAt].compactMap(\.self).min() else { return nil }
@@ -189,7 +189,7 @@ extension Meetings {
         at now: Instant
     ) -> [MeetingOccurrence] {
         guard let minutes = meeting.reminderMinutes else { return [] }
-        let latest = now.advanced(by: .seconds(60 * minutes))
+        let latest = now.advanced(by: .minutes(minutes))
         return state.unreminded(in: timetable, at: now, startingBy: latest, limit: Self.remindersPerRun)
     }
 
@@ -207,7 +207,7 @@ extension Meetings {
             if txn.level >= .meetingRevisions, state.due ?? .latest > now { state.feedbackAskedUntil = now }
             (due, state.archiveAt) = (nextRun(state, of: meeting, at: now), nil)
         case .ended, .cancelled:
-            due = state.archiveAt ?? now.advanced(by: .seconds(86_400 * settings[.meetingArchiveDays]))
+            due = state.archiveAt ?? now.advanced(by: .days(settings[.meetingArchiveDays]))
             state.archiveAt = due
         case .archived: due = nil
         }

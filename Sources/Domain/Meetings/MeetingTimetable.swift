@@ -16,7 +16,7 @@ package struct MeetingOccurrence: Hashable, Comparable, Sendable {
     package let link: String?
     package let hasNotes: Bool
 
-    package var endsAt: Instant { startsAt.advanced(by: .seconds(60 * durationMinutes)) }
+    package var endsAt: Instant { startsAt.advanced(by: .minutes(durationMinutes)) }
 
     package static func < (a: Self, b: Self) -> Bool { (a.startsAt, a.occurrence) < (b.startsAt, b.occurrence) }
 }
@@ -62,7 +62,7 @@ package struct MeetingTimetable: Sendable {
         let (from, to) = (from ?? Instant(milliseconds: 0), to ?? .latest)
         var found: [MeetingOccurrence] = []
         let longest = meeting.heldDetails.map(\.durationMinutes).reduce(meeting.durationMinutes, max)
-        for next in series.occurrences(startingAtOrAfter: from.advanced(by: .seconds(-60 * longest))) {
+        for next in series.occurrences(startingAtOrAfter: from.advanced(by: .minutes(-longest))) {
             if found.count == limit || next.instant >= to { break }
             if changedTimes.contains(next.local) { continue }
             let occurrence = resolve(OccurrenceChange(next.local), startingAt: next.instant)

@@ -69,7 +69,7 @@ extension Meetings {
     }
 
     func earliestEndForFeedback(at now: Instant) -> Instant {
-        now.advanced(by: .seconds(-86_400 * settings[.meetingFeedbackDays]))
+        now.advanced(by: .days(-settings[.meetingFeedbackDays]))
     }
 
     /// Returns the occurrences on which the reader can give feedback now, latest first.

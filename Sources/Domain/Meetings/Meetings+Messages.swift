@@ -3,7 +3,7 @@ import KVStore
 
 extension Meetings {
     /// Mail servers retry for about this long.
-    private static let repeatWindow = Duration.seconds(5 * 86_400)
+    private static let repeatWindow = Duration.days(5)
 
     /// Stores a message and notifies an organizer, unless it repeats a recent one.
     ///

@@ -11,7 +11,7 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
     let seconds: Int
 
     /// Seven days.
-    public static let weekly = GiftInterval(seconds: 7 * 86_400)
+    public static let weekly = GiftInterval(seconds: 7 * .secondsPerDay)
     /// The same day of each month, or the last day of a shorter month.
     public static let monthly = GiftInterval(months: 1)
     /// The same day of each year. 29 February becomes 28 February in years without it.
@@ -34,7 +34,7 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
 
     /// Creates an interval from its stored fields. Returns nil if they are invalid.
     init?(months: UInt64, seconds: UInt64) {
-        guard (months == 0) != (seconds == 0), months <= 12, seconds <= 366 * 86_400 else { return nil }
+        guard (months == 0) != (seconds == 0), months <= 12, seconds <= 366 * .secondsPerDay else { return nil }
         self.months = Int(months)
         self.seconds = Int(seconds)
     }
@@ -52,7 +52,7 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
     // MARK: Dates
 
     /// An upper bound on the time between two dates, in milliseconds.
-    private var maxMilliseconds: UInt64 { UInt64(months > 0 ? months * 31 * 86_400 : seconds) * 1_000 }
+    private var maxMilliseconds: UInt64 { UInt64(months > 0 ? months * 31 * .secondsPerDay : seconds) * 1_000 }
 
     /// An upper bound on the time between two dates.
     package var maxLength: Duration { .milliseconds(maxMilliseconds) }
@@ -77,11 +77,14 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
     private func date(_ count: Int, after first: Instant, day: Int) -> Instant {
         if count == 0 { return first }
         if months == 0 { return first.advanced(by: .seconds(count * seconds)) }
-        let start = CalendarDate(daysSince1970: Int(first.milliseconds / 86_400_000))
+        let start = first.utcDay
         let month = start.year * 12 + start.month - 1 + count * months
         for day in stride(from: day, through: min(day, 28), by: -1) {
             guard let date = CalendarDate(year: month / 12, month: month % 12 + 1, day: day) else { continue }
-            return Instant(milliseconds: UInt64(date.daysSince1970) * 86_400_000 + first.milliseconds % 86_400_000)
+            return Instant(
+                milliseconds: UInt64(date.daysSince1970) * .millisecondsPerDay + first.milliseconds
+                    % .millisecondsPerDay
+            )
         }
         // After the year 9999.
         return .latest
@@ -90,7 +93,7 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
 
 extension Instant {
     /// The day of the month, in UTC.
-    var dayOfMonth: Int { CalendarDate(daysSince1970: Int(milliseconds / 86_400_000)).day }
+    var dayOfMonth: Int { utcDay.day }
 }
 
 extension GiftInterval {

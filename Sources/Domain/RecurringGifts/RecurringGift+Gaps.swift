@@ -6,11 +6,11 @@ import KVStore
 /// Recurring gifts after a ``DataGap``, which may have swallowed charges, changes and whole gifts.
 extension RecurringGift {
     /// A shorter gap is unlikely to hold a donor's change, and not worth a mail to all donors.
-    private static let longGap = Duration.seconds(3_600)
+    private static let longGap = Duration.hours(1)
     /// The time that a donor has to repeat a lost change.
-    private static let noticePeriod = Duration.seconds(3 * 86_400)
+    private static let noticePeriod = Duration.days(3)
     /// How far the gateway's clock may be behind the cluster's.
-    private static let clockMargin = Duration.seconds(3_600)
+    private static let clockMargin = Duration.hours(1)
 
     /// Names a date of this gift to the gateway.
     func occurrence(on date: Instant) -> ChargeMemo.Occurrence {

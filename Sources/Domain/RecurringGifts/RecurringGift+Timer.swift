@@ -8,9 +8,9 @@ import KVStore
 ///       └───▶ not paid ─▶ retried after 1, 3 and 7 days, or on the next date if that comes first ─▶ paused
 extension RecurringGift {
     /// The delays between attempts for one date.
-    private static let retryDelays = [1, 2, 4].map { Duration.seconds($0 * 86_400) }
+    private static let retryDelays = [1, 2, 4].map { Duration.days($0) }
     /// The offset from its date at which a yearly donation is announced.
-    private static let reminderOffset = Duration.seconds(-7 * 86_400)
+    private static let reminderOffset = Duration.days(-7)
 
     private var home: Home { Home(of: gift.donor) }
 

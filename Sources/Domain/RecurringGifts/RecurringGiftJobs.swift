@@ -58,9 +58,9 @@ enum CardPayer: RenewalPayer { static let kind = JobKind(49, "recurring-gift-by-
 extension RecurringGifts {
     /// The maximum number of concurrent card renewals per node, and likewise of card deletions.
     private static let maxConcurrency = 16
-    private static let maxRetryDelay = Duration.seconds(3_600)
+    private static let maxRetryDelay = Duration.hours(1)
     /// How long the deletion of a saved card is retried.
-    private static let cardDeletionTimeout = Duration.seconds(3 * 86_400)
+    private static let cardDeletionTimeout = Duration.days(3)
 
     /// The handlers for this capability's jobs.
     public var handlers: [JobHandler] {

@@ -6,9 +6,9 @@ import KVStore
 /// Replacing the card of a recurring gift. The old card stays in use until the gateway has saved the new one.
 extension RecurringGifts {
     /// How long a session is polled if the gateway never says how it ended.
-    private static let cardChangeTimeout = Duration.seconds(3 * 86_400)
+    private static let cardChangeTimeout = Duration.days(3)
     /// How long an old card is kept for a payment in progress. No confirmation is sent later than that.
-    private static let cardGracePeriod = Duration.seconds(3_600)
+    private static let cardGracePeriod = Duration.hours(1)
 
     /// Opens a page on which the donor enters a new card. It replaces the present card or the wallet, and any page that
     /// was opened before.

@@ -10,7 +10,7 @@ import KVStore
 /// so a card's renewal first asks the gateway.
 extension RecurringGifts {
     /// How long a renewal is postponed while the previous donation awaits the gateway's decision.
-    private static let undecidedDelay = Duration.seconds(3_600)
+    private static let undecidedDelay = Duration.hours(1)
 
     /// Makes the next donation from the wallet.
     func renew(_ job: Renewal<WalletPayer>, _ run: JobRun) async throws -> JobChanges {
@@ -191,7 +191,7 @@ extension Transaction {
             try gift.stop(.cardUnusable, at: now, in: self)
         case (.active, .declined) where failed?.cause?.isPlatformFailure == true:
             // The card is not at fault, so the attempt does not count and the donor is not notified.
-            let again = now.advanced(by: .seconds(86_400))
+            let again = now.advanced(by: .days(1))
             if undecided.revision == gift.revision, again < gift.date {
                 try gift.wait(for: donation.date ?? gift.date, until: again, in: self)
             }

@@ -10,7 +10,7 @@ public import KVStore
 /// `RecurringGifts+Renewing.swift`.
 public struct RecurringGifts: Sendable {
     /// How far ahead a donor may schedule the next donation.
-    private static let horizon = Duration.seconds(366 * 86_400)
+    private static let horizon = Duration.days(366)
 
     let services: Services
     let donations: Donations

@@ -1,9 +1,10 @@
 package import DomainConfiguration
+import DomainCore
 
 /// The fixed limits of reports. Those on rows and groups are in `QueryLimits`.
 package enum ReportLimits {
     /// The time that nodes may work on one report. Waiting and outages do not count.
-    package static let workingTime = Duration.seconds(30 * 60)
+    package static let workingTime = Duration.minutes(30)
     package static let fileBytes = 1 << 30
     /// The largest file that is attached to a mail.
     package static let mailedBytes = 5_000_000

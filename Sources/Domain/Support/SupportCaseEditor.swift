@@ -139,7 +139,7 @@ struct SupportCaseEditor {
             case .closed: settings[.supportArchiveDays]
             case .new, .open, .archived: nil
             }
-        current.statusDue = days.map { now.advanced(by: .seconds($0 * 86_400)) }
+        current.statusDue = days.map { now.advanced(by: .days($0)) }
     }
 
     private mutating func updateClocks() {

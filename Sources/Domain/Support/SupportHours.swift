@@ -40,7 +40,7 @@ package struct SupportHours: Hashable, Sendable {
             if left <= length { return Instant(milliseconds: period.lowerBound.milliseconds + left) }
             left -= length
         }
-        return start.advanced(by: .seconds(Self.horizonDays * 86_400))
+        return start.advanced(by: .days(Self.horizonDays))
     }
 
     /// The working periods from `start` on, in order.

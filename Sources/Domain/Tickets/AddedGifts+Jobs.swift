@@ -10,7 +10,7 @@ import KVStore
 extension AddedGifts {
     private static let pollInterval = Duration.seconds(60)
     /// How long the deletion of a saved card is retried.
-    private static let cardDeletionTimeout = Duration.seconds(3 * 86_400)
+    private static let cardDeletionTimeout = Duration.days(3)
 
     var handlers: [JobHandler] {
         [

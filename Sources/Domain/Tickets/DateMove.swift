@@ -14,7 +14,7 @@ struct DateMove: Record, Hashable {
         var refundableUntil: Instant?
     }
 
-    private static let correctionPeriod = Duration.seconds(24 * 3_600)
+    private static let correctionPeriod = Duration.hours(24)
 
     private let original: Dates
     private let eventStarts: Instant?

@@ -26,6 +26,6 @@ package struct WebPushReceiver {
     package static func accepts(_ authorization: String, origin: String, now: Instant) -> Bool {
         guard let claims = VAPIDTokens.verify(authorization) else { return false }
         let seconds = now.milliseconds / 1_000
-        return claims.aud == origin && (seconds...seconds + 86_400).contains(claims.exp)
+        return claims.aud == origin && (seconds...seconds + .secondsPerDay).contains(claims.exp)
     }
 }

@@ -24,8 +24,8 @@ public struct LocalTime: Hashable, Sendable {
         rules = known ?? .utc
         let offset = rules.offsetSeconds(at: Instant(milliseconds: UInt64(clamping: milliseconds)))
         let seconds = Int(milliseconds / 1_000) + offset
-        let secondOfDay = (seconds % 86_400 + 86_400) % 86_400
-        let date = CalendarDate(daysSince1970: 0).adding(days: (seconds - secondOfDay) / 86_400)
+        let secondOfDay = (seconds % .secondsPerDay + .secondsPerDay) % .secondsPerDay
+        let date = CalendarDate(daysSince1970: 0).adding(days: (seconds - secondOfDay) / .secondsPerDay)
         (year, month, day, weekday) = (date.year, date.month, date.day, (date.dayOfWeek.rawValue + 1) % 7)
         (hour, minute, second) = (secondOfDay / 3_600, secondOfDay / 60 % 60, secondOfDay % 60)
     }

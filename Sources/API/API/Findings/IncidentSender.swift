@@ -8,9 +8,9 @@ import NIOCore
 /// A message that was not accepted is tried again with the next call.
 actor IncidentSender {
     /// The minimum time between two messages about an incident that cannot be stored.
-    private static let repeatInterval = Duration.seconds(86_400)
+    private static let repeatInterval = Duration.days(1)
     /// How long an incident that has ended is still worth a request.
-    private static let maxAge = Duration.seconds(3_600)
+    private static let maxAge = Duration.hours(1)
 
     private struct Message: Hashable {
         let incident: [UInt8]

@@ -196,7 +196,7 @@ struct AccountPages: PlatformPageGroup {
 
         private static func dateOfBirth(_ form: inout Form, now: Instant) -> CalendarDate? {
             guard let date = form.optional("dateOfBirth", tr("Date of birth"), .date) else { return nil }
-            if date.year < 1900 || date > CalendarDate(daysSince1970: Int(now.milliseconds / 86_400_000)) {
+            if date.year < 1900 || date > now.utcDay {
                 form.refuse("dateOfBirth", tr("Date of birth"), tr("Please enter a date from 1900 to today."))
             }
             return date

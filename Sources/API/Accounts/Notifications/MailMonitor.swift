@@ -31,7 +31,7 @@ actor MailMonitor {
     /// A mistyped address or a short throttling leaves nothing to repair.
     private static func check(delays waiting: WaitingMail) -> SetupCheck {
         let overdue = waiting.items.first {
-            $0.party == .throttle && waiting.at.duration(since: $0.createdAt) > .seconds(3_600)
+            $0.party == .throttle && waiting.at.duration(since: $0.createdAt) > .hours(1)
         }
         if let overdue {
             let detail = "throttled mail has waited for over an hour: \(overdue.reason). Ask for a higher sending rate"

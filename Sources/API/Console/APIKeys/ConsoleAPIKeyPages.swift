@@ -132,7 +132,7 @@ struct ConsoleAPIKeyPages: PlatformPageGroup {
                 name: name,
                 scopes: scopes ?? [],
                 prefix: form.text("prefix") ?? "",
-                expiresAt: days.map { now.advanced(by: .seconds($0 * 86_400)) }
+                expiresAt: days.map { now.advanced(by: .days($0)) }
             )
         }
         let issued =

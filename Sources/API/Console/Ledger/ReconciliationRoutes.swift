@@ -21,7 +21,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
     private static let refundRefused = ProblemKind("refund-refused", 409, "The payment gateway has refused the refund.")
 
     /// `doctor` warns if no run has completed for this long.
-    private static let staleAge = Duration.seconds(3_600)
+    private static let staleAge = Duration.hours(1)
 
     let platform: Platform
     private var services: Services { platform.services }

@@ -10,7 +10,7 @@ import ServiceLifecycle
 /// The console's cluster pages: the web equivalent of `galactl status`, `verify`, `jobs` and `node drain`.
 struct ConsolePages: PageGroup {
     private static let pollInterval = Duration.seconds(2)
-    private static let maxStreamDuration = Duration.seconds(900)
+    private static let maxStreamDuration = Duration.minutes(15)
 
     private let inspector: any ClusterInspector
     private let operations: any ClusterOperator

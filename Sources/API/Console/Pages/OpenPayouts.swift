@@ -5,7 +5,7 @@ import APIPlatform
 /// Payouts have no index by status. A closed one never reopens, so each scan remembers where the next can stop.
 actor OpenPayouts {
     /// A payout's id is minted before its commit, so a new one can appear behind the most recent ones.
-    private static let commitMargin = Duration.seconds(3_600)
+    private static let commitMargin = Duration.hours(1)
 
     /// This payout and all older ones are closed.
     private(set) var closedThrough: PayoutID?

@@ -7,7 +7,7 @@ actor SetupCheckCache {
         let at: Instant
     }
 
-    private static let maxAge = Duration.seconds(300)
+    private static let maxAge = Duration.minutes(5)
 
     private let now: @Sendable () -> Instant
     private let run: @Sendable () async -> [SetupCheck]

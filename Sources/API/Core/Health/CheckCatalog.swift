@@ -27,7 +27,7 @@ package enum CheckCatalog {
     }
 
     /// An incident ends by itself if no node confirms it for this long.
-    package static let incidentLifetime = Duration.seconds(3_600)
+    package static let incidentLifetime = Duration.hours(1)
 
     package static let rules = [
         Rule(

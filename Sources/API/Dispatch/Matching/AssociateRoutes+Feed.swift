@@ -1,11 +1,12 @@
 import APIKit
+import DomainCore
 import DomainDispatch
 import KVStore
 import NIOCore
 
 extension AssociateRoutes {
     /// The client then reconnects, which checks its token again.
-    private static let maxFeedDuration = Duration.seconds(900)
+    private static let maxFeedDuration = Duration.minutes(15)
     /// Ratings and balances do not end the wait, so they may be this late.
     private static let pollTimeout = Duration.seconds(20)
     /// A position expires without any event, so memory is checked at this interval.

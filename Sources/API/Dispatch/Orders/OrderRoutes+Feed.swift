@@ -6,7 +6,7 @@ import KVStore
 
 extension OrderRoutes {
     /// The client then reconnects, which checks its token again.
-    private static let maxFeedDuration = Duration.seconds(900)
+    private static let maxFeedDuration = Duration.minutes(15)
     private static let pollTimeout = Duration.seconds(20)
 
     private static let event = ResponseSchema<Void>(.anyOf([OrderSchemas.order.schema, OrderSchemas.position.schema])) {

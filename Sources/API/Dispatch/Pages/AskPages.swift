@@ -286,7 +286,7 @@ struct AskPages: PlatformPageGroup {
         if form.text("startsAt") == nil { form.refuse("startsAt", tr("Start"), tr("Please choose a day and a time.")) }
         details.startsAt = form.time("startsAt", tr("Start"), in: form.timeZone("timeZone"))
         if let ahead = details.startsAt?.duration(since: now),
-            ahead < .seconds(-60) || ahead > .seconds(MatchingLimits.daysAhead * 86_400)
+            ahead < .seconds(-60) || ahead > .days(MatchingLimits.daysAhead)
         {
             form.refuse("startsAt", tr("Start"), tr("Please choose a time between now and a year from now."))
         }

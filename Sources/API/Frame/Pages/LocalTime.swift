@@ -21,7 +21,7 @@ package enum LocalTime {
         let seconds = Int64(wallClock.milliseconds / 1_000)
         let offset = zone.offsetSeconds(at:)
         // Try the offsets of a day earlier and a day later: near a transition, one of the two applies.
-        let candidates = [offset(seconds - 86_400), offset(seconds + 86_400)].map { seconds - $0 }
+        let candidates = [offset(seconds - .secondsPerDay), offset(seconds + .secondsPerDay)].map { seconds - $0 }
         let found = candidates.filter { $0 + offset($0) == seconds }
         return (found.isEmpty ? [candidates[0]] : found).filter { $0 >= 0 }
             .map { Instant(milliseconds: UInt64($0) * 1_000) }

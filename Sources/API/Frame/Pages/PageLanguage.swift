@@ -16,7 +16,7 @@ package enum PageLanguage {
     package static let parameter = "lang"
     package static let cookieName = "gala-language"
     /// The longest lifetime that browsers allow.
-    private static let cookieLifetimeSeconds = 400 * 86_400
+    private static let cookieLifetimeSeconds = 400 * Int.secondsPerDay
 
     /// The prefixes of the routes that have no translation: those for organizers, staff and admins, and the
     /// capabilities other than giving, tickets, support, invitations to meetings and ordering a helper.

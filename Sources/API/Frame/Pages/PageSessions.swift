@@ -49,10 +49,10 @@ package struct PageSessions: Sendable {
         self.isSecure = isSecure
     }
 
-    private static let cookieLifetimeSeconds = 30 * 86_400
+    private static let cookieLifetimeSeconds = 30 * Int.secondsPerDay
     private static let maxNameLength = 40
     /// The longest lifetime that browsers allow.
-    private static let deviceLifetimeSeconds = 400 * 86_400
+    private static let deviceLifetimeSeconds = 400 * Int.secondsPerDay
     private static let maxDeviceTokens = 5
 
     /// Browsers accept a `__Host-` cookie only from the same host and only over TLS.

@@ -62,8 +62,8 @@ package enum TimeText {
     package static func parts(_ instant: Instant, in zone: String? = PageScope.current.timeZone) -> Parts {
         let seconds = Int(instant.milliseconds / 1_000)
         let local = seconds + Int(TimeZoneRules(storedOrUTC: zone).offsetSeconds(at: Int64(seconds)))
-        let day = local >= 0 ? local / 86_400 : -1
-        let rest = local - day * 86_400
+        let day = local >= 0 ? local / .secondsPerDay : -1
+        let rest = local - day * .secondsPerDay
         return Parts(date: CalendarDate(daysSince1970: day), hour: rest / 3_600, minute: rest / 60 % 60)
     }
 
@@ -80,7 +80,7 @@ package enum TimeText {
         let text = "\(first.weekdayAndDay(now: now)), \(first.time)"
         guard let end, end > start else { return text }
         let last = parts(end, in: zone)
-        let isSameNight = last.hour < 6 && end.milliseconds - start.milliseconds < 86_400_000
+        let isSameNight = last.hour < 6 && end.milliseconds - start.milliseconds < .millisecondsPerDay
         let until = last.date == first.date || isSameNight ? last.time : "\(last.weekdayAndDay(now: now)), \(last.time)"
         return tr("\(text) to \(until)")
     }

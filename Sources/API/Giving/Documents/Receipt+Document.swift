@@ -204,5 +204,5 @@ extension ReceiptLine {
 
 extension CalendarDate {
     /// The date is local already, and documents print such times in UTC.
-    package var midnight: Int64 { Int64(daysSince1970) * 86_400_000 }
+    package var midnight: Int64 { Int64(daysSince1970) * .millisecondsPerDay }
 }

@@ -68,7 +68,7 @@ struct SharedCausePages: PlatformPageGroup {
         // The URL changes with the picture, but shared caches must drop one that an admin has hidden.
         let headers: HTTPFields = [
             .contentType: "image/jpeg", .noSniff: "nosniff",
-            .cacheControl: event.isHidden ? "private, no-store" : Self.caching(call, seconds: 86_400),
+            .cacheControl: event.isHidden ? "private, no-store" : Self.caching(call, seconds: .secondsPerDay),
         ]
         return .other(Response(status: .ok, headers: headers, body: try .counted(content, against: budget)))
     }

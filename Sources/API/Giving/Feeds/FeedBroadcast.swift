@@ -12,7 +12,7 @@ actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
     typealias Next = @Sendable (Topic, _ after: Timestamp) async throws -> Entry
 
     /// The client then reconnects, which revalidates its token.
-    private static var maxDuration: Duration { .seconds(900) }
+    private static var maxDuration: Duration { .minutes(15) }
 
     private final class Viewer {
         let client: FeedClient

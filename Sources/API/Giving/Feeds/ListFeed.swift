@@ -4,7 +4,7 @@ package import KVStore
 /// Follows a list for one client from a cursor. Delivers each entry once, in commit order, on any node.
 package struct ListFeed<Item: Sendable> {
     /// The maximum duration of a feed. The client then reconnects, which revalidates its token.
-    private static var maxDuration: Duration { .seconds(900) }
+    private static var maxDuration: Duration { .minutes(15) }
 
     package let news: @Sendable (_ after: Timestamp) async throws -> ChangeBatch<Item>
 

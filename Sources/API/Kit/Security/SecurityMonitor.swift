@@ -30,7 +30,7 @@ package final class SecurityMonitor: Service {
     private static let maxAdminWrites = 100
     private static let flushInterval = Duration.seconds(60)
     private static let flushesPerSweep = 60
-    private static let bulkReadInterval = Duration.seconds(3_600)
+    private static let bulkReadInterval = Duration.hours(1)
     private static let maxReaders = 10_000
 
     /// Nil on a node without users.

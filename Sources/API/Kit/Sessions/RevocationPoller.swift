@@ -29,7 +29,7 @@ public final class RevocationPoller: Service {
     /// The maximum age of a trusted view.
     package static let maxStaleness = Duration.milliseconds(1_500)
     private static let interval = Duration.milliseconds(500)
-    private static let collectionInterval = Duration.seconds(600)
+    private static let collectionInterval = Duration.minutes(10)
 
     private let log: RevocationLog
     private let accounts: Accounts

@@ -20,7 +20,7 @@ public struct UserAccounts: Sendable {
     }
 
     package init(_ services: Services, policy: SecurityPolicy) {
-        self.init(services, longestToken: .seconds(86_400), policy: policy, now: { ContinuousClock.now })
+        self.init(services, longestToken: .days(1), policy: policy, now: { ContinuousClock.now })
     }
 
     init(

@@ -44,7 +44,7 @@ struct SeriesVisit: Sendable {
     func dates(before end: Instant, limit: Int) -> [MeetingDate] {
         var found: [MeetingDate] = []
         for days in [32, 732] where found.count < limit {
-            found = dates(from: end.advanced(by: .seconds(-86_400 * days)), to: end, limit: .max)
+            found = dates(from: end.advanced(by: .days(-days)), to: end, limit: .max)
                 .filter { !$0.occurrence.isCancelled }
         }
         return found.suffix(limit)

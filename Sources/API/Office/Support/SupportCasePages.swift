@@ -10,7 +10,7 @@ struct SupportCasePages: SimplePageGroup {
     private static let shownMessages = (usual: 50, all: 2_000)
     /// Live updates stop at this size, well below what a feed buffers. The page then offers a reload.
     private static let maxLiveBytes = 100 << 10
-    private static let maxStreamDuration = Duration.seconds(900)
+    private static let maxStreamDuration = Duration.minutes(15)
 
     let platform: Platform
     var cases: SupportCases { platform.supportCases }

@@ -5,7 +5,7 @@ import KVStore
 
 extension SupportCaseRoutes {
     /// The client then reconnects, which checks its token again.
-    private static let maxFeedDuration = Duration.seconds(900)
+    private static let maxFeedDuration = Duration.minutes(15)
     private static let pollTimeout = Duration.seconds(20)
 
     private static let reset = ResponseSchema<Void>(.object([])) { _, text in JSON.object([]).write(into: &text) }

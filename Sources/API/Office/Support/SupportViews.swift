@@ -51,7 +51,7 @@ struct SupportCaseRow: Sendable {
         let deadline = role == .agent ? found.nextDeadline : nil
         let verb = deadline == found.answerClock.due ? "Answer" : "Close"
         due = deadline.map { $0 > now ? "\(verb) within \(Self.span(from: now, to: $0))" : "\(verb) now: overdue" }
-        isLate = deadline.map { $0 < now.advanced(by: .seconds(1_800)) } ?? false
+        isLate = deadline.map { $0 < now.advanced(by: .minutes(30)) } ?? false
     }
 
     private static func state(of found: SupportCase, as role: SupportRole) -> (String, String) {

@@ -1,11 +1,12 @@
 import APIKit
+import DomainCore
 
 /// Drives a feed whose every event is a complete state, so that a client needs no cursor to resume.
 ///
 /// A dashboard depends on about twenty key ranges for each event. Reading their counters costs less than following them.
 package enum PollingFeed {
     /// The client then reconnects, which revalidates its token.
-    private static let maxDuration = Duration.seconds(900)
+    private static let maxDuration = Duration.minutes(15)
 
     /// Calls `poll` until it throws, the task is cancelled, or the maximum duration has passed.
     package static func run(_ poll: () async throws -> Void) async throws {

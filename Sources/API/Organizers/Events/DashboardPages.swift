@@ -10,7 +10,7 @@ struct DashboardPages: OrganizerPageGroup {
     /// The polling interval for sales and check-ins. Gifts are pushed as they arrive.
     private static let pollInterval = Duration.seconds(4)
     /// The lifetime of a stream. The browser then reconnects, which rechecks its session.
-    private static let maxStreamDuration = Duration.seconds(900)
+    private static let maxStreamDuration = Duration.minutes(15)
 
     let lookup: OrganizerLookup
 

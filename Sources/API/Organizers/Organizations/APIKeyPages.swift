@@ -87,7 +87,7 @@ struct APIKeyPages: OrganizerPageGroup {
             return APIKey.Draft(
                 name: name,
                 scopes: scopes,
-                expiresAt: days.map { now.advanced(by: .seconds($0 * 86_400)) }
+                expiresAt: days.map { now.advanced(by: .days($0)) }
             )
         }
         let issued = try await platform.apiKeys.create(draft, of: .organization(visit.id), visit.actor)

@@ -10,7 +10,7 @@ import ServiceLifecycle
 /// mail.
 package struct DiskImageGuard: Service {
     /// An ordinary restart takes less.
-    private static let minSilence = Duration.seconds(120)
+    private static let minSilence = Duration.minutes(2)
     private static let maxDelaySeconds = 60
 
     private let continuousBackups: ContinuousBackups

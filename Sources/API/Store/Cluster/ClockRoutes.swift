@@ -98,7 +98,7 @@ package struct ClockRoutes: CoreRouteGroup {
 
     private static func day(_ milliseconds: Int64) -> CalendarDate {
         CalendarDate(
-            daysSince1970: Int(Instant(milliseconds: UInt64(clamping: milliseconds)).milliseconds / 86_400_000)
+            daysSince1970: Int(Instant(milliseconds: UInt64(clamping: milliseconds)).milliseconds / .millisecondsPerDay)
         )
     }
 

@@ -48,7 +48,7 @@ extension Event {
         guard let starts = details.starts else { return nil }
         let zone = NamedTimeZone(storedOrUTC: details.timeZone)
         // Doors of an event that starts just after midnight open the evening before.
-        guard zone.date(at: now) < zone.date(at: starts), now.advanced(by: .seconds(3 * 3_600)) < starts else {
+        guard zone.date(at: now) < zone.date(at: starts), now.advanced(by: .hours(3)) < starts else {
             return nil
         }
         return "The event is not today. It starts on \(EventTimeFormatter(self, now).text(starts))."

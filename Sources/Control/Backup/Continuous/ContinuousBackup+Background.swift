@@ -1,4 +1,5 @@
 import Crypto
+import DomainCore
 
 /// The long work, one piece at a time. Old backups are removed only after the newest has been read back.
 ///
@@ -7,7 +8,7 @@ extension ContinuousBackup {
     /// Each attempt renews the backup's pin, so their number bounds it.
     private static let fullAttempts = 3
     /// The pause after the last attempt. It is short while nothing leads to the present.
-    private static let fullBackoff = (covered: Duration.seconds(600), uncovered: Duration.seconds(60))
+    private static let fullBackoff = (covered: Duration.minutes(10), uncovered: Duration.seconds(60))
 
     func awaitBackgroundWork() async { await background?.task.value }
 

@@ -1,5 +1,6 @@
 import BackupFormat
 package import Crypto
+import DomainCore
 
 /// Extends a history by one checkpoint at a time. Meanwhile it makes the full backups, and reads back what it has stored.
 ///
@@ -13,11 +14,11 @@ package actor ContinuousBackup {
         /// The destination's name in the cluster; see ``BackupStatus/Destination/name(location:host:)``.
         package var name: String?
         package var interval = Duration.seconds(5)
-        package var fullInterval = Duration.seconds(86_400)
+        package var fullInterval = Duration.days(1)
         /// The time in which a missing file is noticed.
-        package var listInterval = Duration.seconds(600)
+        package var listInterval = Duration.minutes(10)
         /// The time in which a changed file is noticed, apart from the duration of a read-back.
-        package var verifyInterval = Duration.seconds(6 * 3_600)
+        package var verifyInterval = Duration.hours(6)
         /// The number of full backups to keep.
         package var keep = 7
         package var concurrency = BackupWriter.defaultConcurrency

@@ -1,4 +1,5 @@
 import BackupFormat
+import DomainCore
 import FoundationEssentials
 import GalaClient
 import NIOHTTP1
@@ -21,7 +22,7 @@ final class BackupClient: FollowedCluster {
         var settings: Bool?
     }
 
-    private static let retryTime = Duration.seconds(120)
+    private static let retryTime = Duration.minutes(2)
     private static let retryDelay = Duration.milliseconds(250)
     /// Leaves space for one more row of the greatest size within the limit of a request.
     private static let batchBytes = 900 << 10

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DomainCore
 import Glibc
 
 struct BackupFollow: AsyncParsableCommand {
@@ -63,7 +64,7 @@ struct BackupFollow: AsyncParsableCommand {
         options.name = BackupOptions.name(of: backup.directory)
         options.keyFile = regularKeyFile
         options.interval = .milliseconds(intervalMilliseconds ?? interval * 1_000)
-        options.fullInterval = .seconds(fullEvery * 3_600)
+        options.fullInterval = .hours(fullEvery)
         options.verifyInterval = .seconds(verifyEverySeconds ?? verifyHours * 3_600)
         if let listEverySeconds { options.listInterval = .seconds(listEverySeconds) }
         (options.keep, options.concurrency, options.settingsFolder) = (keep, writing.parallel, writing.settings)

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DomainCore
 import FoundationEssentials
 import GalaClient
 import NIOHTTP1
@@ -21,7 +22,7 @@ struct KeyValueDelete: AsyncParsableCommand {
     /// A deletion copies its value to the history, and the partition serves nothing else meanwhile.
     private static let batchBytes = 8 << 20
     /// How long batches wait for full disks to collect the values of earlier ones, which takes about a minute.
-    private static let collectionTimeout = Duration.seconds(180)
+    private static let collectionTimeout = Duration.minutes(3)
 
     @Argument(help: "The key.")
     var key: String?

@@ -1,4 +1,5 @@
 import ArgumentParser
+import DomainCore
 import FoundationEssentials
 import GalaClient
 import NIOHTTP1
@@ -76,7 +77,7 @@ struct LeaseCommands: AsyncParsableCommand {
                 try response.decoded(LeaseRow.self).write(target.connection.output)
                 guard keepAlive else { return }
                 try await client.holding(Lease(response)) { _ in
-                    while true { try await Task.sleep(for: .seconds(3_600)) }
+                    while true { try await Task.sleep(for: .hours(1)) }
                 }
             }
         }

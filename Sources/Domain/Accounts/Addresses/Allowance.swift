@@ -27,14 +27,14 @@ package struct Allowance: Sendable {
         }
     }
 
-    package init(key: DomainKey, limit: Int, window: Duration = .seconds(86_400)) {
+    package init(key: DomainKey, limit: Int, window: Duration = .days(1)) {
         self.key = key
         self.limit = limit
         self.window = window
     }
 
     package static func confirmationMails(of user: UserID) -> Allowance {
-        Allowance(key: keys(of: user).appending(byte: 1), limit: 5, window: .seconds(3_600))
+        Allowance(key: keys(of: user).appending(byte: 1), limit: 5, window: .hours(1))
     }
 
     package static func phoneCodes(of user: UserID) -> Allowance {

@@ -9,7 +9,7 @@ package struct FormerAddresses: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     /// How long a change can be undone.
-    package static let lifetime = Duration.seconds(7 * 86_400)
+    package static let lifetime = Duration.days(7)
     static let limit = 20
 
     package struct Entry: Record, Hashable {

@@ -3,7 +3,7 @@ package import KVStore
 
 /// What a guest may do. It is not stored: the API signs it and hands it out as a token.
 package struct GuestPass: Record, Hashable {
-    package static let lifetime = Duration.seconds(86_400)
+    package static let lifetime = Duration.days(1)
 
     package let user: UserID
     package let scope: Scope

@@ -19,7 +19,7 @@ extension Accounts {
     )
 
     /// How long after the password a code may be entered.
-    private static let ticketLifetime = Duration.seconds(10 * 60)
+    private static let ticketLifetime = Duration.minutes(10)
 
     package var requiresAdminSecondFactor: Bool { policy.requiresAdminSecondFactor(at: services.database.level) }
 

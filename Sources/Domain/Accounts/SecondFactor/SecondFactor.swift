@@ -18,7 +18,7 @@ package struct SecondFactor: Record {
     package var unknownFields = UnknownFields()
 
     /// How long a set-up may take.
-    private static let setupTime = Duration.seconds(30 * 60)
+    private static let setupTime = Duration.minutes(30)
     private static let recoveryCodeCount = 10
     /// 120 bits, which are 24 characters. From 112 bits, a fast digest is enough (OWASP ASVS 5.0, 6.5.2).
     private static let recoveryCodeBytes = 15

@@ -10,7 +10,7 @@ package struct SecurityEntry: Record, Hashable {
 
         package var name: String { "\(self)" }
 
-        var retention: Duration { .seconds(86_400 * (self == .actions ? 400 : 30)) }
+        var retention: Duration { .days(self == .actions ? 400 : 30) }
 
         /// Returns the prefix of the entries that name a user, or of all entries.
         func keys(of user: UserID?) -> DomainKey {

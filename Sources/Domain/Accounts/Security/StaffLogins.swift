@@ -9,11 +9,11 @@ extension FeatureLevel {
 /// The limits of `security.staffLogins: strict`.
 package enum StaffLogins {
     /// How long after a login sensitive actions are allowed.
-    package static let recency = Duration.seconds(15 * 60)
+    package static let recency = Duration.minutes(15)
     /// How long after its login a session of staff or of an operator ends.
-    package static let sessionLifetime = Duration.seconds(86_400)
+    package static let sessionLifetime = Duration.days(1)
     /// How long a new second factor or role cannot redirect money, so that its notification is read first.
-    static let waitingPeriod = Duration.seconds(86_400)
+    static let waitingPeriod = Duration.days(1)
 
     /// - Parameter start: Nil for something that predates ``FeatureLevel/staffLogins``.
     static func requireWaited(since start: Instant?, at now: Instant, _ reason: String) throws(DomainError) {

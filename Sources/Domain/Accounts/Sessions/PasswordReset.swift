@@ -10,7 +10,7 @@ package struct PasswordReset: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     /// The lifetime of a link.
-    static let length = Duration.seconds(30 * 60)
+    static let length = Duration.minutes(30)
     /// The maximum number of links per user and hour.
     package static let hourlyLimit = 5
 

@@ -27,7 +27,7 @@ struct SessionFamily: Record {
     /// The grace period in which a use may be repeated.
     static let repeatWindow = Duration.seconds(10)
     /// The idle timeout of a session.
-    static let lifetime = Duration.seconds(30 * 86_400)
+    static let lifetime = Duration.days(30)
 
     /// The result of presenting a token.
     enum Presentation: Hashable {
@@ -115,7 +115,7 @@ struct SessionFamily: Record {
     var usedAt: Instant { expiresAt.advanced(by: .zero - Self.lifetime) }
 
     /// Returns whether to extend the session. Once a day is enough, and saves writes.
-    func needsExtension(at now: Instant) -> Bool { now.duration(since: usedAt) >= .seconds(86_400) }
+    func needsExtension(at now: Instant) -> Bool { now.duration(since: usedAt) >= .days(1) }
 
     mutating func prolong(at now: Instant) { expiresAt = max(expiresAt, now.advanced(by: Self.lifetime)) }
 

@@ -267,7 +267,7 @@ public struct Accounts: Sendable {
 
     private static func check(_ profile: Profile, _ now: Instant, storedEmail: String? = nil) throws(DomainError) {
         var errors = ValidationErrorCollector()
-        let today = CalendarDate(daysSince1970: Int(now.milliseconds / 86_400_000))
+        let today = now.utcDay
         profile.check(today: today, storedEmail: storedEmail, &errors)
         try errors.finish()
     }

@@ -23,7 +23,7 @@ struct LedgerHistory: Sendable {
     private static let maxNewSegments = 20_000
     private static let segmentsPerCommit = 500
     /// A margin that is far longer than the usual time between minting an entry's id and committing the entry.
-    private static let skew = Duration.seconds(600)
+    private static let skew = Duration.minutes(10)
 
     let account: LedgerAccount
     private let event: Event

@@ -7,7 +7,7 @@ package import KVStore
 struct InvoiceReview: Job {
     static let kind = JobKind(161, "invoice-review")
     /// The wait before the job runs. A typing mistake that staff correct within this time reaches no buyer.
-    private static let delay = Duration.seconds(600)
+    private static let delay = Duration.minutes(10)
     private static let pageSize = 25
 
     let organization: OrganizationID

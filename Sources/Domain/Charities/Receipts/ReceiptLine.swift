@@ -143,7 +143,7 @@ package struct StatementPeriod: Record, Hashable {
 
     /// The earliest time at which a gift of the year can be listed. The margin of two days covers every time zone, and
     /// the skew between the order of ids and the order of times.
-    var earliest: Instant { Instant(milliseconds: UInt64(max(0, first.daysSince1970 - 2)) * 86_400_000) }
+    var earliest: Instant { Instant(milliseconds: UInt64(max(0, first.daysSince1970 - 2)) * .millisecondsPerDay) }
 
     /// Selects the gifts that may belong to the year in some time zone, or by their postmark.
     var filter: ReceivedGiftFilter {

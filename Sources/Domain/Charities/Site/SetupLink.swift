@@ -15,7 +15,7 @@ struct SetupLink: Record, Hashable {
     var cause: EventID?
     var unknownFields = UnknownFields()
 
-    static let lifetime = Duration.seconds(86_400)
+    static let lifetime = Duration.days(1)
     static let key = DomainKey(.setupLinks, in: Bucket(0))
     static let table = TableDeclaration(
         .setupLinks,

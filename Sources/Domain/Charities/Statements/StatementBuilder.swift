@@ -94,7 +94,7 @@ extension Snapshot {
                 // The list is in the order in which payments began, and a charge can come much later, so read 31 days
                 // further.
                 let made = stored.record.made ?? stored.version.instant
-                if made.advanced(by: .seconds(31 * 86_400)) < since { break }
+                if made.advanced(by: .days(31)) < since { break }
                 if stored.record.status == .succeeded { donations.append(stored) }
             }
         }

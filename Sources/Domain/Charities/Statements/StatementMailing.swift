@@ -47,7 +47,7 @@ package struct StatementMailing: Record, Hashable {
     /// Returns whether this mailing may start after `last`. A year's statements can be emailed again after a day, for
     /// example to include a late correction.
     func mayFollow(_ last: StatementMailing) -> Bool {
-        last.phase == .finished && startedAt >= last.startedAt.advanced(by: .seconds(86_400))
+        last.phase == .finished && startedAt >= last.startedAt.advanced(by: .days(1))
     }
 
     init(_ organization: OrganizationID, year: Int, startedAt: Instant) {

@@ -97,7 +97,7 @@ package struct YearEnd: Record, Hashable {
     package var isFinished: Bool { phase == .finished }
 
     /// Returns whether the task has made no step for ten minutes. Staff may then start another task.
-    package func isStalled(at now: Instant) -> Bool { now >= updatedAt.advanced(by: .seconds(600)) }
+    package func isStalled(at now: Instant) -> Bool { now >= updatedAt.advanced(by: .minutes(10)) }
 
     package internal(set) subscript(count: Count) -> Int {
         get { Int(clamping: counts[count.rawValue]) }

@@ -103,7 +103,7 @@ struct YearEndReviewer {
         if document.delivery == .post { return true }
         if let lastMail, lastMail.fate.isFailure, lastMail.changedAt >= issuedAt { return false }
         if document.delivery == .mail || document.isMailed { return true }
-        let day = Duration.seconds(86_400)
+        let day = Duration.days(1)
         guard document.kind == .statement else {
             // The email about an online gift carries the gift's first receipt.
             return document.replaces.isEmpty && document.paidAt.map { issuedAt < $0.advanced(by: day * 31) } == true

@@ -67,8 +67,8 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// RFC 3339 in UTC, with milliseconds.
     public var description: String {
-        let date = CalendarDate(daysSince1970: Int(milliseconds / 86_400_000))
-        let ofDay = Int(milliseconds % 86_400_000)
+        let date = utcDay
+        let ofDay = Int(milliseconds % .millisecondsPerDay)
         let time = [ofDay / 3_600_000, ofDay / 60_000 % 60, ofDay / 1_000 % 60].map { Digits.text($0, 2) }
         return "\(date)T\(time[0]):\(time[1]):\(time[2]).\(Digits.text(ofDay % 1_000, 3))Z"
     }

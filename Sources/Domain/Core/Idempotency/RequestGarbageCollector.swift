@@ -9,7 +9,7 @@ package import KVStore
 /// record regardless of age, because a duplicate must find the charge that was already requested.
 public struct RequestGarbageCollector: Sendable {
     /// The minimum retention of a record, and so the period in which a key can be replayed.
-    public static let kept = Duration.seconds(48 * 3_600)
+    public static let kept = Duration.hours(48)
     /// The maximum number of seeks per step.
     private static let maxReadsPerStep = 16
     private static let pageEntries = 100

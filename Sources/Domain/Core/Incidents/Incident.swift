@@ -34,7 +34,7 @@ package struct Incident: Record, Hashable {
     }
 
     /// The minimum time between two notifications of an incident that comes and goes.
-    static let notificationInterval = Duration.seconds(86_400)
+    static let notificationInterval = Duration.days(1)
     package static let keys = DomainKey(.incidents, in: Bucket(0))
 
     package let name: String

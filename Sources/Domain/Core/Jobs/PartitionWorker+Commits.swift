@@ -289,7 +289,7 @@ extension TransactionError {
 /// Exponential backoff for failed jobs: the delay doubles with each attempt up to six hours, with ±20% jitter so that
 /// jobs that failed together do not retry together.
 package enum Backoff {
-    package static let longest = Duration.seconds(6 * 3_600)
+    package static let longest = Duration.hours(6)
 
     package static func delay(after tries: Int, first: Duration, of place: JobIdentity) -> Duration {
         let doubled = first * (1 << min(max(0, tries - 1), 20))

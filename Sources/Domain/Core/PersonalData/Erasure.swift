@@ -31,7 +31,7 @@ package struct Erasure: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     /// Far longer than a revocation takes to reach all nodes, plus the duration of a request or a job's commit.
-    package static let settlingTime = Duration.seconds(600)
+    package static let settlingTime = Duration.minutes(10)
 
     package init(_ user: UserID, name: String, username: String, by requester: UserID, at now: Instant) {
         self.user = user

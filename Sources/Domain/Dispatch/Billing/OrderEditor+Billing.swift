@@ -144,7 +144,7 @@ extension OrderEditor {
         correction: Invoice.Correction?,
         _ transfers: [Transfer]
     ) async throws {
-        let year = CalendarDate(daysSince1970: Int(now.milliseconds / 86_400_000)).year
+        let year = now.utcDay.year
         let key = BillingKeys.sequence(of: order.organization, year: year)
         let number = InvoiceNumber(year: year, sequence: try await lastSequence(at: key, in: year) + 1)
         var invoice = Invoice(
@@ -171,7 +171,8 @@ extension OrderEditor {
         if let last = try await txn.record(InvoiceNumber.self, at: key) {
             return try await NumberSeries.resume(after: last.record.sequence, storedAt: last.version.instant, in: txn)
         }
-        let newYear = CalendarDate(year: year, month: 1, day: 1).map { UInt64($0.daysSince1970) * 86_400_000 } ?? 0
+        let newYear =
+            CalendarDate(year: year, month: 1, day: 1).map { UInt64($0.daysSince1970) * .millisecondsPerDay } ?? 0
         let created = try await txn.creationTime(of: order.organization) ?? now
         return try await NumberSeries.resume(after: 0, storedAt: max(created, Instant(milliseconds: newYear)), in: txn)
     }

@@ -12,7 +12,7 @@ struct WorkPeriod {
     private let range: Range<Instant>
 
     init(from start: Instant, minutes: Int) {
-        range = start.advanced(by: .zero - MatchingLimits.searchLead)..<start.advanced(by: .seconds(minutes * 60))
+        range = start.advanced(by: .zero - MatchingLimits.searchLead)..<start.advanced(by: .minutes(minutes))
     }
 
     /// Work that is overdue cannot begin before `now`.

@@ -1,3 +1,5 @@
+import DomainCore
+
 package enum MatchingLimits {
     package static let nameCharacters = 1...200
     package static let zones = 1...50
@@ -16,15 +18,15 @@ package enum MatchingLimits {
     package static let openRequests = 200
 
     /// A scheduled request begins its search this long before the work should start.
-    package static let searchLead = Duration.seconds(30 * 60)
+    package static let searchLead = Duration.minutes(30)
     /// The time that an associate has to answer an assignment.
-    static let answerTime = Duration.seconds(10 * 60)...Duration.seconds(86_400)
+    static let answerTime = Duration.minutes(10)...Duration.days(1)
     /// How long after the start an accepted assignment waits for an associate who is on another order.
-    static let busyTimeout = Duration.seconds(30 * 60)
+    static let busyTimeout = Duration.minutes(30)
     /// A request whose start and timer were missed by this much, in an outage or before a restore, gets no associate.
-    static let maxTimerDelay = Duration.seconds(3_600)
+    static let maxTimerDelay = Duration.hours(1)
     /// How long after its search an unserved request can be assigned.
-    static let reopeningTime = Duration.seconds(86_400)
+    static let reopeningTime = Duration.days(1)
     /// The assignments of one associate. Removing the associate ends them in one commit.
     static let assignments = 50
     /// Distances within the same multiple of this count as equal.

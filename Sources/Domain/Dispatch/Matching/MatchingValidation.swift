@@ -44,7 +44,7 @@ extension Engagement {
 
 extension RequestDetails {
     /// A start that has just passed means now: forms have no seconds, and clocks differ.
-    private static let startTolerance = Duration.seconds(300)
+    private static let startTolerance = Duration.minutes(5)
 
     @inline(never) func check(at now: Instant) throws {
         var errors = ValidationErrorCollector()
@@ -53,7 +53,7 @@ extension RequestDetails {
         if let ahead = startsAt?.duration(since: now) {
             if ahead + Self.startTolerance < .zero {
                 errors.add("/startsAt", "out-of-range", "must not be in the past")
-            } else if ahead > .seconds(MatchingLimits.daysAhead * 86_400) {
+            } else if ahead > .days(MatchingLimits.daysAhead) {
                 errors.add("/startsAt", "out-of-range", "must be at most \(MatchingLimits.daysAhead) days ahead")
             }
         }

@@ -9,7 +9,7 @@ extension Order {
         case done = 2
     }
 
-    private static let reminderDelay = Duration.seconds(86_400)
+    private static let reminderDelay = Duration.days(1)
 
     fileprivate var isDebt: Bool { status == .unpaid && !awaitsMinutes || status == .processing }
 

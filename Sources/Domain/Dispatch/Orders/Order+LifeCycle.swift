@@ -123,13 +123,13 @@ extension Order {
     var startBy: Instant? { noShowAt?.advanced(by: OrderLimits.startDelay) }
 
     /// The time after which further work is not billed. Nil before it starts.
-    package var stopAt: Instant? { startedAt?.advanced(by: .seconds(terms.rules.maximumMinutes * 60)) }
+    package var stopAt: Instant? { startedAt?.advanced(by: .minutes(terms.rules.maximumMinutes)) }
 
     /// Managers are alerted if the work goes on at this time. Nil before it starts.
     var overrunAt: Instant? {
         guard let startedAt, let stopAt, let expected = details.minutes else { return stopAt }
         let minutes = max(expected, terms.rules.minimumMinutes) + OrderLimits.overrunMinutes
-        return min(stopAt, startedAt.advanced(by: .seconds(minutes * 60)))
+        return min(stopAt, startedAt.advanced(by: .minutes(minutes)))
     }
 
     /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests.
@@ -161,12 +161,12 @@ extension Order {
 
 package enum OrderLimits {
     /// The time from acceptance until `arriveBy`.
-    static let travelTime = Duration.seconds(30 * 60)
+    static let travelTime = Duration.minutes(30)
     /// How long the start may be missing after a no-show could have been reported, before managers are alerted.
-    static let startDelay = Duration.seconds(10 * 60)
+    static let startDelay = Duration.minutes(10)
     /// How long a timer below feature level 8 waits for the associate to arrive, or to report a no-show.
-    static let timeout = Duration.seconds(3_600)
-    static let archiveAfter = Duration.seconds(90 * 86_400)
+    static let timeout = Duration.hours(1)
+    static let archiveAfter = Duration.days(90)
     static let overrunMinutes = 30
     /// An associate is at the place if both their distance from it and their accuracy are within this.
     package static let arrivalMeters = 200
@@ -177,5 +177,5 @@ package enum OrderLimits {
     package static let commentCharacters = 0...2_000
     package static let ratings = 1...5
     /// The time after an order has closed within which its parties can rate it.
-    static let feedbackPeriod = Duration.seconds(30 * 86_400)
+    static let feedbackPeriod = Duration.days(30)
 }

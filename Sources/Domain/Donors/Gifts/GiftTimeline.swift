@@ -14,7 +14,7 @@ import KVStore
 /// A cursor has three parts: the length of the ledger's cursor, the ledger's cursor, and the offline gifts' cursor.
 struct GiftTimeline {
     /// Far more than the time between minting an entry's id and committing it.
-    private static let skew = Duration.seconds(600)
+    private static let skew = Duration.minutes(10)
     private static let probeSize = 16
 
     private let reader: GiftReader

@@ -11,7 +11,7 @@ import KVStore
 /// a text has no record, and the record of an anonymous gift has only a ``delay``.
 struct IndexedDonation: Record {
     /// A card gift that is settled within this time needs no ``delay``.
-    static let usualDelay = Duration.seconds(1_800)
+    static let usualDelay = Duration.minutes(30)
 
     let id: DonationID
     let donor: UserID

@@ -25,7 +25,7 @@ extension DonorBook {
             if let details = entry.donor {
                 // A file's details were true on the gift's day, and a form's details are true now.
                 let time =
-                    gift.importID == nil ? now : Instant(milliseconds: UInt64(gift.date.daysSince1970) * 86_400_000)
+                    gift.importID == nil ? now : gift.date.utcMidnight
                 let known = contact(matching: details)
                 let id = known ?? DonorID(ids.removeFirst())
                 if known == nil {
@@ -65,7 +65,7 @@ extension DonorBook {
             replace(gift.id, gift, with: nil)
             guard let contact = gift.contact.flatMap({ self[$0] }), contact.importID != nil else { continue }
             // An import dates an address at the start of its gift's day, so any other time means a form.
-            let hasTypedAddress = contact.addressAt?.milliseconds.isMultiple(of: 86_400_000) == false
+            let hasTypedAddress = contact.addressAt?.milliseconds.isMultiple(of: .millisecondsPerDay) == false
             if kept.contains(contact.id) || hasTypedAddress { continue }
             if contact.giftCount == 0, contact.importID == gift.importID { delete(contact.id) }
         }

@@ -175,7 +175,7 @@ private struct Span {
 
     init(_ local: LocalDateTime, _ start: Instant, minutes: Int, in zone: NamedTimeZone) {
         (self.local, self.start, self.minutes, self.zone) = (local, start, minutes, zone)
-        end = start.advanced(by: .seconds(60 * minutes))
+        end = start.advanced(by: .minutes(minutes))
     }
 
     var isSkipped: Bool { zone.localTime(at: start) != local }

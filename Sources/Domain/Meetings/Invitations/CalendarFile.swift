@@ -41,7 +41,7 @@ package struct CalendarFile: Sendable {
             guard series.rule != nil else { return }
             let starts = ([meeting.start] + meeting.changes.compactMap(\.start)).map(series.zone.instant(of:))
             let last = starts.reduce(series.last?.instant ?? .latest, max)
-            let end = last.advanced(by: .seconds(60 * MeetingLimits.durationMinutes.upperBound))
+            let end = last.advanced(by: .minutes(MeetingLimits.durationMinutes.upperBound))
             let start = starts.reduce(last, min)
             if let index = periods.firstIndex(where: { $0.zone == series.zone }) {
                 periods[index] = (series.zone, min(start, periods[index].start), max(end, periods[index].end))

@@ -52,7 +52,7 @@ enum CalendarTime: Hashable {
         case .day(let date): return LocalDateTime(date, minute: series.start.minuteOfDay)
         case .instant(let instant): return slot(nearest: series.zone.localTime(at: instant))
         case .wallClock(let local, _, let offset?):
-            let instant = NamedTimeZone.utc.instant(of: local).advanced(by: .seconds(-60 * offset))
+            let instant = NamedTimeZone.utc.instant(of: local).advanced(by: .minutes(-offset))
             return slot(nearest: series.zone.localTime(at: instant))
         case .wallClock(let local, _, nil):
             let nearest = slot(nearest: local)

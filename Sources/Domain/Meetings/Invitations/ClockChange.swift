@@ -14,7 +14,7 @@ struct ClockChange: Hashable {
 
 extension NamedTimeZone {
     /// Two changes that cancel each other are missed if they are closer than this.
-    private static let probeSeconds = 6 * 86_400
+    private static let probeSeconds = 6 * Int.secondsPerDay
 
     /// Returns the changes in a range of years, in order.
     func clockChanges(in years: ClosedRange<Int>) -> [ClockChange] {
@@ -52,6 +52,6 @@ extension NamedTimeZone {
     private static func instant(_ second: Int) -> Instant { Instant(milliseconds: UInt64(max(0, second)) * 1_000) }
 
     private static func seconds(atStartOf year: Int) -> Int {
-        (CalendarDate(year: min(max(year, 1970), 9999), month: 1, day: 1)?.daysSince1970 ?? 0) * 86_400
+        (CalendarDate(year: min(max(year, 1970), 9999), month: 1, day: 1)?.daysSince1970 ?? 0) * .secondsPerDay
     }
 }

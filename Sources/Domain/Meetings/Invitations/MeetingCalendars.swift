@@ -43,7 +43,7 @@ package struct MeetingCalendars: Sendable {
     /// A feed has the newest meetings that fit these limits, among those that ended no longer than a year ago.
     static let maxFeedMeetings = 500
     private static let maxFeedBytes = 4 << 20
-    private static let feedHistory = Duration.seconds(366 * 86_400)
+    private static let feedHistory = Duration.days(366)
 
     private let meetings: Meetings
     @Boxed private var settings: NotificationSettings

@@ -51,7 +51,7 @@ struct ReplyHistory: Record, Hashable {
     /// Returns whether this reply or a later one was taken before. A stamp far in the future does not count as later.
     func supersedes(_ new: Entry, at now: Instant) -> Bool {
         guard let old = entries.first(where: { $0.occurrence == new.occurrence }) else { return false }
-        let isPlausible = old.stamp.duration(since: now) < .seconds(86_400)
+        let isPlausible = old.stamp.duration(since: now) < .days(1)
         return old == new || isPlausible && old.sequence >= new.sequence && old.stamp > new.stamp
     }
 

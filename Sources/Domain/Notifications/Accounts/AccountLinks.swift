@@ -5,7 +5,7 @@ import KVStore
 /// Resolves the links that confirm an email address and that undo a change of it. Resolving a link changes nothing.
 package struct AccountLinks: Sendable {
     /// How long a confirmation link is valid.
-    static let confirmationLifetime = Duration.seconds(7 * 86_400)
+    static let confirmationLifetime = Duration.days(7)
 
     private let services: Services
     private let tokens: LinkTokens

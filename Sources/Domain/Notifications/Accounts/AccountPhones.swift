@@ -129,7 +129,7 @@ struct PhoneCode: Record {
     var attempts: UInt64 = 0
     var unknownFields = UnknownFields()
 
-    static let lifetime = Duration.seconds(30 * 60)
+    static let lifetime = Duration.minutes(30)
     static let maxAttempts: UInt64 = 5
 
     init(_ digits: String, at time: Instant) {

@@ -61,7 +61,7 @@ struct PasswordResetGranted: Job {
                 try txn.schedule(
                     PasswordResetCleanup(job.user, id: job.id),
                     at: run.home,
-                    due: run.now.advanced(by: .seconds(3_600))
+                    due: run.now.advanced(by: .hours(1))
                 )
                 try await mail(txn)
             }
@@ -78,7 +78,7 @@ struct PasswordResetGranted: Job {
         let known: [Stored<PasswordResetListing>] = try await run.snapshot.allRecords(
             under: PasswordReset.keys(of: user)
         )
-        let recent = known.filter { run.now.duration(since: $0.record.createdAt) < .seconds(3_600) }
+        let recent = known.filter { run.now.duration(since: $0.record.createdAt) < .hours(1) }
         return recent.count < PasswordReset.hourlyLimit
     }
 }

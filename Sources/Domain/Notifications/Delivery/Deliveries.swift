@@ -6,7 +6,7 @@ public struct Deliveries: Sendable {
     private let services: Services
 
     /// The retention period of a delivery.
-    public static let kept = Duration.seconds(90 * 86_400)
+    public static let kept = Duration.days(90)
 
     public init(_ services: Services) { self.services = services }
 

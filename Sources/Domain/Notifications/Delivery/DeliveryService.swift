@@ -5,7 +5,7 @@ import KVStore
 /// Sends deliveries: renders the message, calls the provider, and records the result.
 final class DeliveryService: Sendable {
     /// How long a delivery is retried before it is given up.
-    static let retryPeriod = Duration.seconds(3 * 86_400)
+    static let retryPeriod = Duration.days(3)
 
     let services: Services
     let settings: NotificationSettings

@@ -26,7 +26,7 @@ struct SendingRate {
     /// The bucket holds a little more than accrues between two polls of a job worker.
     private static let burstSeconds = 0.25
     /// The time without throttling after which the learned rate is forgotten.
-    private static let memory = Duration.seconds(120)
+    private static let memory = Duration.minutes(2)
 
     private struct Limit {
         var perSecond: Double

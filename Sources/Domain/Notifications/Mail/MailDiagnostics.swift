@@ -28,7 +28,7 @@ package struct MailDiagnostics: Sendable {
     let outside: any OutboundTransport
 
     /// A mail that was last tried longer ago has lost its job to `galactl jobs drop`. Retries are six hours apart.
-    private static let maxTimeSinceAttempt = Duration.seconds(86_400)
+    private static let maxTimeSinceAttempt = Duration.days(1)
 
     /// Reads a sample of the waiting mail, in two round trips.
     package func waitingMail() async throws -> WaitingMail {

@@ -8,9 +8,9 @@ import Synchronization  // impure: one flag, which jobs read without suspending
 /// Nodes with a mail server leave a record in the store. From it, a node without one learns to queue mail instead of
 /// dropping it, and a node that was set up for a restore learns that it lacks the key of the links already sent.
 package final class MailSetup: Sendable {
-    private static let refreshInterval = Duration.seconds(3_600)
+    private static let refreshInterval = Duration.hours(1)
     /// After this time without a refresh, the operator has removed the mail server from all nodes.
-    private static let lifetime = Duration.seconds(3 * 3_600)
+    private static let lifetime = Duration.hours(3)
 
     private let services: Services
     private let hasMail: Bool

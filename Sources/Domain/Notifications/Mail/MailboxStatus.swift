@@ -13,7 +13,7 @@ struct MailboxStatus: Record, Hashable {
     var unknownFields = UnknownFields()
 
     /// How long a bounce suppresses mail. It must expire, because the recipient has no settings in which to clear it.
-    static let bouncePeriod = Duration.seconds(30 * 86_400)
+    static let bouncePeriod = Duration.days(30)
     static let optOutPurpose = "opt-out"
     static let bouncePurpose = "bounce"
 

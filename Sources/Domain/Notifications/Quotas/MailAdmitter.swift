@@ -4,7 +4,7 @@ import KVStore
 
 /// Runs ``MailAdmission`` jobs: sends, delays or gives up each mail.
 struct MailAdmitter: Sendable {
-    static let maxDelay = Duration.seconds(7 * 86_400)
+    static let maxDelay = Duration.days(7)
 
     let notifier: Notifier
     let templates: TemplateCatalog
@@ -126,7 +126,7 @@ struct MailAdmitter: Sendable {
         delayed.isDelayed = true
         txn.put([1], at: job.marker.bytes)
         // A confirmation, an approval or a changed setting makes room earlier, so check again with backoff.
-        let pause = min(max(now.duration(since: job.createdAt), .seconds(300)), Backoff.longest)
+        let pause = min(max(now.duration(since: job.createdAt), .minutes(5)), Backoff.longest)
         try delayed.schedule(at: min(until, now.advanced(by: pause)), in: txn)
     }
 

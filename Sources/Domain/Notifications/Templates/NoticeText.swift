@@ -105,7 +105,7 @@ extension Money {
 extension Instant {
     /// The time in RFC 5322 format: `Sun, 01 Mar 2026 12:00:00 +0000`.
     var mailText: String {
-        let days = Int(milliseconds / 86_400_000)
+        let days = Int(milliseconds / .millisecondsPerDay)
         let date = CalendarDate(daysSince1970: days)
         let weekday = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"][days % 7]
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]

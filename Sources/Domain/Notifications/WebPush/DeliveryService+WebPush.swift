@@ -4,7 +4,7 @@ import KVStore
 
 extension DeliveryService {
     /// How long a push service keeps a message that has no expiry.
-    private static let usualTimeToLive = Duration.seconds(86_400)
+    private static let usualTimeToLive = Duration.days(1)
 
     func push(
         _ notification: Notification,

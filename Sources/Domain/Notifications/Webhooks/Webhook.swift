@@ -44,7 +44,7 @@ public struct Webhook: Record, Hashable {
     /// The length of a signing key, in bytes.
     static let keyBytes = 32
     /// How long the previous key keeps signing after a rotation.
-    static let overlap = Duration.seconds(24 * 3_600)
+    static let overlap = Duration.hours(24)
 
     init(
         id: WebhookID,

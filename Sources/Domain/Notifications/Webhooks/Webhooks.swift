@@ -287,7 +287,7 @@ public struct Webhooks: Sendable {
         let lastSuccess = webhook.lastSuccess ?? webhook.createdAt
         switch result {
         case .done:
-            guard now.duration(since: lastSuccess) > .seconds(3_600) else { return }
+            guard now.duration(since: lastSuccess) > .hours(1) else { return }
             webhook.lastSuccess = now
         case .refusedForGood: webhook.status = .disabled
         case .refusedForNow, .unanswered:

@@ -13,7 +13,7 @@ package struct TooManyDeclines: Error, Hashable {
 ///
 ///     0x10 │ bucket of the subject │ 0x88 │ kind │ subject │ ~time │ payment     DeclinedCard
 package final class CardTesting: Sendable {
-    package static let window = Duration.seconds(600)
+    package static let window = Duration.minutes(10)
     package static let defaultPerUser = 10
     package static let defaultPerAddress = 50
 

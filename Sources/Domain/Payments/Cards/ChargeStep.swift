@@ -72,7 +72,7 @@ enum ChargeStep: Hashable {
     case cancel(DeclineCause, message: String? = nil)
 
     /// How long the payer has to confirm with their bank, and how long after its start a payment may be charged.
-    static let confirmationTimeout = Duration.seconds(30 * 60)
+    static let confirmationTimeout = Duration.minutes(30)
 
     init(_ intent: PaymentIntent, of payment: Payment, at now: Instant) {
         switch intent.status {

@@ -29,7 +29,7 @@ package actor GatewayMonitor {
     /// How far new checkouts may run ahead of their rate.
     private static let checkoutBurst = Duration.seconds(1)
     /// The longest wait for a turn. It leaves a session its full lifetime before the payment is overdue.
-    private static let maxTurnDelay = Duration.seconds(8 * 60)
+    private static let maxTurnDelay = Duration.minutes(8)
     /// How far ahead of its rate a burst of polls may run.
     private static let burst = Duration.seconds(10)
 

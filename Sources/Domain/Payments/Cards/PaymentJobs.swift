@@ -11,7 +11,7 @@ struct PaymentJob: Job {
     /// A missing fee is polled every 5 seconds until the payment is this old, then every 10 minutes.
     private static let fastFeePollPeriod = Duration.seconds(30)
     /// A fee that is still unknown at this age is assumed to be zero.
-    private static let feeTimeout = Duration.seconds(86_400)
+    private static let feeTimeout = Duration.days(1)
     /// The pause between polls of an open checkout page, unless an early poll is admitted.
     static let relaxedPollDelay = Duration.seconds(60)
 
@@ -44,7 +44,7 @@ struct PaymentJob: Job {
     /// Returns the time until the next poll: a sixth of the age, limited to 5 to 30 seconds. After a day, the delay is
     /// 10 minutes.
     private static func pollDelay(at age: Duration) -> Duration {
-        age > .seconds(86_400) ? .seconds(600) : .seconds(min(max(age.components.seconds / 6, 5), 30))
+        age > .days(1) ? .minutes(10) : .seconds(min(max(age.components.seconds / 6, 5), 30))
     }
 
     static func handler(_ payments: Payments) -> JobHandler {
@@ -110,7 +110,7 @@ struct PaymentJob: Job {
 
 extension Payments {
     private func receivesCallbacks() async -> Bool {
-        await monitor.hasCallback(within: .seconds(3_600), of: services.now)
+        await monitor.hasCallback(within: .hours(1), of: services.now)
     }
 
     /// Whether the payment waits for its payer, and a callback can be expected to report the outcome.

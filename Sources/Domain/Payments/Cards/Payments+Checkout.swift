@@ -14,7 +14,7 @@ import KVStore
 /// The session's intent belongs to the gateway's page, so Gala never confirms or cancels it.
 extension Payments {
     /// The age at which Gala expires a session, in case the gateway has not done so.
-    private static let maxSessionAge = Duration.seconds(40 * 60)
+    private static let maxSessionAge = Duration.minutes(40)
 
     /// Whether payers can use the gateway's hosted page.
     package var acceptsCheckout: Bool {

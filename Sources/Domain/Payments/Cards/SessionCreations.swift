@@ -6,7 +6,7 @@ import DomainCore
 /// still at work. This actor then prevents a second creation, which would add to the overload.
 actor SessionCreations {
     /// How long an unstored session is remembered. This is far below the lifetime of a session.
-    private static let retention = Duration.seconds(300)
+    private static let retention = Duration.minutes(5)
     private static let maxUnstored = 2_000
 
     private var inFlight: Set<PaymentID> = []

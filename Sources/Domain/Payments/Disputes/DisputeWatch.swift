@@ -41,7 +41,7 @@ struct DisputeWatch: Job {
     }
 
     /// The wait before this poll: five minutes, doubling up to a day.
-    var delay: Duration { .seconds(min(300 << Int(min(polls, 9)), 86_400)) }
+    var delay: Duration { min(.seconds(300 << Int(min(polls, 9))), .days(1)) }
 
     private func openDispute(in view: some RecordView) async throws -> Dispute? {
         let found = try await view.record(Dispute.self, at: DisputeKeys.dispute(dispute, of: payment, payer))?.record

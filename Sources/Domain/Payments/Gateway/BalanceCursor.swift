@@ -11,7 +11,7 @@ package import DomainCore
 /// Reconciliation finds a transaction that appears even later through its payout, or through the difference between the
 /// balances.
 package struct BalanceCursor: Hashable, Sendable {
-    package static let overlap = Duration.seconds(120)
+    package static let overlap = Duration.minutes(2)
 
     /// The list request for the next page.
     package enum Query: Hashable, Sendable {

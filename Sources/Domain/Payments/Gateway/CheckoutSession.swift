@@ -25,7 +25,7 @@ package struct CheckoutRequest: Hashable, Sendable {
     /// Whether a payment also saves the card for off-session charges. Setup mode always does.
     package var keepsCard = false
     /// How long the session stays open. It is clamped to the gateway's range: at Stripe, 30 minutes to 24 hours.
-    package var lifetime = Duration.seconds(30 * 60)
+    package var lifetime = Duration.minutes(30)
 
     package enum Mode: Hashable, Sendable {
         /// Charges the card. `item` is the name of the one line item that the payer sees.

@@ -17,6 +17,6 @@ package struct GatewayPayoutStatus: Hashable, Sendable {
     /// - Parameter arrival: Any time of that day in UTC.
     package init(listing: Listing, arrival: Instant) {
         self.listing = listing
-        self.arrival = CalendarDate(daysSince1970: Int(min(arrival, .latest).milliseconds / 86_400_000))
+        self.arrival = min(arrival, .latest).utcDay
     }
 }

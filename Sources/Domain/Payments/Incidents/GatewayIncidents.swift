@@ -30,7 +30,7 @@ extension Incident.Kind {
         .failure,
         title: "Test and live payments were mixed",
         remedy: "Clients need the publishable key of the same mode, and test cards need a test key.",
-        lifetime: .seconds(15 * 60)
+        lifetime: .minutes(15)
     )
 
     package static let amountMismatch = Self(
@@ -38,7 +38,7 @@ extension Incident.Kind {
         .failure,
         title: "A payment arrived with the wrong amount",
         remedy: "Look the payment up in the gateway's dashboard.",
-        lifetime: .seconds(15 * 60)
+        lifetime: .minutes(15)
     )
 
     package static let gatewayMethods = Self(
@@ -61,7 +61,7 @@ extension Incident.Kind {
         .failure,
         title: "The payment gateway refuses to charge a saved card",
         remedy: "Look at the request in the gateway's dashboard. Recurring gifts are tried again each day.",
-        lifetime: .seconds(25 * 3_600)
+        lifetime: .hours(25)
     )
 
     package static let renewalSkipped = Self(
@@ -69,7 +69,7 @@ extension Incident.Kind {
         .warning,
         title: "Recurring gifts that were due before a restore were skipped",
         remedy: "The gateway cannot list a card's charges. See in its dashboard whether the old cluster charged them.",
-        lifetime: .seconds(7 * 86_400)
+        lifetime: .days(7)
     )
 
     package static let refundFunds = Self(
@@ -77,7 +77,7 @@ extension Incident.Kind {
         .failure,
         title: "Refunds are waiting for funds",
         remedy: "Add funds to the balance in the gateway's dashboard. The refunds then continue on their own.",
-        lifetime: .seconds(2 * 3_600)
+        lifetime: .hours(2)
     )
 
     package static let refundDelayed = Self(
@@ -86,7 +86,7 @@ extension Incident.Kind {
         title: "A refund is delayed",
         remedy: "Do not refund it by hand: it is tried again at least once an hour. The gateway can repeat a "
             + "stored error for a day. If it lasts longer, ask the gateway's support.",
-        lifetime: .seconds(2 * 3_600)
+        lifetime: .hours(2)
     )
 
     static let refundOwed = Self(
@@ -95,7 +95,7 @@ extension Incident.Kind {
         title: "A refund is still owed to a guest",
         remedy:
             "Open Owed to guests in the console. Write to the guest, pay them by bank transfer, and record it there.",
-        lifetime: .seconds(7 * 86_400)
+        lifetime: .days(7)
     )
 
     package static let dispute = Self(
@@ -112,7 +112,7 @@ extension Incident.Kind {
         remedy:
             "If its dashboard lists the fees separately, ask its support for inline fees. Until then no cause bears "
             + "them: take them from its Fees report, for the books and before you approve a payout.",
-        lifetime: .seconds(7 * 86_400)
+        lifetime: .days(7)
     )
 
     static let payoutFailed = Self(
@@ -120,7 +120,7 @@ extension Incident.Kind {
         .warning,
         title: "A payout of the payment gateway did not reach the bank",
         remedy: "The money is back at the gateway. Correct the bank account in its dashboard, so that payouts resume.",
-        lifetime: .seconds(7 * 86_400)
+        lifetime: .days(7)
     )
 
     static let gatewayShared = Self(
@@ -129,7 +129,7 @@ extension Incident.Kind {
         title: "Another Gala site uses the same gateway account",
         remedy: "Both sites book all of the account's payouts, so do not add their books together. Give the other "
             + "site an account of its own.",
-        lifetime: .seconds(35 * 86_400)
+        lifetime: .days(35)
     )
 
     package static let gatewayAdjustment = Self(

@@ -6,9 +6,9 @@ import DomainNotifications
 /// their next poll.
 extension Refunds {
     /// The age of a refund from which its errors are reported.
-    private static let errorGracePeriod = Duration.seconds(10 * 60)
+    private static let errorGracePeriod = Duration.minutes(10)
     /// The age from which a refund is reported if it is pending without a reason.
-    private static let pendingGracePeriod = Duration.seconds(7 * 86_400)
+    private static let pendingGracePeriod = Duration.days(7)
 
     /// Raises an incident if a response shows that a refund will not complete on its own.
     func raiseIncident(for refund: Refund, _ response: GatewayResponse<GatewayRefund>) async {

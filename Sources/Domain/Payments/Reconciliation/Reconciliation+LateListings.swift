@@ -8,7 +8,7 @@ extension Reconciliation {
     struct LateSearch {
         /// The search of scheduled runs. They repeat it while a difference lasts, so it must cost a small account only
         /// one request.
-        static let recent = LateSearch(maxPages: 10, maxAge: .seconds(3 * 86_400))
+        static let recent = LateSearch(maxPages: 10, maxAge: .days(3))
         static let thorough = LateSearch(maxPages: 200, maxAge: nil)
 
         let maxPages: Int

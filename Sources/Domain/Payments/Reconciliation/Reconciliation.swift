@@ -26,10 +26,10 @@ import KVStore
 ///
 /// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``.
 package final class Reconciliation: Sendable {
-    package static let interval = Duration.seconds(300)
+    package static let interval = Duration.minutes(5)
     /// How long a comparison without differences stays valid. Until then, a scheduled run that finds no new transaction
     /// costs one request. Stripe allows a small account 10,000 reads a month.
-    private static let idleComparisonInterval = Duration.seconds(6 * 3_600)
+    private static let idleComparisonInterval = Duration.hours(6)
     static let requestTimeout = Duration.seconds(10)
     /// A run stops at the time limit or the page limit, whichever it reaches first. The next run is then due at once.
     private static let timeLimit = Duration.seconds(20)

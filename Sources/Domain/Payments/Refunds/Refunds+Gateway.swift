@@ -216,7 +216,7 @@ struct RefundJob: Job {
     /// The maximum number of refunds that a node requests concurrently.
     private static let maxConcurrency = 8
     /// The maximum delay between polls.
-    private static let maxPollInterval = Duration.seconds(3_600)
+    private static let maxPollInterval = Duration.hours(1)
 
     let refund: RefundID
     let payer: UserID

@@ -40,8 +40,8 @@ extension ByteWriter {
 
     /// Appends a date and a time of day, such as `2027-03-28 10:00:00`.
     mutating func append(secondsSince1970 seconds: Int, separator: UInt8) {
-        let ofDay = (seconds % 86_400 + 86_400) % 86_400
-        let date = CalendarDate(daysSince1970: (seconds - ofDay) / 86_400)
+        let ofDay = (seconds % .secondsPerDay + .secondsPerDay) % .secondsPerDay
+        let date = CalendarDate(daysSince1970: (seconds - ofDay) / .secondsPerDay)
         append(date.year, digits: 4)
         append(UInt8(ascii: "-"))
         append(date.month, digits: 2)

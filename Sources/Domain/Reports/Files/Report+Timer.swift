@@ -13,7 +13,7 @@ extension Report {
     /// crash all others forever.
     private static let interruptionLimit = 5
     /// How long an expired report stays listed.
-    private static let listedTime = Duration.seconds(365 * 86_400)
+    private static let listedTime = Duration.days(365)
 
     static func timerHandler(_ reports: Reports) -> JobHandler {
         lifetimeTimer.handler(key: { ReportKeys.report(ReportID($0)) }, plan: { try await $0.plan($1, reports) })

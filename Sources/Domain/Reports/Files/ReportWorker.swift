@@ -12,7 +12,7 @@ struct ReportWorker {
     private static let sliceLength = Duration.seconds(15)
     private static let checkpointInterval = Duration.seconds(2)
     /// Rendering makes no commits, and may queue behind other reports.
-    private static let printingLease = Duration.seconds(180)
+    private static let printingLease = Duration.minutes(3)
     private static let partsPerCommit = 4
     /// Rows are encoded in small groups, because a batch of wide rows could take much memory.
     private static let rowsPerGroup = 500

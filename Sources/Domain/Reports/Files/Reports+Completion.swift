@@ -28,7 +28,7 @@ extension Reports {
                 try await report.deleteFile(at: now, in: txn)
             }
             (report.finishedAt, report.notified) = (now, notified)
-            report.timer = now.advanced(by: .seconds(86_400 * self.settings[.reportsKeepDays]))
+            report.timer = now.advanced(by: .days(self.settings[.reportsKeepDays]))
             try await self.dequeue(report, in: txn)
             try await txn.countForSchedule(report)
             try await notifications(txn)

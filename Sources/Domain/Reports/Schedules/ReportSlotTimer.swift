@@ -36,13 +36,13 @@ struct ReportSlotTimer: Job {
     }
 
     /// The delay of a slot whose organization's queue is full.
-    private static let fullQueueDelay = Duration.seconds(600)
+    private static let fullQueueDelay = Duration.minutes(10)
 
     /// How long before a slot its time is computed again.
-    fileprivate static let recheckLead = Duration.seconds(2 * 3_600)
+    fileprivate static let recheckLead = Duration.hours(2)
 
     /// New rules of the time zone can move the slot before `due`. The slot before it is about a day earlier.
-    private var earliest: Instant { due.advanced(by: .seconds(-12 * 3_600)) }
+    private var earliest: Instant { due.advanced(by: .hours(-12)) }
 
     static func handler(_ reports: Reports) -> JobHandler {
         JobHandler.commit(ReportSlotTimer.self) { job, run in

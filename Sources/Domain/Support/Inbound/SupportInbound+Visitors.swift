@@ -34,7 +34,7 @@ extension SupportInbound {
         if let rule = isOwn ? "must be your own address" : Profile.violatedRule(ofNewAddress: question.email) {
             throw DomainError.invalid("/email", "no-address", rule)
         }
-        let day = try await services.database.snapshot().timestamp.instant.milliseconds / 86_400_000
+        let day = try await services.database.snapshot().timestamp.instant.milliseconds / .millisecondsPerDay
         let content = "\(day)\n\(question.subject)\n\(question.text)"
         let message = InboundMessage(
             .form,

@@ -9,7 +9,7 @@ struct EventMoved: Job {
     static let kind = JobKind(167, "event-moved")
     /// The minimum time between two announcements. Changes in between are announced together, so that holders do not
     /// get an email for each correction.
-    private static let interval = Duration.seconds(600)
+    private static let interval = Duration.minutes(10)
     /// An announcement that is due within this time may already have begun, because nodes only estimate the time.
     private static let margin = Duration.seconds(30)
 

@@ -194,6 +194,6 @@ extension CalendarDate {
     /// Returns whether the day is between 1970 and today. Tomorrow in UTC counts, because it is already today in some
     /// time zones.
     package func hasBegun(at now: Instant) -> Bool {
-        (0...Int(now.milliseconds / 86_400_000) + 1).contains(daysSince1970)
+        (0...Int(now.milliseconds / .millisecondsPerDay) + 1).contains(daysSince1970)
     }
 }

@@ -37,8 +37,8 @@ package struct StaffOrders: Sendable {
         }
     }
 
-    static let usualTerm = Duration.seconds(14 * 86_400)
-    private static let longestTerm = Duration.seconds(366 * 86_400)
+    static let usualTerm = Duration.days(14)
+    private static let longestTerm = Duration.days(366)
 
     let reservations: Reservations
     let observers: [any SaleObserver.Type]
@@ -195,7 +195,7 @@ package struct StaffOrders: Sendable {
         let usual = now.advanced(by: usualTerm)
         // The default hold lasts at least one day, so that a guest who is added on the day can still pay at the door.
         return try checked(payBy, at: now)
-            ?? min(usual, max(event.details.starts ?? usual, now.advanced(by: .seconds(86_400))))
+            ?? min(usual, max(event.details.starts ?? usual, now.advanced(by: .days(1))))
     }
 
     static func checked(_ payBy: Instant?, at now: Instant) throws -> Instant? {

@@ -11,7 +11,7 @@ import PaymentSandbox
 struct Dashboard: Sendable {
     /// The number of payments and of sessions on the page.
     private static let maxRows = 30
-    private static let maxDelaySeconds: Int64 = 90 * 86_400
+    private static let maxDelaySeconds: Int64 = 90 * .secondsPerDay
 
     let journal: GatewayJournal
     let renderer: StripeRenderer

@@ -28,7 +28,7 @@ enum AssignmentNotices {
             ),
         ]
     )
-    .exempt(.recipient).urgent(for: .seconds(86_400))
+    .exempt(.recipient).urgent(for: .days(1))
 
     static let confirmed = Notice(
         201,

@@ -6,7 +6,7 @@ enum OrderNotices {
     static let all = [accepted, arrived, started, cancelled, withdrawn, cash, cashDisputed, bill, closed]
 
     /// After this time, a notice that asks for action on the spot is no longer sent to a phone.
-    private static let urgency = Duration.seconds(30 * 60)
+    private static let urgency = Duration.minutes(30)
 
     static let accepted = Notice(
         217,
