@@ -53,7 +53,8 @@ public struct CertificateAuthority: Sendable {
         _ lifetimes: Lifetimes,
         _ now: Date
     ) throws(CertificateError) -> CertificateAuthority {
-        let (certificateFile, keyFile) = ("\(path).pem", "\(path).key")
+        let certificateFile = "\(path).pem"
+        let keyFile = "\(path).key"
         switch (PrivateFile.exists(certificateFile), PrivateFile.exists(keyFile)) {
         case (true, true): return try open(at: path)
         case (true, false): throw .incomplete(keyFile)
@@ -105,7 +106,8 @@ public struct CertificateAuthority: Sendable {
     }
 
     static func open(at path: String) throws(CertificateError) -> CertificateAuthority {
-        let (certificateFile, keyFile) = ("\(path).pem", "\(path).key")
+        let certificateFile = "\(path).pem"
+        let keyFile = "\(path).key"
         let trusted = try Certificate.read(certificateFile)
         let key = try Certificate.PrivateKey.read(keyFile)
         guard let certificate = trusted.first(where: { $0.publicKey == key.publicKey }) else {

@@ -67,7 +67,9 @@ public struct CertificateSummary: Hashable, Sendable {
     ) {
         self.file = file
         guard let certificate else {
-            (names, notAfter, state) = ([], nil, .unreadable)
+            names = []
+            notAfter = nil
+            state = .unreadable
             return
         }
         names = certificate.commonNames + certificate.hosts.filter { !certificate.commonNames.contains($0) }

@@ -12,7 +12,8 @@ package struct CertificateValidity: Hashable, Sendable {
         guard let start = chain.map(\.notValidBefore).max(), let end = chain.map(\.notValidAfter).min() else {
             return nil
         }
-        (self.start, self.end) = (start, end)
+        self.start = start
+        self.end = end
     }
 
     /// One valid authority is enough, so an old one may stay in the file beside its successor. Nil if there is none.
@@ -27,6 +28,7 @@ package struct CertificateValidity: Hashable, Sendable {
         }
         guard let start = authorities.map(\.notValidBefore).min(), let end = authorities.map(\.notValidAfter).max()
         else { return nil }
-        (self.start, self.end) = (start, end)
+        self.start = start
+        self.end = end
     }
 }

@@ -13,8 +13,10 @@ package struct ClientCertificate: Hashable, Sendable {
 
     package init?(derEncoded bytes: [UInt8]) {
         guard let certificate = try? Certificate(derEncoded: bytes) else { return nil }
-        (subject, issuer) = ("\(certificate.subject)", "\(certificate.issuer)")
-        (start, end) = (certificate.notValidBefore, certificate.notValidAfter)
+        subject = "\(certificate.subject)"
+        issuer = "\(certificate.issuer)"
+        start = certificate.notValidBefore
+        end = certificate.notValidAfter
         apiKey = ClientAuthority.apiKey(named: certificate.commonNames)
     }
 }

@@ -45,7 +45,8 @@ package struct ChildProcess: Sendable {
 
     private func runBlocking(_ command: [String], _ input: ArraySlice<UInt8>) -> (status: Int32, output: [UInt8])? {
         let closeOnExec: UInt32 = 1
-        let (source, sink) = (memfd_create("input", closeOnExec), memfd_create("output", closeOnExec))
+        let source = memfd_create("input", closeOnExec)
+        let sink = memfd_create("output", closeOnExec)
         defer { for file in [source, sink] where file >= 0 { close(file) } }
         guard source >= 0, sink >= 0,
             input.withUnsafeBytes({ $0.isEmpty || pwrite(source, $0.baseAddress, $0.count, 0) == $0.count })

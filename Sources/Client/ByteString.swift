@@ -70,7 +70,9 @@ public struct KeyRange: Hashable, Sendable {
     public var end: ByteString?
 
     public init(prefix: ByteString = "", start: ByteString? = nil, end: ByteString? = nil) {
-        (self.prefix, self.start, self.end) = (prefix, start, end)
+        self.prefix = prefix
+        self.start = start
+        self.end = end
     }
 
     public static var all: Self { Self() }

@@ -42,7 +42,10 @@ public struct ClientError: Error, Sendable, CustomStringConvertible {
     public let key: ByteString?
 
     public init(_ code: Code, _ message: String, status: Int? = nil, key: ByteString? = nil) {
-        (self.code, self.message, self.status, self.key) = (code, message, status, key)
+        self.code = code
+        self.message = message
+        self.status = status
+        self.key = key
     }
 
     public var description: String { "\(code.rawValue): \(message)" }

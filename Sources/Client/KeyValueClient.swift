@@ -77,7 +77,8 @@ public struct KeyValueClient: Sendable {
             let watchCursor: String
         }
         let path = "/kv?\(range.query)&reverse=\(reverse)&keysOnly=\(keysOnly)"
-        var (entries, position) = ([Entry](), timestamp.map { "&at=\($0)" } ?? "")
+        var entries = [Entry]()
+        var position = timestamp.map { "&at=\($0)" } ?? ""
         while true {
             let request = Transport.Request("GET", "\(path)&limit=\(min(limit - entries.count, 1_000))\(position)")
             let page: Page = try await transport.send(request).decoded()

@@ -27,7 +27,8 @@ public final class Lease: Sendable {
     /// - Parameter response: Of a grant or a renewal.
     package init(_ response: Transport.Response) throws {
         let grant: Grant = try response.decoded()
-        (id, ttlSeconds) = (grant.id, grant.ttlSeconds)
+        id = grant.id
+        ttlSeconds = grant.ttlSeconds
         state = Mutex(State(validUntil: response.sentAt + Self.validity(grant.ttlSeconds)))
     }
 

@@ -26,7 +26,10 @@ package final class Transport: Sendable {
         let isWrite: Bool
 
         package init(_ method: String, _ path: String, body: [UInt8]? = nil, isWrite: Bool = false) {
-            (self.method, self.path, self.body, self.isWrite) = (method, path, body, isWrite)
+            self.method = method
+            self.path = path
+            self.body = body
+            self.isWrite = isWrite
         }
     }
 
@@ -64,7 +67,8 @@ package final class Transport: Sendable {
             throw ClientError(.invalidArgument, "requestTimeout must be positive")
         }
         self.endpoints = endpoints.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
-        (self.token, self.options) = (token, options)
+        self.token = token
+        self.options = options
         root = "/v1/namespaces/" + ByteString(namespace).percentEncoded
         authority = try options.authorityFile.map { file in
             if let authority = AuthorityFile(file) { return authority }
@@ -118,18 +122,22 @@ package final class Transport: Sendable {
     ) async throws -> Value {
         let deadline = ContinuousClock.now + (request.retryTimeout ?? options.retryTimeout)
         let first = preferred.withLock { $0 }
-        var (attempts, mayHaveEffect, delay) = (0, false, Duration.milliseconds(50))
+        var attempts = 0
+        var mayHaveEffect = false
+        var delay = Duration.milliseconds(50)
         var refusal: ClientError?
         while true {
             try Task.checkCancellation()
-            let (node, sentAt) = ((first + attempts) % endpoints.count, ContinuousClock.now)
+            let node = (first + attempts) % endpoints.count
+            let sentAt = ContinuousClock.now
             let failure: ClientError
             do {
                 return try await read(attempt(request, at: endpoints[node]), node, sentAt)
             } catch let error as ClientError {
                 if request.isWrite, !error.isRefusal { mayHaveEffect = true }
                 guard error.isTransient else { throw mayHaveEffect && !error.isRecorded ? Self.unknown(error) : error }
-                (failure, refusal) = (error, error)
+                failure = error
+                refusal = error
             } catch {
                 try Task.checkCancellation()
                 if request.isWrite, !Self.hadNoEffect(error) { mayHaveEffect = true }

@@ -122,7 +122,8 @@ private struct EventStream {
     private var unread: ArraySlice<UInt8> = []
 
     init(_ opened: (body: HTTPClientResponse.Body, node: Int)) {
-        (chunks, node) = (opened.body.makeAsyncIterator(), opened.node)
+        chunks = opened.body.makeAsyncIterator()
+        node = opened.node
     }
 
     /// Returns nil when the connection has ended, broken or gone silent. An incomplete event is dropped.

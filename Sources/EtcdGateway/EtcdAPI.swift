@@ -50,8 +50,10 @@ package final class EtcdAPI: Sendable {
     ) {
         self.certificateLogins = certificateLogins
         health = EtcdHealth(readiness: readiness)
-        (self.options, self.authentication) = (options, authentication)
-        (service, gate) = (platform.namespaces, platform.restoreGate)
+        self.options = options
+        self.authentication = authentication
+        service = platform.namespaces
+        gate = platform.restoreGate
         // FNV-1a.
         let hash = options.cluster.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         clusterID = hash >> 1

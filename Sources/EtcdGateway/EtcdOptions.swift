@@ -12,5 +12,8 @@ package struct EtcdOptions: Hashable, Sendable {
     package var cluster = ""
     package var node: UInt64 = 1
 
-    package init(host: String, port: Int) { (self.host, self.port) = (host, port) }
+    package init(host: String, port: Int) {
+        self.host = host
+        self.port = port
+    }
 }

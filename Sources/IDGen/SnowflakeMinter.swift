@@ -127,7 +127,8 @@ public struct SnowflakeMinter: Sendable {
 
     /// Takes the next free number of a home, or returns nil if all of its rows are used.
     private mutating func takeNumber(of home: Home) -> UInt16? {
-        let (column, columns) = (UInt16(home.number), UInt16(Home.count))
+        let column = UInt16(home.number)
+        let columns = UInt16(Home.count)
         // The count of this home's numbers below `sequence`.
         let rowsBelow = (sequence + columns - 1 - column) / columns
         let row = max(UInt16(nextRow[Int(column)]), rowsBelow)

@@ -96,7 +96,8 @@ public final class SnowflakeSource: IdentifierSource, ExchangingIdentifierSource
     /// Like ``mint(at:)``, but without waiting. Returns nil if a lease is needed or the millisecond is exhausted.
     public func mintNow(at homes: [Home]) -> [UInt64]? {
         precondition((1...Self.mostAtOnce).contains(homes.count), "count out of range")
-        let (clock, clusterTime) = (dependencies.now(), dependencies.clusterTime?())
+        let clock = dependencies.now()
+        let clusterTime = dependencies.clusterTime?()
         return state.withLock { state in
             state.follow(clusterTime, at: clock, leaseLength: length)
             let now = state.milliseconds(at: clock)
@@ -112,7 +113,8 @@ public final class SnowflakeSource: IdentifierSource, ExchangingIdentifierSource
 
     /// Returns no ID of an earlier millisecond than `id`, so that histories stay in order.
     package func exchange(_ id: UInt64, where isAccepted: (UInt64) -> Bool) -> UInt64? {
-        let (clock, homes) = (dependencies.now(), UInt64(Home.count))
+        let clock = dependencies.now()
+        let homes = UInt64(Home.count)
         func time(of id: UInt64) -> UInt64 { SnowflakeID(rawValue: id)?.milliseconds ?? 0 }
         return state.withLock { state in
             state.spares.removeAll { time(of: $0) < time(of: id) }
@@ -147,7 +149,8 @@ public final class SnowflakeSource: IdentifierSource, ExchangingIdentifierSource
         into ids: inout [SnowflakeID],
         _ body: (inout SnowflakeMinter, inout [SnowflakeID], UInt64) -> SnowflakeMinter.Shortage?
     ) -> SnowflakeMinter.Shortage? {
-        let (clock, clusterTime) = (dependencies.now(), dependencies.clusterTime?())
+        let clock = dependencies.now()
+        let clusterTime = dependencies.clusterTime?()
         return state.withLock { state in
             state.follow(clusterTime, at: clock, leaseLength: length)
             guard var minter = state.minter else { return .leaseIsOver }

@@ -61,7 +61,9 @@ extension NamespaceService {
         while true {
             try await sleep(.seconds(1))
             for view in lastViews {
-                let (id, load, began) = (view.namespace.id, view.load, database.now)
+                let id = view.namespace.id
+                let load = view.load
+                let began = database.now
                 guard leads(id), turns[id]?.next ?? .zero <= began else { continue }
                 do { try await view.prepareHistory() } catch { report(error) }
                 guard needsMeasuring(view.namespace.usage, hasRequests: turns[id]?.load != load) else { continue }

@@ -77,7 +77,8 @@ package final class NamespaceService: Sendable {
 
     /// Like ``open(_:)``, but returns nil instead of waiting.
     package func cached(_ name: String) -> NamespaceView? {
-        let (now, recoveredAt) = (database.now, shared.recoveredAt)
+        let now = database.now
+        let recoveredAt = shared.recoveredAt
         return cache.withLock { now < $0.trustedUntil && $0.catalog.epoch >= recoveredAt ? $0.byName[name] : nil }
     }
 
@@ -120,7 +121,8 @@ package final class NamespaceService: Sendable {
                 var runtime = cache.byID[namespace.id]?.runtime
                 if catalog.epoch != cache.catalog.epoch { runtime = nil }
                 let view = NamespaceView(namespace, runtime ?? NamespaceRuntime(namespace.id, shared))
-                (next.byID[namespace.id], next.byName[namespace.name]) = (view, view)
+                next.byID[namespace.id] = view
+                next.byName[namespace.name] = view
             }
             for old in cache.catalog.namespaces where next.byID[old.id]?.runtime !== cache.byID[old.id]?.runtime {
                 cache.byID[old.id]?.runtime.retire(isDeleted: next.byID[old.id] == nil)

@@ -16,8 +16,10 @@ package final class NamespaceView: Sendable {
     }
 
     private init(_ view: NamespaceView, scope: KeyScope, isQueueing: Bool) {
-        (namespace, runtime) = (view.namespace, view.runtime)
-        (self.scope, self.isQueueing) = (scope, isQueueing)
+        namespace = view.namespace
+        runtime = view.runtime
+        self.scope = scope
+        self.isQueueing = isQueueing
     }
 
     /// Returns a view whose requests wait for admission until their task is cancelled, for clients that do not retry

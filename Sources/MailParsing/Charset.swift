@@ -26,7 +26,8 @@ enum Charset {
 
     /// Text in Windows-1252 hardly ever contains a valid UTF-8 sequence.
     private static func guessed(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
-        var (valid, invalid) = (0, 0)
+        var valid = 0
+        var invalid = 0
         for scalar in String(decoding: bytes, as: UTF8.self).unicodeScalars where !scalar.isASCII {
             if scalar == "\u{FFFD}" { invalid += 1 } else { valid += 1 }
         }
@@ -41,7 +42,8 @@ enum Charset {
         var input = bytes.map(CChar.init(bitPattern:))
         return input.withUnsafeMutableBufferPointer { input in
             var output: UnsafeMutablePointer<CChar>?
-            var (count, prespace) = (0, 0)
+            var count = 0
+            var prespace = 0
             g_mime_filter_complete(filter, input.baseAddress, input.count, 0, &output, &count, &prespace)
             return Array(UnsafeRawBufferPointer(start: output, count: count))
         }

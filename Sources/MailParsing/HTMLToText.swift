@@ -60,7 +60,8 @@ struct HTMLToText {
         quoteDepth += isQuote ? 1 : 0
         preformattedDepth += name == "pre" ? 1 : 0
         begin(name, node)
-        let (firstLine, firstByte) = (lines.count, line.utf8.count)
+        let firstLine = lines.count
+        let firstByte = line.utf8.count
         render(node.pointee.children, depth: depth + 1)
         if name == "a", let target = Self.attribute("href", of: node), target.lowercased().hasPrefix("http") {
             let label = String(decoding: line.utf8.dropFirst(lines.count == firstLine ? firstByte : 0), as: UTF8.self)

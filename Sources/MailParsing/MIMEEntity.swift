@@ -54,7 +54,8 @@ struct MIMEEntity {
 
     /// Returns all fields of a name, not decoded.
     func headers(_ name: String) -> [String] {
-        let (list, name) = (g_mime_object_get_header_list(object), name.lowercased())
+        let list = g_mime_object_get_header_list(object)
+        let name = name.lowercased()
         return (0..<g_mime_header_list_get_count(list)).compactMap { index in
             guard let field = g_mime_header_list_get_header_at(list, index), let label = g_mime_header_get_name(field),
                 String(cString: label).lowercased() == name, let value = g_mime_header_get_raw_value(field)

@@ -57,7 +57,8 @@ struct MailBody {
     }
 
     private mutating func text(ofLeaf entity: MIMEEntity) -> Text? {
-        let (type, name) = (entity.mediaType, entity.fileName)
+        let type = entity.mediaType
+        let name = entity.fileName
         if Self.reportTypes.contains(type) { hasReport = true }
         guard !Self.omittedTypes.contains(type) else { return nil }
         let content = entity.content

@@ -32,6 +32,9 @@ extension ParsedMail {
         subject = AccessLinks.masked(text: subject)
         otherTexts = otherTexts.map(AccessLinks.masked(text:))
         let masked = AccessLinks.masked(text: text)
-        if masked != text { (text, reply) = (masked, MailReply(masked, subject: subject)) }
+        if masked != text {
+            text = masked
+            reply = MailReply(masked, subject: subject)
+        }
     }
 }

@@ -28,7 +28,11 @@ struct MailSource {
     var header: ArraySlice<UInt8> { bytes.prefix(Self.mainHeaderBytesLimit) }
 
     private static func isTooComplex(_ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
-        var (start, boundaries, headerBytes, fieldBytes, isInHeader) = (0, 0, 0, 0, true)
+        var start = 0
+        var boundaries = 0
+        var headerBytes = 0
+        var fieldBytes = 0
+        var isInHeader = true
         while start < bytes.count {
             var end = start
             while end < bytes.count, bytes[end] != 10 { end += 1 }
@@ -39,7 +43,10 @@ struct MailSource {
                 isInHeader = false
             }
             if bytes[start] != 32, bytes[start] != 9 { fieldBytes = 0 }
-            if isInHeader { (headerBytes, fieldBytes) = (headerBytes + end - start, fieldBytes + end - start) }
+            if isInHeader {
+                headerBytes = headerBytes + end - start
+                fieldBytes = fieldBytes + end - start
+            }
             if boundaries > boundariesLimit || headerBytes > headerBytesLimit || fieldBytes > fieldBytesLimit {
                 return true
             }

@@ -67,7 +67,9 @@ extension ParsedMail {
             guard !source.isTooComplex else { return }
             var body = MailBody()
             text = body.text(of: root)?.text.trimmedLines ?? ""
-            (files, calendars, otherTexts) = (body.files, body.calendars, body.otherTexts)
+            files = body.files
+            calendars = body.calendars
+            otherTexts = body.otherTexts
             // A person may attach a report to their question.
             isReport = isReport || body.hasReport && (isAutomatic || from == nil)
         }
@@ -92,9 +94,12 @@ extension ParsedMail {
         messageID = root.messageIDs("Message-ID").first
         references = root.messageIDs("In-Reply-To") + root.messageIDs("References").reversed()
         let origin = MailOrigin(root, from: from?.address ?? "")
-        (isReport, isAutomatic) = (origin.isReport, origin.isAutomatic)
-        (refusesReplies, isSuspect) = (origin.refusesReplies, origin.isSuspect)
-        (isRedirected, isSpam) = (origin.isRedirected, origin.isSpam)
+        isReport = origin.isReport
+        isAutomatic = origin.isAutomatic
+        refusesReplies = origin.refusesReplies
+        isSuspect = origin.isSuspect
+        isRedirected = origin.isRedirected
+        isSpam = origin.isSpam
         language = root.header("Content-Language")?.prefix(while: \.isLetter).lowercased()
     }
 }

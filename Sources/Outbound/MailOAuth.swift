@@ -86,7 +86,10 @@ final class MailAccessTokens: Sendable {
         guard let shared, shared.isAvailable else { return fetch(&state.refreshToken, time) }
         do throws(MailConnection.Lost) {
             let (grant, stored) = try shared.lease(time)
-            if stored != state.sharedToken { (state.refreshToken, state.sharedToken) = (stored, stored) }
+            if stored != state.sharedToken {
+                state.refreshToken = stored
+                state.sharedToken = stored
+            }
             defer { shared.release(grant, storing: state.refreshToken == stored ? nil : state.refreshToken, time) }
             return fetch(&state.refreshToken, time)
         } catch {

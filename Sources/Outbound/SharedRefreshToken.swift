@@ -66,7 +66,8 @@ struct SharedRefreshToken: Sendable {
 
     /// Only for the mail threads, which are not among Swift's cooperative ones.
     private static func blocking<Value: Sendable>(_ body: @escaping @Sendable () async -> Value) -> Value {
-        let (isDone, result) = (ConditionLock(value: false), NIOLockedValueBox<Value?>(nil))
+        let isDone = ConditionLock(value: false)
+        let result = NIOLockedValueBox<Value?>(nil)
         Task {
             let value = await body()
             result.withLockedValue { $0 = value }

@@ -181,7 +181,8 @@ extension SandboxBook {
     }
 
     mutating func payOutAutomatically(_ currency: String, isReconciled: Bool) -> SandboxResponse {
-        let (balance, kept) = (availableFunds(in: currency), conditions.minimumBalance)
+        let balance = availableFunds(in: currency)
+        let kept = conditions.minimumBalance
         guard balance > kept else {
             return .refused("balance_insufficient", "The balance (\(balance)) must be above \(kept).")
         }

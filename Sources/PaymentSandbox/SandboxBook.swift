@@ -329,7 +329,8 @@ public struct SandboxBook: Sendable {
     mutating func pay(_ intent: SandboxIntent, callbackDelay delay: Int64 = 0) -> SandboxIntent {
         var intent = intent
         intent.status = .succeeded
-        (intent.failure, intent.declineCode) = (nil, nil)
+        intent.failure = nil
+        intent.declineCode = nil
         // The ID is derived, so that journals of earlier releases are replayed with the same IDs.
         let isStandalone = conditions.hasStandaloneFees
         intent.transaction = record(
@@ -397,7 +398,8 @@ public struct SandboxBook: Sendable {
     mutating func finishRefund(_ id: String, failure: String?) {
         guard var refund = refunds[id], refund.status != .failed else { return }
         refund.status = failure == nil ? .succeeded : .failed
-        (refund.failure, refund.awaitsFunds) = (failure, false)
+        refund.failure = failure
+        refund.awaitsFunds = false
         refunds[id] = refund
         if failure != nil {
             record("txn_\(id)_failure", .refundFailure(id), refund.amount, refund.currency)

@@ -108,7 +108,9 @@ extension SandboxBook {
         if !isDeclined, session.customer == nil, parameters.createsCustomer { session.customer = newCustomer() }
         if let amount = parameters.amount {
             var intent = session.intent.flatMap { intents[$0] } ?? newIntent(of: session, amount, card)
-            (intent.card, intent.methodType, intent.customer) = (card, method, session.customer)
+            intent.card = card
+            intent.methodType = method
+            intent.customer = session.customer
             session.intent = (isDeclined ? decline(intent) : pay(intent)).id
         } else if !isDeclined {
             let method = newID("pm")

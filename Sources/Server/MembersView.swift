@@ -49,7 +49,8 @@ struct MembersView: Sendable {
     }
 
     private func line(about change: PartitionChange) -> String {
-        let (left, right) = (change.left.id, change.right.id)
+        let left = change.left.id
+        let right = change.right.id
         guard !topology.isAbandoningChange else {
             return "partition \(left) abandoning: its \(change.kind) with partition \(right)"
         }

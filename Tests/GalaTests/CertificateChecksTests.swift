@@ -21,7 +21,8 @@ import Testing
 
     private func issue(in folder: String, authorityDays: Int, nodeDays: Int) throws {
         var lifetimes = CertificateAuthority.Lifetimes()
-        (lifetimes.authorityDays, lifetimes.nodeDays) = (authorityDays, nodeDays)
+        lifetimes.authorityDays = authorityDays
+        lifetimes.nodeDays = nodeDays
         let path = "\(directory)/\(folder)"
         let authority = try CertificateAuthority.create(in: path, lifetimes: lifetimes, now: Self.start)
         _ = try authority.issue(node: 1, in: path, lifetimes: lifetimes, now: Self.start)

@@ -86,12 +86,15 @@ import Testing
 
     @Test func aNodeTakesADynamicSettingByTheSameRule() throws {
         for setting in CapabilitySettings.all {
-            var (valid, invalid) = ([setting.encodedDefault.typed], [String]())
+            var valid = [setting.encodedDefault.typed]
+            var invalid = [String]()
             switch setting.form {
             case .integer(let range):
                 valid += ["\(range.lowerBound)", "\(range.upperBound)"]
                 invalid = ["\(range.lowerBound - 1)", "\(range.upperBound + 1)"]
-            case .choice(let words): (valid, invalid) = (words, ["~"])
+            case .choice(let words):
+                valid = words
+                invalid = ["~"]
             case .boolean, .structured: invalid = ["~"]
             case .text: break
             }

@@ -58,7 +58,8 @@ private struct DamageScene {
     private var older: String { fixture.root + "/older" }
 
     init(_ target: BackupDamageTests.Target, _ way: BackupDamageTests.Way, seed: UInt64, isEncrypted: Bool) throws {
-        (self.target, self.way) = (target, way)
+        self.target = target
+        self.way = way
         fixture = try ContinuousBackupFixture(isEncrypted: isEncrypted, writes: 0)
         let name = "\(target) \(way) \(isEncrypted)"
         fixture.cluster.state.withLock { $0.random = name.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) } }
@@ -167,7 +168,8 @@ private struct DamageScene {
             return paths[draw(paths.count)]
         }
         let fulls = try fixture.paths(in: history.folder("full"))
-        let (newest, previous) = (fulls.last ?? "", fulls.dropLast().last ?? "")
+        let newest = fulls.last ?? ""
+        let previous = fulls.dropLast().last ?? ""
         let log = try history.folder("log").names(after: newest.suffix(20) + "~").map(history.folder("log").path(of:))
         let checkpoints = log.filter { $0.hasSuffix(".log") }
         return switch target {

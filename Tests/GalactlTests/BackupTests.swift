@@ -284,7 +284,8 @@ import Testing
         expectEqual(LZ4Frame.decompress(frame, limit: content.count), content)
         expectNil(LZ4Frame.decompress(frame, limit: content.count - 1))
         for _ in 0..<300 {
-            var (rows, damaged) = (content, frame)
+            var rows = content
+            var damaged = frame
             rows[Int.random(in: rows.indices, using: &fixture.random)] ^= UInt8.random(
                 in: 1...255,
                 using: &fixture.random

@@ -44,7 +44,8 @@ import Testing
     @Test func namespacesAreKeptWithTheirCounters() async throws {
         let backup = try ReleasedBackup()
         defer { backup.remove() }
-        let (cluster, storage) = (FollowedModel(), FolderStorage(backup.folder + "/namespaces"))
+        let cluster = FollowedModel()
+        let storage = FolderStorage(backup.folder + "/namespaces")
         let rows = [
             BackupRow(key: [KeySpace.operators, 1], version: 5, .counter(1)),
             BackupRow(key: [KeySpace.namespaceCatalog, 1], version: 6, .bytes([1])),
@@ -58,7 +59,8 @@ import Testing
     }
 
     @Test func theSetUpIsKeptWithItsIDsAndVersions() throws {
-        let (before, after) = (try rows(rehearsal), try rows(live))
+        let before = try rows(rehearsal)
+        let after = try rows(live)
         for name in ["credentials", "organizations", "members", "organization-profiles", "events", "ticket-types"] {
             var original = try require(before[name], "\(name)")
             if name == "credentials" { try original.removeAll { UserID(try $0.number(at: 0)).isGuest } }
@@ -68,7 +70,8 @@ import Testing
     }
 
     @Test func moneyTicketsReceiptsAndGuestsAreLeftBehind() throws {
-        let (before, after) = (try rows(rehearsal), try rows(live))
+        let before = try rows(rehearsal)
+        let after = try rows(live)
         let dropped = [
             "ledger-identity", "ledger-balances", "payments", "donations", "tickets", "issued-receipts",
             "offline-gifts", "jobs", "sessions",

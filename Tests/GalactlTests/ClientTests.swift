@@ -19,7 +19,8 @@ import Testing
         let nodes = try scripts.map { try ScriptedNode($0) }
         defer { for node in nodes { node.end() } }
         var options = KeyValueClient.Options()
-        (options.requestTimeout, options.retryTimeout) = (.seconds(60), .zero)
+        options.requestTimeout = .seconds(60)
+        options.retryTimeout = .zero
         let endpoints = nodes.map(\.endpoint)
         try await body(KeyValueClient(endpoints: endpoints, namespace: "shop", apiKey: "k", options: options), nodes)
     }
@@ -56,7 +57,8 @@ import Testing
         let silent = try SilentNode()
         defer { silent.end() }
         var options = KeyValueClient.Options()
-        (options.requestTimeout, options.retryTimeout) = (.seconds(1), .zero)
+        options.requestTimeout = .seconds(1)
+        options.retryTimeout = .zero
         let endpoints = ["http://127.0.0.1:\(silent.port)"]
         let client = try KeyValueClient(endpoints: endpoints, namespace: "shop", apiKey: "k", options: options)
         let code = await code { try await client.put("a", "b") }

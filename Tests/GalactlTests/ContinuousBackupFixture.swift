@@ -32,7 +32,8 @@ final class ContinuousBackupFixture {
     let key: SymmetricKey?
     var options = {
         var options = ContinuousBackup.Options()
-        (options.interval, options.fileBytes) = (.milliseconds(1), 200)
+        options.interval = .milliseconds(1)
+        options.fileBytes = 200
         return options
     }()
 
@@ -57,7 +58,8 @@ final class ContinuousBackupFixture {
         to storage: (any BackupStorage)? = nil,
         host: String = "test"
     ) -> ContinuousBackup {
-        let (source, storage) = (source ?? cluster, storage ?? destination)
+        let source = source ?? cluster
+        let storage = storage ?? destination
         var options = options
         options.name = BackupStatus.Destination.name(location: storage.location, host: host)
         options.keyFile = key.map { _ in root + "/key" }
@@ -143,7 +145,8 @@ final class ContinuousBackupFixture {
         var dialogue = PlanDialogue(say: { said += $0 + "\n" }, confirm: nil)
         if let answer { dialogue.confirm = { _ in answer } }
         let result = try RestorePointOptions.parse(options).read(BackupOptions.parse(arguments), dialogue: dialogue)
-        let (timestamp, rows) = (UInt64(result.chain.manifest.timestamp) ?? 0, try Self.rows(of: result.chain))
+        let timestamp = UInt64(result.chain.manifest.timestamp) ?? 0
+        let rows = try Self.rows(of: result.chain)
         let bytes = BackupSummary(result.chain).bytes
         return Restored(timestamp: timestamp, rows: rows, bytes: bytes, isDamaged: result.isDamaged, said: said)
     }
@@ -162,7 +165,8 @@ final class ContinuousBackupFixture {
     }
 
     static func rows(of chain: BackupChain?) throws -> [BackupRow] {
-        var (reader, rows) = (ChainReader(chain), [BackupRow]())
+        var reader = ChainReader(chain)
+        var rows = [BackupRow]()
         while let row = try reader.next() { rows.append(row) }
         return rows
     }

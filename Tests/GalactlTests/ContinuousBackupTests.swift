@@ -67,7 +67,8 @@ import Testing
         let fixture = try ContinuousBackupFixture(isEncrypted: true, level: 4)
         try fixture.changeSettings(to: "released")
         let released = fixture.makeBackup()
-        let (first, second) = (try await fixture.step(released), try await fixture.step(released, writes: 1))
+        let first = try await fixture.step(released)
+        let second = try await fixture.step(released, writes: 1)
         let history = try fixture.history()
         try FileManager.default.removeItem(atPath: history.settingsFolder.location)
         try expectEqual(history.storage.names(), ["full", "history.json", "log", "settings.enc"])
@@ -116,7 +117,8 @@ import Testing
     @Test func anOutageBeyondTheRetentionEndsWithANewFullBackup() async throws {
         let fixture = try ContinuousBackupFixture()
         let backup = fixture.makeBackup()
-        let (first, before) = (try await fixture.step(backup), try await fixture.step(backup))
+        let first = try await fixture.step(backup)
+        let before = try await fixture.step(backup)
         try FileManager.default.moveItem(atPath: fixture.destination.location, toPath: fixture.root + "/unmounted")
         for _ in 0..<2 { await expectThrows(Failure.self) { try await fixture.step(backup) } }
         expect(!FileManager.default.fileExists(atPath: fixture.destination.location))
@@ -135,7 +137,8 @@ import Testing
 
         fixture.cluster.state.withLock { $0.failsPages = false }
         fixture.cluster.advance(seconds: 600)
-        let (healed, last) = (try await fixture.step(backup), try await fixture.step(backup))
+        let healed = try await fixture.step(backup)
+        let last = try await fixture.step(backup)
         try expectEqual(history.index().windows, [first...before, healed...last])
         try expectEqual(fixture.restored(at: last), fixture.cluster.rows(at: last))
         try expectEqual(fixture.record().restorable.rawValue, healed)
@@ -152,8 +155,10 @@ import Testing
         try await fixture.step(backup)
         var image = fixture.cluster.state.withLock { $0 }
         let last = try await fixture.step(backup)
-        let (original, expected) = (try fixture.history(), fixture.cluster.rows(at: last))
-        (image.now, image.random) = (last, 77)
+        let original = try fixture.history()
+        let expected = fixture.cluster.rows(at: last)
+        image.now = last
+        image.random = 77
         fixture.cluster.state.withLock { [image] in $0 = image }
         if isBackupRestarted { backup = fixture.makeBackup() }
         let diverged = try await fixture.step(backup)
@@ -173,7 +178,8 @@ import Testing
 
     @Test func theLatestContinuousBackupTakesOverAndTheOtherStandsBy() async throws {
         let fixture = try ContinuousBackupFixture()
-        let (first, second) = (fixture.makeBackup(), fixture.makeBackup())
+        let first = fixture.makeBackup()
+        let second = fixture.makeBackup()
         try await fixture.step(first)
         let taken = try await fixture.step(second)
         try await expectEqual(fixture.step(first), taken)
@@ -249,7 +255,8 @@ import Testing
 
     @Test func settingsComeBackForANewClusterOfOneNode() async throws {
         let fixture = try ContinuousBackupFixture(isEncrypted: true)
-        let (old, new) = (FolderStorage(fixture.root + "/old"), FolderStorage(fixture.root + "/new"))
+        let old = FolderStorage(fixture.root + "/old")
+        let new = FolderStorage(fixture.root + "/new")
         try old.write(
             Array(#"{"cluster": {"id": "old", "peers": {"2": "b:1"}}, "node": {"id": 1}}"#.utf8),
             to: "node.json"

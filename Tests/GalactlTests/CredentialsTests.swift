@@ -82,7 +82,8 @@ import Testing
 
     @Test func aBackupRetriesALoginThatWasUnavailable() async throws {
         let known = try credentials(#"{"username": "admin", "password": "correct horse", "token": "old"}"#)
-        let (hasRecovered, hasLoggedIn) = (Flag(), Flag())
+        let hasRecovered = Flag()
+        let hasLoggedIn = Flag()
         let node = try ScriptedNode { request in
             guard request == "POST /v1/sessions" else {
                 return hasLoggedIn.isSet.load(ordering: .relaxed) ? (200, "{}") : (401, Self.problem)

@@ -43,7 +43,8 @@ import Testing
         let fixture = try ContinuousBackupFixture()
         let backup = fixture.makeBackup()
         let first = try await fixture.step(backup)
-        let (folder, away) = (try fixture.history().storage.location, fixture.root + "/unmounted")
+        let folder = try fixture.history().storage.location
+        let away = fixture.root + "/unmounted"
         try FileManager.default.moveItem(atPath: folder, toPath: away)
         for writes in [50, 1, 0] {
             await expectThrows(Failure.self) { try await fixture.step(backup, writes: writes) }
@@ -78,7 +79,8 @@ import Testing
         let before = fixture.makeBackup()
         for _ in 0..<3 { try await fixture.step(before) }
         try await fixture.makeFull(before)
-        let (root, oldest) = (fixture.destination.location, try fixture.history().fulls()[0])
+        let root = fixture.destination.location
+        let oldest = try fixture.history().fulls()[0]
         let used = SmallDisk(inner: fixture.destination, root: root, capacity: 0).used
         // With a request, the checkpoints fit and the full backup does not.
         let disk = SmallDisk(inner: fixture.destination, root: root, capacity: used + (isFullRequested ? 4 : 0))
@@ -118,7 +120,8 @@ import Testing
     @Test func aSecondDestinationWaitsForTheUpgrade() async throws {
         let fixture = try ContinuousBackupFixture(level: 4)
         let offsite = try secondDestination(fixture)
-        let (first, second) = (fixture.makeBackup(), fixture.makeBackup(to: offsite))
+        let first = fixture.makeBackup()
+        let second = fixture.makeBackup(to: offsite)
         for _ in 0..<2 {
             let last = try await fixture.step(first)
             try await expectEqual(fixture.step(second), last)
@@ -140,8 +143,10 @@ import Testing
         let paused = fixture.makeBackup()
         try await fixture.step(paused)
         var snapshot = fixture.cluster.state.withLock { $0 }
-        let (last, original) = (try await fixture.step(fixture.makeBackup()), try fixture.history())
-        (snapshot.now, snapshot.random) = (last, 77)
+        let last = try await fixture.step(fixture.makeBackup())
+        let original = try fixture.history()
+        snapshot.now = last
+        snapshot.random = 77
         fixture.cluster.state.withLock { [snapshot] in $0 = snapshot }
 
         let diverged = try await fixture.step(paused)
@@ -153,9 +158,11 @@ import Testing
     @Test func aCloneThatHoldsItsEffectsBeginsAHistoryOfItsOwn() async throws {
         let fixture = try ContinuousBackupFixture()
         let first = try await fixture.step(fixture.makeBackup())
-        let (original, clone) = (try fixture.history(), FollowedModel())
+        let original = try fixture.history()
+        let clone = FollowedModel()
         var image = fixture.cluster.state.withLock { $0 }
-        (image.isHeld, image.random) = (true, 77)
+        image.isHeld = true
+        image.random = 77
         clone.state.withLock { [image] in $0 = image }
         for backup in [fixture.makeBackup(of: clone), fixture.makeBackup(of: clone)] {
             clone.write(12)

@@ -105,10 +105,15 @@ final class FollowedModel: FollowedCluster {
             history: record.history,
             checkpoint: text(record.checkpoint)
         )
-        (shown.id, shown.destination, shown.held) = (record.id, record.destination ?? "", record.isHeld)
+        shown.id = record.id
+        shown.destination = record.destination ?? ""
+        shown.held = record.isHeld
         shown.restorable = record.restorable == .zero ? nil : text(record.restorable)
-        (shown.full, shown.fullRequested) = (record.full.map(text), record.fullRequested.map(text))
-        (shown.error, shown.state, shown.detail) = (record.error, health.state.rawValue, health.detail)
+        shown.full = record.full.map(text)
+        shown.fullRequested = record.fullRequested.map(text)
+        shown.error = record.error
+        shown.state = health.state.rawValue
+        shown.detail = health.detail
         return shown
     }
 
@@ -152,7 +157,8 @@ final class FollowedModel: FollowedCluster {
             guard isRepeated || known?.checkpoint == Self.timestamp(progress.previous) else { return false }
             var record = report.succeeding(known)
             if state.level >= BackupStatus.destinationsLevel {
-                (record.isHeld, record.reported) = (state.isHeld, Timestamp(state.now))
+                record.isHeld = state.isHeld
+                record.reported = Timestamp(state.now)
                 record.fullRequested = known?.fullRequested
             }
             if let damage = record.damage, damage != known?.damage { state.damage.append(damage) }
@@ -170,12 +176,14 @@ final class FollowedModel: FollowedCluster {
             checkpoint: timestamp(progress.checkpoint) ?? .zero,
             restorable: timestamp(progress.restorable) ?? .zero
         )
-        (record.id, record.destination) = (progress.id ?? "", progress.destination)
-        (record.intervalSeconds, record.isCopying) = (
-            progress.intervalSeconds.map { UInt64($0) }, progress.copying == true
-        )
-        (record.verified, record.full) = (timestamp(progress.verified), timestamp(progress.full))
-        (record.damage, record.error) = (progress.damage, progress.error)
+        record.id = progress.id ?? ""
+        record.destination = progress.destination
+        record.intervalSeconds = progress.intervalSeconds.map { UInt64($0) }
+        record.isCopying = progress.copying == true
+        record.verified = timestamp(progress.verified)
+        record.full = timestamp(progress.full)
+        record.damage = progress.damage
+        record.error = progress.error
         return record
     }
 

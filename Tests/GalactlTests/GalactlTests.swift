@@ -112,7 +112,8 @@ import Testing
             """
         )
         var warned = sound
-        (warned.warningCount, warned.warnings) = (2, [.init(rule: "order-balance", detail: "order 7")])
+        warned.warningCount = 2
+        warned.warnings = [.init(rule: "order-balance", detail: "order 7")]
         expectSuffix(Verify.text(warned), "order-balance  order 7\n… and 1 more\n\nAll checks passed.\n")
         let broken = Verify.Report(
             holds: false,

@@ -27,7 +27,8 @@ import Testing
     @Test func aPeriodIsSortedAndHasNamesAndReferences() {
         var payout = Self.entry("1", at: "2026-12-01T02:00:00.000Z", "payout", "causes:7", "bank")
         var gift = Self.entry("2", at: "2026-12-01T01:00:00.000Z", "donation", "gateway-clearing", "causes:7")
-        (payout.bankReference, gift.gatewayId) = ("TR,\n1", "pi_1")
+        payout.bankReference = "TR,\n1"
+        gift.gatewayId = "pi_1"
         let journal = """
             decimal-mark .
 

@@ -15,9 +15,11 @@ extension ModelBackend {
         let row = try require(try contents.map { try ScannedEntry($0) }.first { $0.table == .offlineGifts })
         let gift: OfflineGift = try row.record()
         var decision = try LineDecision(encoded: MinimalDecision(gift).encoded)
-        (decision.gift, decision.payer) = (gift.id, 1)
+        decision.gift = gift.id
+        decision.payer = 1
         decision.add(.init(upload: GiftImportID(1), line: 2), balance: nil)
-        (decision.standingOrder, decision.answeredAt) = (1, 1)
+        decision.standingOrder = 1
+        decision.answeredAt = 1
         var open = try LineDecision(encoded: MinimalDecision(gift, digest: 2).encoded)
         open.kind = .open
         open.add(.init(upload: GiftImportID(1), line: 3), balance: nil)
@@ -36,7 +38,10 @@ private struct MinimalDecision: Record {
     let digest: UInt64
     var unknownFields = UnknownFields()
 
-    init(_ gift: OfflineGift, digest: UInt64 = 1) { (self.gift, self.digest) = (gift, digest) }
+    init(_ gift: OfflineGift, digest: UInt64 = 1) {
+        self.gift = gift
+        self.digest = digest
+    }
 
     init(from reader: inout RecordReader) { preconditionFailure("it is only written") }
 

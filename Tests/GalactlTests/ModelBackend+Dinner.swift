@@ -15,7 +15,8 @@ extension ModelBackend {
         let entries = try contents.map { try ScannedEntry($0) }
         let tickets: [Ticket] = try entries.filter { $0.table == .tickets }.map { try $0.record() }
         let sales: [Reservation] = try entries.filter { $0.table == .reservations }.map { try $0.record() }
-        let (ticket, sale) = (try require(tickets.first), try require(sales.first))
+        let ticket = try require(tickets.first)
+        let sale = try require(sales.first)
         let day = try require(CalendarDate("2020-01-01"))
         _ = try await Database(self).transact { txn in
             let now = try await txn.now()
@@ -34,7 +35,9 @@ extension ModelBackend {
             let old = unpaid
             var terms = StaffOrder(name: nil)
             terms.price = 100
-            (unpaid.staffOrder, unpaid.sale, unpaid.billing) = (terms, nil, BillingDetails())
+            unpaid.staffOrder = terms
+            unpaid.sale = nil
+            unpaid.billing = BillingDetails()
             try await txn.save(unpaid, replacing: old)
             try await CharitiesCapability.billingChanged(
                 of: unpaid,

@@ -7,7 +7,9 @@ import ModelStore
 extension ModelBackend {
     /// Adds a declaration and a claim, which no release has stored.
     func addGiftAidRecords() async throws {
-        let (charity, day, now) = (OrganizationID(1), CalendarDate(daysSince1970: 20_000), estimatedNow.instant)
+        let charity = OrganizationID(1)
+        let day = CalendarDate(daysSince1970: 20_000)
+        let now = estimatedNow.instant
         let declaration = GiftAidDeclaration(
             id: .init(2),
             organization: charity,

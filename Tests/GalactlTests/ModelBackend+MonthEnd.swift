@@ -28,7 +28,8 @@ extension ModelBackend {
             BalanceTransaction(id: "txn_sample", created: gift.recordedAt, source: .fee, settled: nil)
         )
         let transfer = try require(try contents.map { try ScannedEntry($0) }.first { $0.table == .transfers })
-        (fee.outcome, fee.transfers) = (.booked, [try transfer.record(Transfer.self).id])
+        fee.outcome = .booked
+        fee.transfers = [try transfer.record(Transfer.self).id]
         _ = try await Database(self).transact { txn in
             var progress = try await txn.record(at: ReconciliationKeys.progress)?.record ?? ReconciliationProgress()
             progress.totals.add(fee)

@@ -16,7 +16,8 @@ import Testing
         let proxy = try ScriptedNode { _ in (status, body) }
         defer { proxy.end() }
         var options = KeyValueClient.Options()
-        (options.requestTimeout, options.retryTimeout) = (.seconds(60), .zero)
+        options.requestTimeout = .seconds(60)
+        options.retryTimeout = .zero
         let client = try KeyValueClient(endpoints: [proxy.endpoint], namespace: "shop", apiKey: "k", options: options)
         let error = await expectThrows(ClientError.self) { try await client.put("a", "b") }
         expectEqual(error?.code, .outcomeUnknown)

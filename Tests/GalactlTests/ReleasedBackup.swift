@@ -30,7 +30,8 @@ extension ModelBackend {
         while let row = try reader.next() { rows.append(row) }
         let model = ModelBackend(seed: 1, startMilliseconds: Timestamp(rows.map(\.version).max() ?? 0).milliseconds + 1)
         for row in rows where row.key.first == DomainKey.space {
-            let (key, version) = (Array(row.key), Timestamp(row.version))
+            let key = Array(row.key)
+            let version = Timestamp(row.version)
             switch row.content {
             case .bytes(let value): model.restore(key, StoredEntry(.bytes(Array(value)), version: version))
             case .counter(let value): model.restore(key, StoredEntry(.counter(value), version: version))

@@ -85,7 +85,8 @@ import Testing
             let calendar = try await BookCalendar(of: gift.organization, from: nil, in: snapshot)
             let days = gift.date...CalendarDate(daysSince1970: 50_000)
             let period = try await BookPeriod(of: gift.organization, days: days, calendar, snapshot)
-            var (reader, lines) = (BookLineReader(period, batchSize: 50), [BookLine]())
+            var reader = BookLineReader(period, batchSize: 50)
+            var lines = [BookLine]()
             while reader.hasMore { lines += try await reader.next() }
             return (try await BookSummary(of: period).accounts, lines)
         }
@@ -109,7 +110,8 @@ import Testing
     private func registerOfflineReceipts() async throws -> [Receipt] {
         var receipts: [Receipt] = []
         for row in try model.contents.map({ try ScannedEntry($0) }).filter({ $0.table == .offlineGifts }).prefix(20) {
-            let (gift, snapshot) = (try row.record(OfflineGift.self), try await Database(model).snapshot())
+            let gift = try row.record(OfflineGift.self)
+            let snapshot = try await Database(model).snapshot()
             let targets = try await ReceiptDrafter(of: gift.organization, snapshot).targets(of: [gift])
             let update = try await RegisterUpdate(targets, of: gift.organization, snapshot)
             receipts += try await Database(model).transact { try await update.apply(in: $0) }.value.compactMap(\.self)
@@ -118,7 +120,8 @@ import Testing
     }
 
     private func addRecordsThatTheBackupLacks() async throws {
-        let (ticket, attendee) = (try firstRow(of: .tickets), try firstRow(of: .meetingAttendees))
+        let ticket = try firstRow(of: .tickets)
+        let attendee = try firstRow(of: .meetingAttendees)
         let mail = InboundMessage(.mail, id: "1", from: "a@example.org", subject: "Away", text: "Back soon.")
         _ = try await Database(model).transact { txn in
             let now = try await txn.now()
@@ -140,7 +143,8 @@ import Testing
         _ = try await Database(model).transact { txn in
             let now = try await txn.now()
             var late = online
-            (late.texts, late.delay) = (["Thanks"], (now, now))
+            late.texts = ["Thanks"]
+            late.delay = (now, now)
             try await txn.save(late, replacing: online)
             let entry = OfflineGiftEntry(amount: 1, date: offline.date, method: .cheque, donor: nil, note: "Bounced")
             var void = OfflineGift(
@@ -155,9 +159,8 @@ import Testing
             void.voidedAt = now
             try await txn.insert(void)
             var refunded = offline
-            (refunded.importID, refunded.refunds) = (
-                GiftImportID(1), [.init(date: offline.date, amount: 1, recordedAt: now)]
-            )
+            refunded.importID = GiftImportID(1)
+            refunded.refunds = [.init(date: offline.date, amount: 1, recordedAt: now)]
             refunded.refunds[0].isByHand = true
             try await txn.save(refunded, replacing: offline)
         }

@@ -51,7 +51,8 @@ import Testing
     }
 
     @Test func oversizedSettingsAreReportedWhileTheDataGoesOn() async throws {
-        let (running, restarted) = (fixture.makeBackup(), fixture.makeBackup())
+        let running = fixture.makeBackup()
+        let restarted = fixture.makeBackup()
         try await settle(running)
         try root.folder("settings").write([UInt8](repeating: 0, count: 9 << 20), to: "core")
         try fixture.changeSettings(to: "second")
@@ -140,7 +141,8 @@ import Testing
         other.write(10)
         other.advance(seconds: 3_600)
         try await fixture.step(fixture.makeBackup(of: other))
-        let (drill, own) = (try BackupDrill.parse(fixture.arguments), try fixture.history())
+        let drill = try BackupDrill.parse(fixture.arguments)
+        let own = try fixture.history()
         try expectComparison(drill.point.choose(in: fixture.destination, prefersNewest: true)?.0.id, !=, own.id)
         expectEqual(drill.ownHistory(fixture.cluster.status()), own.id)
         try FileManager.default.removeItem(atPath: own.storage.location)
@@ -165,7 +167,8 @@ import Testing
     }
 
     @Test func twoMachinesWithOneSharedFolderHaveOneHistory() async throws {
-        let (first, second) = (fixture.makeBackup(), fixture.makeBackup(host: "other"))
+        let first = fixture.makeBackup()
+        let second = fixture.makeBackup(host: "other")
         for _ in 0..<3 {
             for backup in [first, second] { try await settle(backup, after: 20) }
         }

@@ -24,7 +24,8 @@ import Testing
         let backup = fixture.makeBackup()
         try await fixture.step(backup)
         fixture.cluster.state.withLock { $0.clockLeadMilliseconds = 40_000 }
-        let (before, noted) = (try await fixture.step(backup), clock(fixture))
+        let before = try await fixture.step(backup)
+        let noted = clock(fixture)
         fixture.cluster.advance(seconds: 10)
         let mistake = try await fixture.step(backup)
 
@@ -38,7 +39,8 @@ import Testing
         let fixture = try ContinuousBackupFixture()
         let backup = fixture.makeBackup()
         try await fixture.step(backup)
-        let (before, noted) = (try await fixture.step(backup), clock(fixture))
+        let before = try await fixture.step(backup)
+        let noted = clock(fixture)
         for lead: Int64 in [0, -86_400_000, 0] {
             fixture.cluster.state.withLock { $0.clockLeadMilliseconds = lead }
             try await fixture.step(backup)
@@ -90,7 +92,8 @@ import Testing
         let fixture = try ContinuousBackupFixture()
         let backup = fixture.makeBackup()
         try await fixture.step(backup)
-        let (full, last) = (try await fixture.makeFull(backup), try await fixture.step(backup))
+        let full = try await fixture.makeFull(backup)
+        let last = try await fixture.step(backup)
         let file = try fixture.paths(in: fixture.history().full(at: full))[0]
         try fixture.cut(file)
         let restored = try fixture.restore(answer: false)
@@ -116,9 +119,11 @@ import Testing
 
     @Test func aBadHeaderHidesNoHistory() async throws {
         let fixture = try ContinuousBackupFixture(isEncrypted: true)
-        let (early, damaged) = (try await fixture.step(fixture.makeBackup()), try fixture.history())
+        let early = try await fixture.step(fixture.makeBackup())
+        let damaged = try fixture.history()
         fixture.cluster.state.withLock { $0.records = [:] }
-        let (late, intact) = (try await fixture.step(fixture.makeBackup()), try fixture.history())
+        let late = try await fixture.step(fixture.makeBackup())
+        let intact = try fixture.history()
         try fixture.cut(damaged.storage.path(of: BackupHistory.headerName))
 
         try expectEqual(BackupList.entries(in: fixture.destination).map(\.history), [damaged.id, intact.id])
@@ -129,7 +134,8 @@ import Testing
     @Test func pruneRemovesNothingWhileTheOlderBackupsAreNeeded() async throws {
         let fixture = try ContinuousBackupFixture()
         let backup = fixture.makeBackup()
-        let (first, second) = (try await fixture.step(backup), try await fixture.makeFull(backup))
+        let first = try await fixture.step(backup)
+        let second = try await fixture.makeFull(backup)
         let history = try fixture.history()
         let file = try fixture.paths(in: history.full(at: second))[0]
         try fixture.cut(file)
@@ -137,7 +143,8 @@ import Testing
         expectContains(refusal { try prune.run() }, file)
         try expectEqual(history.index().fulls, [first, second])
 
-        let (third, last) = (try await fixture.makeFull(backup), try await fixture.step(backup))
+        let third = try await fixture.makeFull(backup)
+        let last = try await fixture.step(backup)
         try prune.run()
         try expectEqual(history.index().windows, [third...last])
         try expectEqual(history.fulls(), [third])

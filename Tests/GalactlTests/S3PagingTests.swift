@@ -19,7 +19,8 @@ import Testing
             let pairs = query.split(separator: "&").map { $0.split(separator: "=").map(String.init) }
             expectEqual(pairs.map { $0[0] }, pairs.map { $0[0] }.sorted())
             let fields = Dictionary(uniqueKeysWithValues: pairs.map { ($0[0], $0[1].removingPercentEncoding ?? "") })
-            let (all, after) = (entries.map { "a/" + $0 }.sorted(), fields["start-after"] ?? "")
+            let all = entries.map { "a/" + $0 }.sorted()
+            let after = fields["start-after"] ?? ""
             let start =
                 fields["continuation-token"].flatMap { Int($0.filter(\.isNumber)) }
                 ?? all.count { $0 <= after }

@@ -42,7 +42,8 @@ import Testing
 
     private func response(_ status: Int, _ body: String = "") -> S3Storage.Response {
         let response = S3Storage.Response(limit: 1_000)
-        (response.status, response.body) = (status, Array(body.utf8))
+        response.status = status
+        response.body = Array(body.utf8)
         return response
     }
 
@@ -71,7 +72,8 @@ import Testing
             expectEqual(warnings.count, words.count, "\(warnings)")
             expectAll(zip(warnings, words), "\(warnings)") { $0.contains($1) }
         }
-        let (on, off) = (response(200, "<Status>Enabled</Status>"), response(200, "<VersioningConfiguration/>"))
+        let on = response(200, "<Status>Enabled</Status>")
+        let off = response(200, "<VersioningConfiguration/>")
         let old = "<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>"
         let markers = "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>"
         expectAdvice([], off, response(404))

@@ -208,7 +208,8 @@ import Testing
     }
 
     @Test func threeRestoredMachinesKeepTheRulesAndTheBackup() throws {
-        let (cluster, hosts) = (try fixture.restored(), ["a.example", "b.example", "c.example"])
+        let cluster = try fixture.restored()
+        let hosts = ["a.example", "b.example", "c.example"]
         try cluster.writeNodes(on: hosts, to: fixture.root + "/restored")
         for number in 1...3 {
             let folder = try fixture.folder("restored/\(number)")

@@ -19,7 +19,8 @@ import Testing
     }
 
     @Test func anAccountOfAnotherSiteNeedsAConfirmation() throws {
-        let (own, other) = ("https://a.example/v1/gateway/callbacks", "https://b.example/v1/gateway/callbacks")
+        let own = "https://a.example/v1/gateway/callbacks"
+        let other = "https://b.example/v1/gateway/callbacks"
         try StripeStep.checkSharing(with: [own, "https://shop.example/hook"], as: own, dialogue(typing: []))
         try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: ["yes"]))
         expectThrows(Failure.self) { try StripeStep.checkSharing(with: [other], as: own, dialogue(typing: [""])) }

@@ -84,7 +84,8 @@ import Testing
     }
 
     @Test func anotherNodeFollowsAndKeepsItsIdentity() throws {
-        let (first, second) = (try Machine().installation, try Machine(node: 2).installation)
+        let first = try Machine().installation
+        let second = try Machine(node: 2).installation
         try first.changeState { $0.move = move }
         try first.changeSettings { $0["site", "url"] = .text("https://give.example") }
         try move.switchNode(first)
@@ -108,7 +109,8 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func onlyANewSiteGetsTheStricterRules(isNew: Bool) throws {
-        let (first, second) = (try Machine().installation, try Machine(node: 2).installation)
+        let first = try Machine().installation
+        let second = try Machine(node: 2).installation
         if !isNew { try first.changeState { $0.https = .caddy } }
         try NewSiteSettings.apply(to: first)
         try SharedSettings(of: first).apply(to: second)
@@ -142,7 +144,8 @@ import Testing
 
     @Test(arguments: [true, false]) func anUpdateIsKeptOnlyIfCaddyStarts(starts: Bool) throws {
         let machine = try Machine()
-        let (installation, files) = (machine.installation, ["/etc/caddy/Caddyfile", "/etc/caddy/gala.d/site.caddy"])
+        let installation = machine.installation
+        let files = ["/etc/caddy/Caddyfile", "/etc/caddy/gala.d/site.caddy"]
         for folder in ["/usr/bin", "/etc/caddy/gala.d"] { try installation.createFolder(folder) }
         for path in files + ["/usr/bin/caddy"] { try installation.write("# old", to: path, mode: 0o640) }
         try installation.changeState { $0.published = .init(url: "https://a.example", hasLocalCertificate: false) }
@@ -154,7 +157,8 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func eachMachineUsesAndTrustsOnlyThePresentMembers(hasTLS: Bool) throws {
-        let (first, second) = (try Machine().installation, try Machine(node: 2).installation)
+        let first = try Machine().installation
+        let second = try Machine(node: 2).installation
         try second.createFolder("/usr/bin")
         for path in ["/usr/bin/caddy", "/etc/caddy/Caddyfile", "/ca.pem"] { try second.write("", to: path) }
         for machine in [first, second] where hasTLS {

@@ -34,7 +34,8 @@ import Testing
 
     @Test func everyKindOfPutCountsUntilTheKeyIsDeleted() async throws {
         let (world, shop) = try await make()
-        let (first, lease) = (try await shop.put("a", "1"), try await shop.grant())
+        let first = try await shop.put("a", "1")
+        let lease = try await shop.grant()
         _ = try await shop.putWithoutReading(b("2"), at: b("a"))
         _ = try await shop.import([(b("a"), .bytes(b("3")))])
         _ = try await shop.revert(KeySelection(), to: first, cursor: nil, isPreview: false)
@@ -61,7 +62,10 @@ import Testing
         try await expectEqual(shop.keys.get(b("a"), at: written)?.text, "1")
         try await expectEqual(shop.export(KeySelection(), at: nil, cursor: nil).text, "a=1")
         try await expectEqual(watch.next(wait: .zero).texts, ["a=1"])
-        let reads = try await shop.run { ($0.reads, $0.rangeReads) = ([b("a")], [(KeySelection(), 1)]) }.reads
+        let reads = try await shop.run {
+            $0.reads = [b("a")]
+            $0.rangeReads = [(KeySelection(), 1)]
+        }.reads
         expectEqual(reads?.entries.first??.text, "1")
         expectEqual(reads?.ranges.first?.items.first?.entry.text, "1")
         expect(try await shop.import([(b("a"), .bytes(b("1")))]).isEmpty)

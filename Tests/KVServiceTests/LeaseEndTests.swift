@@ -9,7 +9,8 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) struct LeaseEndTests {
     @Test func aClosedLeaseAcceptsNothingAndAnyNodeFinishesIt() async throws {
         let (world, shop) = try await World.make()
-        let (holder, lease) = (try await shop.grant(30), try await shop.grantLease(ttlSeconds: 30))
+        let holder = try await shop.grant(30)
+        let lease = try await shop.grantLease(ttlSeconds: 30)
         try await shop.put("a", "1", .lease(lease.id))
         try await shop.unlock(b("free"), token: shop.take("free", lease.id))
         try await shop.take("job", holder)
@@ -125,7 +126,8 @@ import Testing
         _ = try await world.service.create("flood")
         let flood = try await world.service.open("flood")
         let flooded = ExpiryWorker(world.service, flood)
-        var (worker, hangingJobs) = (try await world.worker(), 0)
+        var worker = try await world.worker()
+        var hangingJobs = 0
         for _ in 0..<16 {
             _ = try await flood.grant(1)
             try await flooded.follow(wait: .zero)

@@ -16,7 +16,8 @@ import Testing
         let (world, shop) = try await World.make()
         let lease = try await shop.grant(10)
         for key in ["a", "b"] { try await shop.put(key, "1", .lease(lease)) }
-        var (worker, watch) = (try await world.worker(), try await shop.watch(KeySelection(), after: nil))
+        var worker = try await world.worker()
+        var watch = try await shop.watch(KeySelection(), after: nil)
         try await world.pass(seconds: 8, &worker)
         _ = try await shop.renewLease(lease)
         try await world.pass(seconds: 10.5, &worker)
@@ -30,7 +31,8 @@ import Testing
 
     @Test func aRenewalThatTheExpiringNodeHasNotSeenSavesTheLease() async throws {
         let (world, shop) = try await World.make()
-        let (renewed, dead) = (try await shop.grantLease(ttlSeconds: 1), try await shop.grantLease(ttlSeconds: 1))
+        let renewed = try await shop.grantLease(ttlSeconds: 1)
+        let dead = try await shop.grantLease(ttlSeconds: 1)
         _ = try await shop.renewLease(renewed.id)
         let removal = LeaseRemoval(world.service.database, shop.layout)
         try await expectEqual(removal.expire(removal.close([renewed, dead])).ended, 1)
@@ -39,7 +41,8 @@ import Testing
 
     @Test func aKeyEndsOnlyWithTheLifetimeOfItsLastWrite() async throws {
         let (world, shop) = try await World.make()
-        let (short, long) = (try await shop.grant(1), try await shop.grant(30))
+        let short = try await shop.grant(1)
+        let long = try await shop.grant(30)
         for key in ["a", "b", "c"] { try await shop.put(key, "1", .lease(short)) }
         for key in ["d", "e", "f"] { try await shop.put(key, "1", .seconds(1)) }
         let reads = world.model.reads
@@ -157,7 +160,8 @@ import Testing
         try await old.put("a", "1", .lease(lease))
         let token = try await old.take("job", lease)
         let world = try await before.after(kind)
-        var (shop, worker) = (try await world.shop, try await world.worker())
+        var shop = try await world.shop
+        var worker = try await world.worker()
         try await expectEqual(code { try await shop.renewLease(lease) }, .leaseNotFound)
         try await expectEqual(code { try await shop.put("b", "1", .lease(lease)) }, .leaseNotFound)
         try await expectEqual(code { try await shop.write(fencedBy: token) }, .staleToken)

@@ -35,7 +35,8 @@ import Testing
             }
             options.isSiteLateElsewhere = { site == .lateElsewhere }
         }
-        let (model, throttle) = (world.model, world.service.shared.throttle)
+        let model = world.model
+        let throttle = world.service.shared.throttle
         var governor = LoadGovernor(world.service)
         await governor.step()
 

@@ -9,7 +9,9 @@ import Testing
     @Test func locksAreGrantedInOrderOfArrivalWithRisingTokens() async throws {
         let (_, shop) = try await World.make()
         // The later a request, the older its lease.
-        let (third, second, first) = (try await shop.grant(), try await shop.grant(), try await shop.grant())
+        let third = try await shop.grant()
+        let second = try await shop.grant()
+        let first = try await shop.grant()
         var token = try await shop.take("job", first)
         let waiters = [try await shop.queue(for: "job", second), try await shop.queue(for: "job", third)]
         try await expectEqual(shop.locks(after: nil, limit: 9).locks.map(\.holder.lease), [first])
@@ -24,7 +26,8 @@ import Testing
 
     @Test func theHoldersRepeatedRequestReturnsTheSameTokenAndOthersLeaveTheQueue() async throws {
         let (_, shop) = try await World.make()
-        let (lease, other) = (try await shop.grant(), try await shop.grant())
+        let lease = try await shop.grant()
+        let other = try await shop.grant()
         let token = try await shop.take("job", lease)
         try await expectEqual(shop.take("job", lease), token)
         try await expectEqual(code { try await shop.take("job", other) }, .lockHeld)
@@ -38,7 +41,8 @@ import Testing
     @Test(arguments: [ServiceError.Code.leaseNotFound, .lockHeld])
     func aWaiterWhoseLeaseEndedOrThatWasReleasedNeverWins(outcome: ServiceError.Code) async throws {
         let (_, shop) = try await World.make()
-        let (holder, lease) = (try await shop.grant(), try await shop.grant())
+        let holder = try await shop.grant()
+        let lease = try await shop.grant()
         try await shop.take("job", holder)
         let waiter = try await shop.queue(for: "job", lease)
         if outcome == .lockHeld {
@@ -53,7 +57,8 @@ import Testing
 
     @Test func onlyTheHoldersTokenCommits() async throws {
         let (world, shop) = try await World.make()
-        let (first, second) = (try await shop.grant(), try await shop.grant())
+        let first = try await shop.grant()
+        let second = try await shop.grant()
         let token = try await shop.take("job", first)
         let waiter = try await shop.queue(for: "job", second)
         let queued = try require(
@@ -83,7 +88,8 @@ import Testing
 
     @Test func anUncontendedLockIsTakenUsedAndReleasedWithoutARead() async throws {
         let (world, shop) = try await World.make()
-        let (first, second) = (try await shop.grant(), try await shop.grant())
+        let first = try await shop.grant()
+        let second = try await shop.grant()
         for (lease, reads) in [(first, 1), (first, 0), (second, 0), (first, 0)] {
             let trips = try await world.model.trips {
                 let token = try await shop.take("job", lease)
@@ -98,7 +104,8 @@ import Testing
     @Test(arguments: 1...4)
     func aLockThatWasFreeIsNotGrantedPastTheRequestsOfAnotherNode(requests: Int) async throws {
         let (world, shop) = try await World.make()
-        let (other, lease) = (try await World(world.model).shop, try await shop.grant())
+        let other = try await World(world.model).shop
+        let lease = try await shop.grant()
         try await shop.unlock(b("job"), token: shop.take("job", lease))
         var holder = try await other.grant()
         try await other.take("job", holder)

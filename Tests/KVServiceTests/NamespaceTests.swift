@@ -59,7 +59,8 @@ import Testing
         _ = try await world.service.create("other")
         try await world.service.open("other").put("a")
         var watch = try await shop.watch(KeySelection(), after: nil)
-        let (before, lease) = (try await world.now, try await shop.grant())
+        let before = try await world.now
+        let lease = try await shop.grant()
         try await shop.take("job", lease)
         try await shop.run(id: "t") { $0.reads = [[1]] }
         let rows = world.model.contents
@@ -102,7 +103,9 @@ import Testing
 
     @Test func aPrefixLimitsLeasesLocksAndOutcomesAndARotatedKeyKeepsThem() async throws {
         let (_, shop) = try await World.make()
-        let (own, other, rotated) = (shop.limited(to: b("a/")), shop.limited(to: b("b/")), shop.limited(to: b("a/")))
+        let own = shop.limited(to: b("a/"))
+        let other = shop.limited(to: b("b/"))
+        let rotated = shop.limited(to: b("a/"))
         let lease = try await own.grant()
         let token = try await own.take("a/job", lease)
         try await own.run(id: "t") { $0.reads = [b("a/1")] }

@@ -67,7 +67,8 @@ struct QuietWatchTests {
 
     @Test func aKeyThatExistsNeedsNoRecord() async throws {
         world.model.level = 6
-        let (key, put) = (KeySelection(key: b("q/a")), try await shop.put("q/a"))
+        let key = KeySelection(key: b("q/a"))
+        let put = try await shop.put("q/a")
         try await pass(minutes: 90, watching: open())
         try await expectEqual(recordCount, 0)
         try await expectEqual(events(of: key, from: put), ["q/a=1"])

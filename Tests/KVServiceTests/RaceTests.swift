@@ -14,7 +14,9 @@ import Testing
     func aTransferSkipsAKeyThatGetsALeaseAtAnyOfItsSteps(transfer: Transfer) async throws {
         for step in 1... {
             let (world, shop) = try await World.make()
-            let (lease, absent, old) = (try await shop.grant(), try await world.now, try await shop.put("a", "old"))
+            let lease = try await shop.grant()
+            let absent = try await world.now
+            let old = try await shop.put("a", "old")
             try await shop.put("a", "new")
             let steps = Atomic(0)
             let race: @Sendable () async -> Void = {

@@ -86,7 +86,8 @@ struct RevisionTests {
     @Test func everyNodeRefusesWhatIsBelowTheFloorButBackupsCanReadIt() async throws {
         let (world, first) = try await make()
         let shop = try await World(world.model).shop
-        let (old, floor) = (try await shop.put("a"), try await shop.put("a", "2"))
+        let old = try await shop.put("a")
+        let floor = try await shop.put("a", "2")
         let last = try await shop.put("a", "3")
         try await expectEqual(code { try await first.limited(to: b("a")).compact(to: floor) }, .outsidePrefix)
         await expectThrows(FutureRevisionError()) { try await first.compact(to: Timestamp(last.rawValue + 1)) }
@@ -144,7 +145,8 @@ struct RevisionTests {
     /// The model's clock stands still, so no wait ends by itself.
     @Test func progressFollowsTheEventsAndWakesIdleWatches() async throws {
         let (_, shop) = try await make()
-        let (group, log) = (WatchGroup(), Log())
+        let group = WatchGroup()
+        let log = Log()
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             for key in ["a", "idle", "other"] {
                 let opened = try await shop.watch(KeySelection(key: b(key)), from: nil, shop.present(), in: group)

@@ -21,7 +21,8 @@ import Testing
 
     @Test func theSharesOfBusyNamespacesConverge() {
         let pool = SharedPool(maxShare: 210)
-        var (early, late) = (takeAll(of: pool, for: first), [Share]())
+        var early = takeAll(of: pool, for: first)
+        var late = [Share]()
         for _ in 0..<200 {
             early.removeLast()
             early += takeAll(of: pool, for: first)
@@ -35,7 +36,8 @@ import Testing
         let (world, shop) = try await World.make()
         _ = try await world.service.create("other")
         try await shop.put("a")
-        let (pool, id) = (world.service.shared.pools.reads, shop.namespace.id)
+        let pool = world.service.shared.pools.reads
+        let id = shop.namespace.id
         var held = [try require(pool.take(pool.maxShare, for: id))]
         let rows = world.model.rowsRead
         async let contents = shop.contents
@@ -79,7 +81,8 @@ import Testing
     @Test func aConnectionCountsOnceForTheNamespaceThatUsedItLast() async throws {
         let (world, shop) = try await World.make { $0.maxConnections = 6 }
         _ = try await world.service.create("other")
-        let (other, connection) = (try await world.service.open("other"), ObjectIdentifier(world))
+        let other = try await world.service.open("other")
+        let connection = ObjectIdentifier(world)
         try expectEqual([shop, shop, other].map { try $0.shares.admit(connection: connection) }, [true, false, false])
         expectEqual(shop.load.connections, 0)
         expectEqual(other.load.connections, 1)

@@ -150,7 +150,8 @@ private struct RequestGenerator {
             request.writes.append(write(key, model))
         }
         for _ in 0..<pick([1, 2, 4]) {
-            let (key, past) = (pick(Self.keys), pick(Array(model.past.suffix(4))))
+            let key = pick(Self.keys)
+            let past = pick(Array(model.past.suffix(4)))
             switch pick(Array(0..<9)) {
             case 0, 1: request.reads.append(key)
             case 2, 3: request.rangeReads.append((selection(), pick([1, 3])))
@@ -166,7 +167,8 @@ private struct RequestGenerator {
     }
 
     private mutating func write(_ key: [UInt8], _ model: SequentialModel) -> TransactionRequest.Write {
-        let (value, lease) = (b(pick(["", "x", "yz"])), pick(Array(model.grants.suffix(2))).lease)
+        let value = b(pick(["", "x", "yz"]))
+        let lease = pick(Array(model.grants.suffix(2))).lease
         switch pick(Array(0..<(model.hasCounters ? 9 : 6))) {
         case 0: return .init(key: key, .delete)
         case 1...4:

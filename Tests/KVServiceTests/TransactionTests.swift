@@ -64,7 +64,8 @@ import Testing
     @Test func aRangeDeletionIsAtomicUpToTheLimitAndRefusedBeyondIt() async throws {
         let (world, shop) = try await World.make()
         try await shop.put(count: 1_001, prefix: "a")
-        let (before, commits) = (try await world.now, world.model.commits)
+        let before = try await world.now
+        let commits = world.model.commits
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await expectEqual(code { try await shop.keys.delete(KeySelection()) }, .limitExceeded)
         expectEqual(world.model.commits, commits)
@@ -90,7 +91,8 @@ import Testing
         _ = try await world.service.create("shop", hasKeyMetadata: hasKeyMetadata)
         let shop = try await world.shop
         try await shop.put(count: 50, prefix: "a")
-        let (lease, since) = (try await shop.grant(), try await world.now)
+        let lease = try await shop.grant()
+        let since = try await world.now
         func trips(_ count: Int) async throws -> Int {
             func ranges(_ prefix: String) -> [KeySelection] {
                 (0..<count).map { KeySelection(key: b("\(prefix)\($0)")) }
@@ -106,7 +108,8 @@ import Testing
                 }
             }.count
         }
-        let (few, many) = (try await trips(5), try await trips(50))
+        let few = try await trips(5)
+        let many = try await trips(50)
         expectComparison(many, <=, few)
     }
 
@@ -115,8 +118,11 @@ import Testing
         let value = [UInt8](repeating: 1, count: 100_000)
         try await shop.keys.put(value, at: b("7"))
         let keys = (0..<99).map { b("\($0)") }
-        let reads = try await shop.run { ($0.reads, $0.rangeReads) = (keys, keys.map { (KeySelection(key: $0), 1) }) }
-            .reads
+        let reads = try await shop.run {
+            $0.reads = keys
+            $0.rangeReads = keys.map { (KeySelection(key: $0), 1) }
+        }
+        .reads
         expectEqual(reads?.entries[7]?.content, .bytes(value))
         expectEqual(reads?.ranges[7].items.map(\.entry.content), [.bytes(value)])
         try await expectEqual(code { try await shop.run { $0.reads = keys.map { _ in b("7") } } }, .tooMuchRead)
@@ -160,10 +166,12 @@ import Testing
         let last = try await shop.put("leased", "1", .lease(lease))
         for isPreview in [true, false] {
             let commits = world.model.commits
-            var (actions, cursor): ([KeyTransfer.Action], [UInt8]?) = ([], nil)
+            var actions: [KeyTransfer.Action] = []
+            var cursor: [UInt8]? = nil
             repeat {
                 let page = try await shop.revert(KeySelection(), to: past, cursor: cursor, isPreview: isPreview)
-                (actions, cursor) = (actions + page.transfers.map(\.action), page.next)
+                actions = actions + page.transfers.map(\.action)
+                cursor = page.next
             } while cursor != nil
             expectEqual(actions, Array(repeating: .delete, count: 300) + [.put, .put, .skip, .put, .skip])
             expectEqual(world.model.commits == commits, isPreview)

@@ -130,7 +130,8 @@ import Testing
         let (world, shop) = try await World.make(quotaBytes: 1_024)
         try await shop.put("a", String(repeating: "x", count: 2_000))
         let full = try await world.measured()
-        let (commits, absent) = (world.model.commits, [UInt8](repeating: 1, count: 4_096))
+        let commits = world.model.commits
+        let absent = [UInt8](repeating: 1, count: 4_096)
         try await full.keys.delete(absent)
         try await full.keys.delete(absent, if: .isAbsent)
         expectEqual(world.model.commits, commits)

@@ -54,7 +54,8 @@ import Testing
 
     @Test func aCommitThatMayNeverFitIsNotReportedAsOverload() async throws {
         let (world, shop) = try await World.make { $0.maxHeldBytes = 1_000 }
-        let (shares, commit) = (shop.shares, try await world.now)
+        let shares = shop.shares
+        let commit = try await world.now
         let oversized = OversizedCommitError(timestamp: commit)
         expectThrows(oversized) { try shares.reserve(bytes: 2_000, forCommitAt: commit) }
         let held = try shares.reserve(bytes: 900, forCommitAt: commit)
@@ -96,7 +97,8 @@ import Testing
             await Task.yield()
         }
         for (number, watcher) in watchers.enumerated() {
-            let (seen, all) = (try await watcher.value, (0..<10).map { "\(number % 4)/key=\($0)" })
+            let seen = try await watcher.value
+            let all = (0..<10).map { "\(number % 4)/key=\($0)" }
             expect(number < 10 ? all.starts(with: seen) : all == seen)
         }
     }

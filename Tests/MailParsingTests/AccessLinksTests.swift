@@ -10,7 +10,8 @@ import Testing
 
     /// Returns the ways in which a mail may have a link with a token of 43 characters.
     private static func spellings(of token: String) -> [String] {
-        let (head, tail) = (token.prefix(10), token.dropFirst(10))
+        let head = token.prefix(10)
+        let tail = token.dropFirst(10)
         let path = "https://example.org/confirm-email?token="
         return [
             "\(path)\(token)\nThanks",

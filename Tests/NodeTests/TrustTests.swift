@@ -119,7 +119,8 @@ struct TrustTests {
 
     @Test func aPeersOpenConnectionsEndWhenItsAuthorityIsRetired() async throws {
         let cluster = try TestCluster(2)
-        let (own, leaked) = ("\(cluster.directory.path)/own", "\(cluster.directory.path)/leaked")
+        let own = "\(cluster.directory.path)/own"
+        let leaked = "\(cluster.directory.path)/leaked"
         let firstFiles = try files(1, in: own)
         let secondFiles = try CertificateAuthority.open(in: own).issue(node: 2, in: leaked)
         _ = try CertificateMaintenance(directory: own).trustNewAuthority()

@@ -5,7 +5,8 @@ import Testing
 
 @Suite(.serialized) struct UnreachablePeerTests {
     @Test func aPeerThatIsHeardButCannotBeReachedIsReported() async throws {
-        let (one, two) = (NodeID(1), NodeID(2))
+        let one = NodeID(1)
+        let two = NodeID(2)
         let cluster = try TestCluster(2)
         let first = try await cluster.start(one)
         // Unlike `start`, this does not give the first node the second one's address.

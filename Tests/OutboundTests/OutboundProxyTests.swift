@@ -66,7 +66,8 @@ import Testing
     @Test func aNameIsCheckedWithoutConnecting() async throws {
         let server = try await ScriptedServer.start([])
         let url = try PostURL("http://localhost:\(server.port)/", allowsPrivateAddresses: true)
-        let (time, publicOnly) = (CallDeadline(ShutdownSignal()), SocketRule(.publicOnly))
+        let time = CallDeadline(ShutdownSignal())
+        let publicOnly = SocketRule(.publicOnly)
         expectEqual(SocketRule(.loopbackOnly).resolve(url, time)?.description, "127.0.0.1")
         expectNil(publicOnly.resolve(url, time))
         expectEqual(publicOnly.refused?.isLoopback, true)

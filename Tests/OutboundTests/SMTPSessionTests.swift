@@ -38,7 +38,8 @@ import Testing
     }
 
     @Test func mailBeyondTheRateIsRefusedOnAnyConnection() {
-        let (throttle, start) = (MailThrottle(perSecond: 2), ContinuousClock.now)
+        let throttle = MailThrottle(perSecond: 2)
+        let start = ContinuousClock.now
         let accepted = [0, 500, 999, 1_000, 1_400].map { (milliseconds: Int) in
             var session = SMTPSession { throttle.admit(at: start + .milliseconds(milliseconds)) }
             return session.receive("MAIL FROM:<a@b>\r\n".utf8) == [.reply("250 2.1.0 ok")]

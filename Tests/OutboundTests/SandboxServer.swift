@@ -86,7 +86,8 @@ struct SandboxServer: Sendable {
 
     /// Reads pages until there are no more.
     func transactions(after start: String? = nil) async throws -> (all: [BalanceTransaction], cursor: String) {
-        var (all, cursor) = ([BalanceTransaction](), start)
+        var all = [BalanceTransaction]()
+        var cursor = start
         while true {
             let page = try await gateway.balanceTransactions(after: cursor, timeout: Self.timeout).get()
             all += page.transactions

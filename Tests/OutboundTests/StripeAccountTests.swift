@@ -71,7 +71,8 @@ import Testing
             func offered(_ code: String, keepsCard: Bool = false, isRefused: Bool = false) async throws -> [String]? {
                 let mode = CheckoutRequest.Mode.payment(PaymentID(7), Money(900, code), item: "Gift")
                 var request = CheckoutRequest(mode, successURL: "https://gala.example/")
-                (request.keepsCard, request.statementName) = (keepsCard, "A well")
+                request.keepsCard = keepsCard
+                request.statementName = "A well"
                 let attempt = UInt64.random(in: 0 ... .max)
                 let made = try await server.gateway.createSession(request, attempt: attempt, timeout: Self.timeout)
                     .get()
@@ -143,7 +144,8 @@ import Testing
 
     @Test func anEndpointRevealsItsSecretOnlyWhenItIsCreated() async throws {
         try await SandboxServer.run { server in
-            let (gateway, timeout) = (server.gateway, Self.timeout)
+            let gateway = server.gateway
+            let timeout = Self.timeout
             await expectEqual(
                 gateway.createWebhookEndpoint(url: "nowhere", timeout: timeout).error?.code,
                 "url_invalid"

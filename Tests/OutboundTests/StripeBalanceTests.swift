@@ -19,7 +19,8 @@ import Testing
             try await server.post("/dashboard/automatic-payout", "currency=usd&state=in_progress")
             let all = try await server.transactions().all
             let ids = all.compactMap { if case .payout(let id) = $0.source { id } else { nil } }
-            let (manual, automatic) = (try require(ids.first), try require(ids.last))
+            let manual = try require(ids.first)
+            let automatic = try require(ids.last)
             _ = try await server.charge(Money(5_000, "USD"))
 
             try await expectEqual(gateway.fetchPayout(manual, timeout: Self.timeout).get().listing, .unavailable)
@@ -172,11 +173,14 @@ import Testing
             var ids: [String] = []
             while true {
                 let cursor = BalanceCursor(stored)
-                var (rest, isNewer) = (list[...], false)
+                var rest = list[...]
+                var isNewer = false
                 switch cursor.query {
                 case .newest: break
                 case .olderThan(let id): rest = list.prefix { $0.id != id }
-                case .newerThan(let id): (rest, isNewer) = (list.drop { $0.id != id }.dropFirst(), true)
+                case .newerThan(let id):
+                    rest = list.drop { $0.id != id }.dropFirst()
+                    isNewer = true
                 }
                 let listed = isNewer ? rest.prefix(pageSize) : rest.suffix(pageSize)
                 let page = cursor.page(

@@ -21,8 +21,11 @@ import Testing
             .payment(PaymentID(7), Money(amount, "USD"), item: "<b>A well</b>"),
             successURL: "https://gala.example/back"
         )
-        (request.ledger, request.description, request.locale) = ("L1", "Donation 7", "de-AT")
-        (request.submitType, request.customerEmail) = (.donate, "ada@example.org")
+        request.ledger = "L1"
+        request.description = "Donation 7"
+        request.locale = "de-AT"
+        request.submitType = .donate
+        request.customerEmail = "ada@example.org"
         return request
     }
 
@@ -32,13 +35,16 @@ import Testing
             var order = CardOrder(payer: UserID(3), money: money, source: "tok_ok", for: .init(.donation, id: 9))
             order.details = Array(repeating: 200, count: 1_000)
             var request = Self.request()
-            (request.memo, request.keepsCard) = (ChargeMemo(order, begun: Instant(milliseconds: 5)), true)
+            request.memo = ChargeMemo(order, begun: Instant(milliseconds: 5))
+            request.keepsCard = true
             let made = try await server.gateway.createSession(request, attempt: 1, timeout: Self.timeout).get()
             try await server.post("/checkout/\(made.id)", Self.good)
             let paid = try await server.gateway.fetchSession(made.id, timeout: Self.timeout).get()
-            let (first, card) = (try require(paid.intent), try require(paid.keptCard))
+            let first = try require(paid.intent)
+            let card = try require(paid.keptCard)
             var charge = CardCharge(payment: PaymentID(8), money: money, source: card.method)
-            (charge.keptCard, charge.memo) = (card, request.memo)
+            charge.keptCard = card
+            charge.memo = request.memo
             let second = try await server.gateway.createIntent(charge, attempt: 2, timeout: Self.timeout).get()
             let stranger = try await server.charge(money)
 

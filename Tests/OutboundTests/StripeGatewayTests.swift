@@ -71,7 +71,8 @@ import Testing
             }
             let order = CardRefund(refund: RefundID(9), intent: made.id, money: Money(400, Self.usd))
             var expected = GatewayRefund(refund: RefundID(9), status: .succeeded)
-            (expected.intent, expected.money) = (made.id, order.money)
+            expected.intent = made.id
+            expected.money = order.money
             for isRepeated in [false, false, true] {
                 let response = await gateway.refund(order, isRepeated: isRepeated, patience: timeout)
                 expected.id = try await journal.read { book, now in book.refunds(of: made.id, at: now).last?.id }

@@ -6,12 +6,18 @@ import Testing
 @Suite struct InvoiceDocumentTests {
     private static func invoice(in language: DocumentLanguage) -> InvoiceDocument {
         var amounts = InvoiceDocument.Amounts(total: Amount(16_595, decimals: 3, currency: "KWD"))
-        (amounts.baseFee, amounts.time, amounts.discount, amounts.tax, amounts.tip) = (
-            10_000, 5_000, 1_500, 1_095, 2_000
-        )
+        amounts.baseFee = 10_000
+        amounts.time = 5_000
+        amounts.discount = 1_500
+        amounts.tax = 1_095
+        amounts.tip = 2_000
         var invoice = InvoiceDocument(amounts, on: .init(name: "Helping Hands", site: ""), in: language)
-        (invoice.number, invoice.seller, invoice.buyer) = ("2027-000012", "Helping Hands", "<b>Rita</b> & Co")
-        (invoice.minutes, invoice.taxBasisPoints, invoice.source) = (10, 805, .card)
+        invoice.number = "2027-000012"
+        invoice.seller = "Helping Hands"
+        invoice.buyer = "<b>Rita</b> & Co"
+        invoice.minutes = 10
+        invoice.taxBasisPoints = 805
+        invoice.source = .card
         return invoice
     }
 

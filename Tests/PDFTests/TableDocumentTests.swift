@@ -32,7 +32,8 @@ import Testing
     }
 
     @Test func aShortDocumentIsRenderedInTheMiddleOfALongOne() async throws {
-        let (begun, finished) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
+        let begun = DispatchSemaphore(value: 0)
+        let finished = DispatchSemaphore(value: 0)
         var long = Self.document(rows: 3)
         let expected = try long.print().bytes
         // This block ends only after the short document, so the test hangs if the fonts are not given up.

@@ -71,7 +71,8 @@ import Testing
             (.suspended, "is disputed"),
         ] {
             try Reader.read(TicketDocument.document([Self.ticket(code)], in: .english).print().bytes) { reader in
-                let (text, found) = (try reader.text(), try reader.code(onPage: 1))
+                let text = try reader.text()
+                let found = try reader.code(onPage: 1)
                 expect(text.contains(reason), "\(text)")
                 expectEmpty(found)
             }

@@ -21,7 +21,8 @@ import Testing
     }
 
     private func write(_ key: [UInt8], bytes: Int = 1, at node: UInt64 = 1, seconds: Int = 5) throws -> Write {
-        let (loop, write) = (try cluster.loop(node), Write())
+        let loop = try cluster.loop(node)
+        let write = Write()
         let draft = TransactionDraft(changes: [.init(key: key, .put([UInt8](repeating: 1, count: bytes)))])
         loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(seconds)) { write.result = $0 }
         return write
@@ -56,7 +57,8 @@ import Testing
         let store = try cluster.loop(1).store
         let metaIndex = store.appliedPosition(of: StoreLoop.metaPartition)
         setBacklogs(WriteBacklog(buffers: .reserved))
-        let (patient, hasty) = (try write(key(0), seconds: 20), try write(key(1), seconds: 1))
+        let patient = try write(key(0), seconds: 20)
+        let hasty = try write(key(1), seconds: 1)
         cluster.run(seconds: 8)
         expectNil(patient.result)
         expectEqual(hasty.result, .failure(.unknown))
@@ -75,7 +77,8 @@ import Testing
             cluster.run { put.result != nil }
         }
         setBacklogs(WriteBacklog(isLastBuffer: true))
-        let (loop, deletion) = (try cluster.loop(1), Write())
+        let loop = try cluster.loop(1)
+        let deletion = Write()
         let draft = TransactionDraft(changes: keys.map { .init(key: $0, .delete) })
         loop.commit(draft, loop.transactionAttempt(age: nil), patience: .seconds(10)) { deletion.result = $0 }
         cluster.run(seconds: 1)

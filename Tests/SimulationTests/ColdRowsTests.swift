@@ -44,7 +44,8 @@ import Testing
         _ work: () throws -> Void
     ) rethrows -> Duration {
         let caches = cluster.world.machines.compactMap(\.engine?.cache)
-        let (misses, loopReads) = (caches.map(\.misses), caches.map(\.loopDiskReads))
+        let misses = caches.map(\.misses)
+        let loopReads = caches.map(\.loopDiskReads)
         let start = cluster.world.scheduler.now
         try work()
         let duration = cluster.world.scheduler.now - start

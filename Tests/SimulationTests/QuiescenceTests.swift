@@ -54,7 +54,8 @@ import Testing
         let asleep = try seeds.map { try failover(after: fault, seed: $0, quiesceTicks: 200) }
         // The means of random timeouts differ a little.
         let allowance = Duration.milliseconds(fault == .stalledDisk ? 250 : 50)
-        let (usual, quiesced) = (awake.reduce(.zero, +) / seeds.count, asleep.reduce(.zero, +) / seeds.count)
+        let usual = awake.reduce(.zero, +) / seeds.count
+        let quiesced = asleep.reduce(.zero, +) / seeds.count
         expectComparison(quiesced, <=, usual + allowance, "\(asleep) against \(awake)")
     }
 
@@ -79,11 +80,13 @@ import Testing
         func count(quiesceTicks: Int?) throws -> (ticks: Int, timers: Int) {
             let (cluster, leader) = try idleCluster(seed: 1, quiesceTicks: quiesceTicks)
             let loop = try cluster.loop(leader)
-            let (ticks, timers) = (loop.ticks, loop.tickTimer.number)
+            let ticks = loop.ticks
+            let timers = loop.tickTimer.number
             cluster.run(seconds: 10)
             return (loop.ticks - ticks, loop.tickTimer.number - timers)
         }
-        let (usual, idle) = (try count(quiesceTicks: nil), try count(quiesceTicks: 200))
+        let usual = try count(quiesceTicks: nil)
+        let idle = try count(quiesceTicks: 200)
         expectEqual(usual.timers, usual.ticks)
         expectComparison(idle.timers, <, idle.ticks / 2)
         // Each simulated timer is a little late or early.
@@ -105,7 +108,8 @@ import Testing
     func anIdleNodeNoticesASilentPeerAtTheTickAtWhichABusyOneDoes(seed: UInt64) throws {
         let (cluster, _) = try idleCluster(seed: seed, quiesceTicks: 200)
         let meta = try require(cluster.world.leader(of: StoreLoop.metaPartition)).0.node.rawValue
-        let (loop, peer) = (try cluster.loop(meta), meta % 3 + 1)
+        let loop = try cluster.loop(meta)
+        let peer = meta % 3 + 1
         cluster.isolate(peer)
         var ticksBefore = 0
         cluster.run {

@@ -131,7 +131,8 @@ import Testing
         )
         expect(!script.isPossible("time for W one round at P1"), "it would get a timestamp before it is its turn")
         script.finish()
-        let (reader, writer) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        let reader = try require(script.commit(of: "V"))
+        let writer = try require(script.commit(of: "W"))
         expectComparison(reader, <, writer)
     }
 
@@ -154,7 +155,8 @@ import Testing
             """
         )
         script.finish()
-        let (first, second) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        let first = try require(script.commit(of: "V"))
+        let second = try require(script.commit(of: "W"))
         expectComparison(first, <, second)
         expectEqual(script.stored("a"), "V")
         expectEqual(script.stored("x", at: first), "V")
@@ -264,7 +266,8 @@ import Testing
         expectNil(script.outcome(of: "W"))
         expectEqual(script.stored("c"), "5")
         script.finish()
-        let (bounded, unbounded) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        let bounded = try require(script.commit(of: "V"))
+        let unbounded = try require(script.commit(of: "W"))
         expectComparison(bounded, <, unbounded)
         expectEqual(script.stored("c", at: bounded), "0")
         expectEqual(script.stored("c"), "-1")
@@ -335,7 +338,8 @@ import Testing
         )
         expect(!script.isPossible("time for W one round at P1"))
         script.finish()
-        let (scanner, inserter) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        let scanner = try require(script.commit(of: "V"))
+        let inserter = try require(script.commit(of: "W"))
         expectComparison(scanner, <, inserter)
     }
 
@@ -358,7 +362,8 @@ import Testing
         )
         expect(script.isPossible("time for W one round at P1"), "it takes a newer timestamp")
         script.finish()
-        let (putIn, takenOut) = (try require(script.commit(of: "V")), try require(script.commit(of: "W")))
+        let putIn = try require(script.commit(of: "V"))
+        let takenOut = try require(script.commit(of: "W"))
         expectComparison(putIn, <, takenOut)
         expectEqual(script.stored("c", at: putIn), "5")
         expectEqual(script.stored("c"), "0")

@@ -40,7 +40,8 @@ import Testing
     @Test mutating func theRangesOfOnePollShareAConfirmation() throws {
         try script.play("time for R to begin")
         var leader = script.world.sites[0].leader.participant
-        let (now, contents) = (script.world.moment, script.world.contents(0, isDeposed: false))
+        let now = script.world.moment
+        let contents = script.world.contents(0, isDeposed: false)
         let through = try require(script.start(of: "R"))
         let polls = ["a", "b"].map { name in
             let range = KeyRange(key(name), key(name) + [0])
@@ -65,7 +66,8 @@ import Testing
             """
         )
         var leader = script.world.sites[0].leader.participant
-        let (now, contents) = (script.world.moment, script.world.contents(0, isDeposed: false))
+        let now = script.world.moment
+        let contents = script.world.contents(0, isDeposed: false)
         let read = PartitionRequest.read(keys: [key("a")], at: script.start(of: "R"), attempt: nil)
         let before = leader.receive(read, now: now, contents: contents)
         expect(leader.sharesConfirmation(before))

@@ -60,7 +60,8 @@ struct FuzzCommands: FuzzTarget {
             timestamp: Timestamp(9),
             participants: [[200]]
         )
-        var (primaryCommit, packed) = (once, prepare)
+        var primaryCommit = once
+        var packed = prepare
         primaryCommit.participants = [[200]]
         primaryCommit.settlements = [CleanupBatch.Settlement(id: id, primary: [5])]
         packed.isPacked = true

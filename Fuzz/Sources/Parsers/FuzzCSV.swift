@@ -27,7 +27,9 @@ enum FuzzCSV: FuzzTarget {
     }
 
     private static func convert(_ bytes: ArraySlice<UInt8>, chunkBytes: Int) -> [UInt8] {
-        var (converter, rest, text) = (SpreadsheetText(), bytes, [UInt8]())
+        var converter = SpreadsheetText()
+        var rest = bytes
+        var text = [UInt8]()
         repeat {
             text += converter.convert(Array(rest.prefix(chunkBytes)), isLast: rest.count <= chunkBytes)
             rest = rest.dropFirst(chunkBytes)

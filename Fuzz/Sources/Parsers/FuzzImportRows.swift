@@ -33,7 +33,8 @@ enum FuzzImportRows: FuzzTarget {
         for row in rows { columns.note(row) }
         columns.conclude(&layout)
         let reader = ImportRowReader(layout, in: currency, at: now)
-        var (classifier, survey) = (RowClassifier(reader), LinkSurvey())
+        var classifier = RowClassifier(reader)
+        var survey = LinkSurvey()
         for reading in rows.compactMap({ classifier.read($0) }) { survey.note(reading) }
         guard let rules = layout.rules, let links = try? survey.conclude(rules) else { return }
         classifier = RowClassifier(reader, links)

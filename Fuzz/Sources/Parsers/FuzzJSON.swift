@@ -15,7 +15,8 @@ enum FuzzJSON: FuzzTarget {
     static func run(_ bytes: [UInt8]) throws {
         guard let value = try? JSONParser.parse(ByteBuffer(bytes: bytes)) else { return }
         try require(String(validating: bytes, as: UTF8.self) != nil, "invalid UTF-8 is accepted")
-        var (first, second) = (ByteBuffer(), ByteBuffer())
+        var first = ByteBuffer()
+        var second = ByteBuffer()
         value.writeCanonically(into: &first)
         try JSONParser.parse(first).writeCanonically(into: &second)
         try require(first == second, "the canonical form changes when it is parsed")

@@ -56,12 +56,15 @@ struct FuzzRequests: FuzzTarget {
             limit: ScanLimit(entries: 10, bytes: 1_000),
             from: .init(timestamp: Timestamp(8), key: [2])
         )
-        var (history, reversed) = (changes, ScanLimit(entries: 10, bytes: 1_000))
-        (history.includesEveryWrite, reversed.isReversed) = (true, true)
+        var history = changes
+        var reversed = ScanLimit(entries: 10, bytes: 1_000)
+        history.includesEveryWrite = true
+        reversed.isReversed = true
         var bounds = history
         bounds.findsBounds = true
         var sizes = history
-        (sizes.includesEveryWrite, sizes.sizeBoundaries) = (false, [Timestamp(3), Timestamp(5)])
+        sizes.includesEveryWrite = false
+        sizes.sizeBoundaries = [Timestamp(3), Timestamp(5)]
         return [
             .changes(bounds), .changes(sizes),
             .timestamps(count: 3, clock: 1_000, hasTime: true, term: Term(4)),

@@ -43,7 +43,8 @@ struct FeedRoutes: PlatformRouteGroup {
     }
 
     init(_ services: APIServices, _ platform: Platform) {
-        let (causes, inbox) = (platform.causes, platform.notifications.inbox)
+        let causes = platform.causes
+        let inbox = platform.notifications.inbox
         self.causes = causes
         events = platform.events
         authentication = services.sessions.authentication

@@ -9,7 +9,8 @@ enum WebhookSchemas {
         about: "What is left of a gift. All amounts are sums up to now, in minor units.",
         [
             .id("id", "The transaction, as in `donation.received`.") { $0.leg.transfer },
-            .id("eventId") { $0.leg.event }, .integer("amount", "What was given.") { $0.leg.amount },
+            .id("eventId") { $0.leg.event },
+            .integer("amount", "What was given.") { $0.leg.amount },
             .currency("currency") { $0.currency },
             .integer("refunded", "Includes refunds that the gateway has not completed.") { $0.leg.refunded },
             .integer("chargedBack", "Taken by the donor's bank. A won dispute lowers it.") { $0.leg.disputed },
@@ -21,10 +22,13 @@ enum WebhookSchemas {
     static let payout = ResponseSchema<PayoutPayload>(
         "WebhookPayout",
         [
-            .id("id") { $0.id }, .id("eventId") { $0.event },
+            .id("id") { $0.id },
+            .id("eventId") { $0.event },
             .choice("status", Payout.Status.allCases.map(\.name)) { $0.status.name },
-            .choice("from", Fund.allCases.map(\.name)) { $0.fund.name }, .integer("amount") { $0.money.amount },
-            .currency("currency") { $0.money.currency }, .time("createdAt") { $0.createdAt },
+            .choice("from", Fund.allCases.map(\.name)) { $0.fund.name },
+            .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
+            .time("createdAt") { $0.createdAt },
         ]
     )
 
@@ -32,7 +36,8 @@ enum WebhookSchemas {
         "WebhookRecurringGift",
         about: "The organization's shares of a recurring gift. Anonymous recurring gifts are never sent.",
         [
-            .id("id") { $0.id }, .id("userId", "The donor.") { $0.donor },
+            .id("id") { $0.id },
+            .id("userId", "The donor.") { $0.donor },
             .choice("status", [RecurringGift.Status.active, .paused, .ended].map(\.name)) { $0.status.name },
             .choice("interval", GiftInterval.allCases.map(\.name)) { $0.interval },
             .integer("amount", "The sum of `allocations`.") { $0.total.amount },

@@ -36,7 +36,8 @@ package final class DirectKeyValueHandler: Sendable {
         self.limits = limits
         self.budget = budget
         self.writeTimeout = writeTimeout
-        let (operators, keys) = (KeyValueRoutes.pattern, NamespaceRoutes.keyPattern)
+        let operators = KeyValueRoutes.pattern
+        let keys = NamespaceRoutes.keyPattern
         operatorSeries = (observation.series(.get, operators), observation.series(.put, operators))
         namespaceSeries = (observation.series(.get, keys), observation.series(.put, keys))
     }

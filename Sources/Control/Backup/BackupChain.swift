@@ -79,7 +79,8 @@ package struct BackupChain {
     package func verified(progress: (_ keys: Int) -> Void = { _ in }) throws(Failure) -> BackupChain {
         if isVerified { return self }
         var reader = ChainReader(self)
-        var (keys, rowBytes) = (0, 0)
+        var keys = 0
+        var rowBytes = 0
         do throws(Failure) {
             while let row = try reader.next() {
                 keys += 1
@@ -115,7 +116,8 @@ package struct ChainReader {
         mutating func peek() throws(Failure) -> BackupRow? {
             while index == rows.count {
                 guard nextFile < folder.manifest.files.count else { return nil }
-                (rows, index) = ([], 0)
+                rows = []
+                index = 0
                 rows = try folder.rows(ofFile: nextFile)
                 index = rows.firstIndex { !$0.key.lexicographicallyPrecedes(start) } ?? rows.count
                 nextFile += 1

@@ -20,7 +20,10 @@ package struct BackupCipher {
     let parameters: Parameters?
     private let keys: (files: SymmetricKey, manifest: SymmetricKey)?
 
-    private init() { (parameters, keys) = (nil, nil) }
+    private init() {
+        parameters = nil
+        keys = nil
+    }
 
     /// - Parameter salt: That of an existing backup; nil for a new one.
     init(_ key: SymmetricKey, salt: String? = nil) {

@@ -112,7 +112,10 @@ package struct BackupRange: Equatable {
     package let lower: [UInt8]
     package let upper: [UInt8]
 
-    package init(lower: [UInt8], upper: [UInt8]) { (self.lower, self.upper) = (lower, upper) }
+    package init(lower: [UInt8], upper: [UInt8]) {
+        self.lower = lower
+        self.upper = upper
+    }
 }
 
 /// The cluster no longer has the data of a timestamp.

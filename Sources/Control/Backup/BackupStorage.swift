@@ -104,7 +104,8 @@ package struct FolderStorage: BackupStorage {
     }
 
     private static func isMountPoint(_ path: String) -> Bool {
-        var (own, parent) = (stat(), stat())
+        var own = stat()
+        var parent = stat()
         return stat(path, &own) == 0 && stat(path + "/..", &parent) == 0 && own.st_dev != parent.st_dev
     }
 

@@ -11,7 +11,8 @@ package struct BackupTime: ExpressibleByArgument, Equatable {
 
     package init?(argument: String) {
         if let number = UInt64(argument) {
-            (timestamp, milliseconds) = (number, nil)
+            timestamp = number
+            milliseconds = nil
         } else if let time = Instant(rfc3339: argument), time.milliseconds < Timestamp.max.milliseconds {
             timestamp = Timestamp(milliseconds: time.milliseconds + 1).rawValue - 1
             milliseconds = time.milliseconds

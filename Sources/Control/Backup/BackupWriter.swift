@@ -213,7 +213,8 @@ package struct BackupWriter {
             while true {
                 while let cutter = ready.popLast(), let from = cutter.next {
                     group.addTask { [source] in
-                        let (range, timestamp) = (cutter.range, begun.manifest.timestamp)
+                        let range = cutter.range
+                        let timestamp = begun.manifest.timestamp
                         if from == range.lower,
                             let rows = try await Self.changes(of: source, in: range, after: cursor, through: timestamp)
                         {

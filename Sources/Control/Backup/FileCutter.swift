@@ -63,7 +63,8 @@ final class FileCutter: @unchecked Sendable {
         for row in changes {
             keys += try keepOld(below: row.key)
             try cutIfFull(before: row.key)
-            let (existed, exists) = (old?.key == row.key, row.content != .deleted)
+            let existed = old?.key == row.key
+            let exists = row.content != .deleted
             if exists ? old != row : existed { file.append(row) }
             if existed { old = try base.next() }
             keys += exists ? 1 : 0

@@ -21,7 +21,8 @@ enum LZ4Frame {
         defer { LZ4F_freeDecompressionContext(context) }
         var isWhole = false
         let bytes = [UInt8](unsafeUninitializedCapacity: limit) { buffer, filled in
-            var (written, read) = (limit, frame.count)
+            var written = limit
+            var read = frame.count
             isWhole =
                 LZ4F_decompress(context, buffer.baseAddress, &written, frame, &read, nil) == 0 && read == frame.count
             filled = isWhole ? written : 0

@@ -9,7 +9,8 @@ struct S3Listing: Equatable {
 
     /// Returns nil unless the document is complete, because a short list would hide the latest checkpoints.
     init?(_ document: [UInt8], prefix: String) {
-        var (isTruncated, isClosed) = (false, false)
+        var isTruncated = false
+        var isClosed = false
         for element in document.split(separator: UInt8(ascii: "<")) {
             guard let end = element.firstIndex(of: UInt8(ascii: ">")) else { continue }
             let text = String(decoding: element[(end + 1)...], as: UTF8.self)

@@ -70,7 +70,8 @@ struct S3Retention {
     }
 
     private func endangersHistories(_ rule: Rule) -> Bool {
-        let (histories, covered) = (prefix + "history-", rule["Prefix"]?.first ?? "")
+        let histories = prefix + "history-"
+        let covered = rule["Prefix"]?.first ?? ""
         guard histories.hasPrefix(covered) || covered.hasPrefix(histories) else { return false }
         return rule["Expiration.Days"] != nil || rule["Expiration.Date"] != nil
             || rule["Transition.StorageClass", default: []].contains { $0 == "GLACIER" || $0 == "DEEP_ARCHIVE" }

@@ -11,7 +11,9 @@ package struct SettingsArchive: Codable, Equatable {
         package let content: Data
 
         package init(path: String, isPrivate: Bool, content: Data) {
-            (self.path, self.isPrivate, self.content) = (path, isPrivate, content)
+            self.path = path
+            self.isPrivate = isPrivate
+            self.content = content
         }
     }
 
@@ -26,7 +28,8 @@ package struct SettingsArchive: Codable, Equatable {
 
     /// Reads all files in a folder and below it, following links.
     package init(folder: String) throws(Failure) {
-        var (files, bytes) = ([File](), 0)
+        var files = [File]()
+        var bytes = 0
         let root = FolderStorage(folder)
         var pending = try root.names()
         while let path = pending.popLast() {

@@ -165,7 +165,8 @@ struct AccountHistory {
                 if passedEntries >= Self.overlap || posting.at.advanced(by: Self.skew) < through { isPast = true }
                 continue
             }
-            let (period, totals) = (QuarterHour(of: posting.at.instant), PeriodTotals(posting.entry))
+            let period = QuarterHour(of: posting.at.instant)
+            let totals = PeriodTotals(posting.entry)
             posted[period, default: PeriodTotals()] += totals
             sum += totals
             changedBlocks.insert(period.number / Self.blockLength)

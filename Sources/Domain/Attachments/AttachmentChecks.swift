@@ -30,14 +30,16 @@ struct AttachmentChecks: VerificationRule {
         case .attachments:
             return check(try entry.record(AttachedFile.self), &report)
         case .attachmentParts:
-            let (id, index) = (AttachmentID(try key.number()), try key.number())
+            let id = AttachmentID(try key.number())
+            let index = try key.number()
             guard let file = files[id]?.file, index < file.partCount else {
                 report.breach(Self.rule, "part \(index) of file \(id) belongs to no file")
                 return []
             }
             files[id]?.found += try entry.record(AttachmentPart.self).content.count
         case .unboundAttachments:
-            let (user, ids) = (UserID(try key.number()), try entry.record(UnboundAttachments.self).files)
+            let user = UserID(try key.number())
+            let ids = try entry.record(UnboundAttachments.self).files
             if ids.count > AttachmentLimits.unbound {
                 report.breach(Self.rule, "user \(user) has \(ids.count) unbound files")
             }

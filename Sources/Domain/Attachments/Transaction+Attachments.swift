@@ -98,7 +98,8 @@ extension Transaction {
         expiringAt due: Instant?
     ) async throws(TransactionError) {
         var file = old
-        (file.state, file.expiresAt) = (state, due)
+        file.state = state
+        file.expiresAt = due
         try await save(file, replacing: old)
         try await updateUnbound(old, as: state)
         if state == .removed { try await releaseStorage(at: AttachmentKeys.file(file.id)) }

@@ -57,7 +57,9 @@ package struct ClusterRestore: Sendable {
             if state.source == source { return state }
             let now = try await txn.startTimestamp()
             if let refusal = refusal(of: source, level: level, state, at: now) { throw refusal }
-            (state.phase, state.source, state.opensAt) = (.loading, source, now.instant.advanced(by: Self.idMargin))
+            state.phase = .loading
+            state.source = source
+            state.opensAt = now.instant.advanced(by: Self.idMargin)
             txn.put(state, at: RestoreState.key)
             return state
         }.value

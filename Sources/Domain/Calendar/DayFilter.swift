@@ -22,8 +22,10 @@ struct DayFilter: Hashable, Sendable {
 
     init(_ rule: RecurrenceRule) {
         self.rule = rule
-        (monthDays, yearDays) = (Positions(rule.monthDays), Positions(rule.yearDays))
-        (weekNumbers, setPositions) = (Positions(rule.weekNumbers), Positions(rule.setPositions))
+        monthDays = Positions(rule.monthDays)
+        yearDays = Positions(rule.yearDays)
+        weekNumbers = Positions(rule.weekNumbers)
+        setPositions = Positions(rule.setPositions)
         nthWeekdays = Dictionary(grouping: rule.nthWeekdays, by: \.day).mapValues { Positions($0.map(\.position)) }
     }
 

@@ -32,7 +32,8 @@ struct DayPattern: Hashable, Sendable {
     }
 
     func last(onOrBefore day: Int) -> Int? {
-        let (first, day) = (start.daysSince1970, min(day, Self.horizon))
+        let first = start.daysSince1970
+        let day = min(day, Self.horizon)
         guard day >= first else { return nil }
         for period in (0...period(of: day)).reversed() {
             if let found = days(in: period).last(where: { $0 <= day }) { return found >= first ? found : nil }

@@ -62,7 +62,8 @@ package struct NamedTimeZone: Hashable, Sendable, LosslessStringConvertible {
     package func instant(of local: LocalDateTime) -> Instant {
         let wall = local.minutesSince1970 * 60
         // No zone changes its offset twice within two days, so one of these two applies.
-        let (before, after) = (offset(wall - .secondsPerDay), offset(wall + .secondsPerDay))
+        let before = offset(wall - .secondsPerDay)
+        let after = offset(wall + .secondsPerDay)
         let isAfter = before != after && offset(wall - before) != before && offset(wall - after) == after
         return Instant(milliseconds: UInt64(max(0, wall - (isAfter ? after : before))) * 1_000)
     }

@@ -71,15 +71,18 @@ extension RecurrenceRule {
                 weekdays.append(day)
             }
         }
-        (weekdays, nthWeekdays) = (Set(weekdays).sorted(), Set(nthWeekdays).sorted())
+        weekdays = Set(weekdays).sorted()
+        nthWeekdays = Set(nthWeekdays).sorted()
     }
 
     private mutating func readTime(_ parts: [String: String]) throws(RecurrenceError) {
-        let (hours, minutes) = (try Self.numbers("BYHOUR", in: parts), try Self.numbers("BYMINUTE", in: parts))
+        let hours = try Self.numbers("BYHOUR", in: parts)
+        let minutes = try Self.numbers("BYMINUTE", in: parts)
         guard hours.count <= 1, minutes.count <= 1, Int(parts["BYSECOND"] ?? "0") == 0 else {
             throw RecurrenceError("BYHOUR, BYMINUTE and BYSECOND can only repeat the time of the start.")
         }
-        (hour, minute) = (hours.first, minutes.first)
+        hour = hours.first
+        minute = minutes.first
     }
 
     /// Drops a `WKST` that has no effect, so that adding it does not make another rule.

@@ -28,7 +28,8 @@ extension RecurrenceRule {
         try require(hour ?? start.hour == start.hour, "BYHOUR must be the hour of the start.")
         try require(minute ?? start.minute == start.minute, "BYMINUTE must be the minute of the start.")
         var rule = self
-        (rule.hour, rule.minute) = (nil, nil)
+        rule.hour = nil
+        rule.minute = nil
         if case .untilLocal(let local) = end { rule.end = .until(min(zone.instant(of: local), Self.latestEnd)) }
         return rule
     }

@@ -113,7 +113,9 @@ package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
         case .daily: break
         case .weekly: rule.weekdays = [start.dayOfWeek]
         case .monthly: rule.monthDays = [start.day]
-        case .yearly: (rule.monthDays, rule.months) = ([start.day], months.isEmpty ? [start.month] : months)
+        case .yearly:
+            rule.monthDays = [start.day]
+            rule.months = months.isEmpty ? [start.month] : months
         }
         return rule
     }
@@ -124,7 +126,9 @@ package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
         guard rule.monthDays.count == 1, rule.monthDays[0] > 28, frequency == .monthly || rule.months.count == 1,
             weekdays.isEmpty, nthWeekdays.isEmpty, yearDays.isEmpty, setPositions.isEmpty
         else { return self }
-        (rule.monthDays, rule.setPositions, rule.end) = (Array(28...rule.monthDays[0]), [-1], end)
+        rule.monthDays = Array(28...rule.monthDays[0])
+        rule.setPositions = [-1]
+        rule.end = end
         return rule
     }
 

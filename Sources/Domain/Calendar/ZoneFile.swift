@@ -22,7 +22,10 @@ struct ZoneFile: Sendable {
             bytes.removeFirst(20)
             let counts = (0..<6).map { _ in Int(bytes.removeInteger(UInt32.self)) }
             indicators = counts[0] + counts[1]
-            (leapSeconds, transitions, types, characters) = (counts[2], counts[3], counts[4], counts[5])
+            leapSeconds = counts[2]
+            transitions = counts[3]
+            types = counts[4]
+            characters = counts[5]
         }
 
         func blockBytes(timeBytes: Int) -> Int {

@@ -111,15 +111,15 @@ extension CharitiesCapability: MoneyProvider {
         of organization: OrganizationID,
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
-        let (source, limit) = (
-            try await UndepositedItems(of: organization, in: snapshot), Deposit.giftCounts.upperBound
-        )
+        let source = try await UndepositedItems(of: organization, in: snapshot)
+        let limit = Deposit.giftCounts.upperBound
         let gifts = try await source.gifts(PageRequest(limit: limit), examining: giftsExaminedForDeposit).items
         var held: [(id: UInt64, payment: OfflinePayment)] = gifts.map { ($0.id.rawValue, $0.payment) }
         held += try await source.sales(limit: limit).map { (id: $0.id.rawValue, payment: $0.payment) }
         var totals: [Currency: Int64] = [:]
         return held.sorted { ($0.payment.date, $0.id) < ($1.payment.date, $1.id) }.compactMap { id, payment in
-            let (currency, earlier) = (payment.money.currency, totals[payment.money.currency])
+            let currency = payment.money.currency
+            let earlier = totals[payment.money.currency]
             totals[currency, default: 0] += payment.inHand
             // Omit the first total, because a single item is matched as itself.
             return earlier.map {
@@ -160,7 +160,8 @@ extension CharitiesCapability: MoneyProvider {
         _ snapshot: Snapshot
     ) async throws -> Set<OfflineGiftID> {
         guard let earliest = gifts.map(\.recordedAt).min() else { return [] }
-        var (ids, claimed) = (Set(gifts.map(\.id)), Set<OfflineGiftID>())
+        var ids = Set(gifts.map(\.id))
+        var claimed = Set<OfflineGiftID>()
         for claim in try await snapshot.giftAidClaims(of: organization)
         where claim.createdAt >= earliest && !ids.isEmpty {
             let lines = try await snapshot.giftAidSchedule(claim.id, of: organization).effectiveLines

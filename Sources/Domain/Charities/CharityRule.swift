@@ -8,13 +8,15 @@ struct CharityRule: VerificationRule {
         var key = item.key
         switch item.table {
         case .organizationProfiles:
-            let (id, part) = (OrganizationID(try key.number()), try key.byte())
+            let id = OrganizationID(try key.number())
+            let part = try key.byte()
             if part == 6 { return [pageNaming(try key.text(), of: id)] }
             try item.require(OrganizationProfile.key(id, part: part))
             if part == 5 { return files(of: try item.record(), id) }
             return part == 1 ? parts(of: try item.record(), id) : []
         case .organizationSlugs:
-            let (slug, id) = (try key.text(), try item.record(OrganizationSlug.self).organization)
+            let slug = try key.text()
+            let id = try item.record(OrganizationSlug.self).organization
             try item.require(OrganizationSlug.key(slug))
             return [
                 Expectation("organization", OrganizationProfile.key(id), "the profile with slug \(slug)") {

@@ -77,17 +77,23 @@ package struct OrganizationProfiles: Sendable {
         let name = try await txn.organization(id)?.name ?? ""
         let old = try await txn.profile(of: id)
         let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record
-        var (profile, texts) = (old ?? OrganizationProfile(), oldTexts ?? OrganizationTexts())
+        var profile = old ?? OrganizationProfile()
+        var texts = oldTexts ?? OrganizationTexts()
         profile.legalName = draft.legalName
         profile.address = draft.address
         profile.registrationNumber = draft.registrationNumber
         profile.contactEmail = draft.contactEmail
         profile.timeZone = draft.timeZone
         profile.taxYearStart = draft.taxYearStart
-        (profile.hasPrivacyNotice, profile.hasTerms) = (draft.privacyNotice != nil, draft.terms != nil)
-        (texts.privacyNotice, texts.terms) = (draft.privacyNotice, draft.terms)
-        (profile.hasRefundPolicy, texts.refundPolicy) = (draft.refundPolicy != nil, draft.refundPolicy)
-        (profile.color, profile.country, profile.currency) = (draft.color, draft.country, draft.currency)
+        profile.hasPrivacyNotice = draft.privacyNotice != nil
+        profile.hasTerms = draft.terms != nil
+        texts.privacyNotice = draft.privacyNotice
+        texts.terms = draft.terms
+        profile.hasRefundPolicy = draft.refundPolicy != nil
+        texts.refundPolicy = draft.refundPolicy
+        profile.color = draft.color
+        profile.country = draft.country
+        profile.currency = draft.currency
         profile.language = draft.language?.rawValue
         if let slug = draft.slug {
             guard try await take(slug, for: id, &profile, txn) else { throw DomainError.slugOfOtherOrganization }

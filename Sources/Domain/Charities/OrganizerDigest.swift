@@ -117,7 +117,8 @@ struct OrganizerDigest: Job {
                         at: run.now
                     )
                 }
-                (pending.sums, pending.lastSent) = ([], run.now)
+                pending.sums = []
+                pending.lastSent = run.now
                 txn.put(pending, at: key)
             }
         }

@@ -35,7 +35,8 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
     ///
     /// - Throws: `invalid`.
     @inline(never) package func validated() throws -> Self {
-        var (draft, faults) = (self, ValidationErrorCollector())
+        var draft = self
+        var faults = ValidationErrorCollector()
         func check(_ pointer: String, _ text: String?, _ characters: ClosedRange<Int>, lines: Bool = false) {
             if let text { faults.check(pointer, text, characters: characters, lines: lines) }
         }

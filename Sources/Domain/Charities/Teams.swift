@@ -54,7 +54,8 @@ package struct Teams: Sendable {
         answer: (TeamInvitation) -> RecordedResponse
     ) async throws -> IdempotentResult {
         if let rule = Profile.violatedRule(ofNewAddress: email) { throw DomainError.invalid("/email", "invalid", rule) }
-        let (number, secret): (TeamInvitationID, _) = (try await services.ids.mint(), secrets.random(16))
+        let number: TeamInvitationID = try await services.ids.mint()
+        let secret = secrets.random(16)
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             try await services.requireOwner(of: id, actor, txn)
             try await txn.requireNotHidden(id)

@@ -69,7 +69,9 @@ package struct Commitment: Record, Hashable {
     /// The commitment without its gifts and write-off. Clerks get this copy, because they must not see who has paid.
     var withoutPayment: Commitment {
         var plain = self
-        (plain.gifts, plain.uncovered, plain.decision) = ([], amount, status == .undone ? .undone : .open)
+        plain.gifts = []
+        plain.uncovered = amount
+        plain.decision = status == .undone ? .undone : .open
         return plain
     }
 

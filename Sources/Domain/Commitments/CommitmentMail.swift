@@ -92,7 +92,8 @@ struct CommitmentMail: Job {
 
     /// Returns nil if nothing is left to pay by the time that the mail leaves.
     static func content(for mail: MailContext) async throws -> MailContent? {
-        let (id, snapshot) = (PromiserID(mail.subject.id), mail.snapshot)
+        let id = PromiserID(mail.subject.id)
+        let snapshot = mail.snapshot
         guard let user = mail.user else { return nil }
         let sale = try await snapshot.reservation(ReservationID(id.rawValue), of: user)
         guard let eventID = try await snapshot.promiser(id, of: user)?.event ?? sale?.event,
@@ -148,7 +149,10 @@ extension Commitments {
                 for party in parties {
                     guard let old = try await txn.commitments(of: party, at: id), old.awaitsLink else { continue }
                     var own = old
-                    if own.hasNewBalance { (own.mailsSent, own.hasNewBalance) = (0, false) }
+                    if own.hasNewBalance {
+                        own.mailsSent = 0
+                        own.hasNewBalance = false
+                    }
                     own.nextMailAt = min(old.nextMailAt ?? .latest, services.now)
                     try await txn.store(own, replacing: old)
                 }

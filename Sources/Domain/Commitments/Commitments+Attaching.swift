@@ -86,7 +86,8 @@ extension Commitments {
             isSame(person.email, gift.donor?.email) || isSame(person.name, gift.donor?.name)
         }
         var filter = ReceivedGiftFilter()
-        (filter.event, filter.search) = (eventID, search)
+        filter.event = eventID
+        filter.search = search
         let latest = try await reader(of: event, in: snapshot).page(filter, PageRequest(limit: Self.giftsSearched))
             .items
         let ofAmount = latest.filter { !isTheirs($0) && amounts.contains($0.money.amount - $0.coveredFee) }

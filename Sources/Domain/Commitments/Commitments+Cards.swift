@@ -39,7 +39,8 @@ extension Commitments {
             payment = try await donations.payments?.payment(id, for: user)
             snapshot = try await services.database.snapshot()
         }
-        let (event, person) = (try await snapshot.requiredEvent(promiser.event), try await snapshot.named(promiser))
+        let event = try await snapshot.requiredEvent(promiser.event)
+        let person = try await snapshot.named(promiser)
         let own =
             try await snapshot.commitments(of: promiser.id, at: event.id)
             ?? PartyCommitments(of: promiser, in: event.currency)
@@ -86,7 +87,8 @@ extension Commitments {
         let snapshot = try await services.database.snapshot()
         let (promiser, _) = try await snapshot.promiser(id.rawValue, being: key.caller, newID: PromiserID(id.rawValue))
         try services.requireDinners()
-        let (event, amount) = (try await snapshot.requiredEvent(promiser.event), part ?? due)
+        let event = try await snapshot.requiredEvent(promiser.event)
+        let amount = part ?? due
         if amount > due { throw DomainError.invalid("/part", "out-of-range", "must not be more than is due") }
         if amount < due { try services.requirePromiseBalances() }
         var gift = Gift(
@@ -158,7 +160,8 @@ extension Snapshot {
 
     fileprivate func isPaddleHeldByAnother(than person: NamedPromiser) async throws -> Bool {
         guard let number = person.paddle else { return false }
-        let (own, event) = (person.promiser, person.promiser.event)
+        let own = person.promiser
+        let event = person.promiser.event
         do {
             let (holder, ticket) = try await promiser(raising: number, at: event, newID: own.id)
             return holder.isBuyer || ticket == nil ? holder.id != own.id : holder.place != own.place

@@ -130,7 +130,8 @@ extension Snapshot {
     }
 
     func statements(_ all: [PartyCommitments], at event: Event) async throws -> [CommitmentStatement] {
-        let (people, nets) = (try await people(behind: all, at: event.id), try await nets(of: all, at: event))
+        let people = try await people(behind: all, at: event.id)
+        let nets = try await nets(of: all, at: event)
         return all.indices.map { CommitmentStatement(all[$0], of: people[$0], nets: nets[$0]) }
     }
 
@@ -165,7 +166,9 @@ extension Snapshot {
 extension CommitmentStatement {
     init(_ own: PartyCommitments, of person: NamedPromiser, nets: [Int64]) {
         let balances = own.balances(nets: nets)
-        (self.own, self.person, gifts) = (own, person, balances.gifts)
+        self.own = own
+        self.person = person
+        gifts = balances.gifts
         lines = zip(own.commitments, balances.commitments).filter { $0.0.status != .undone }.map { ($0, $1) }
     }
 }

@@ -47,7 +47,8 @@ package struct Commitments: Sendable {
                 throw DomainError(.conflict, "event-closed", "The event takes no gifts.")
             }
             let (promiser, ticket) = try await txn.promiser(raising: number, at: eventID, newID: PromiserID(ids[1]))
-            let (old, now) = (try await txn.commitments(of: promiser.id, at: eventID), try await txn.now())
+            let old = try await txn.commitments(of: promiser.id, at: eventID)
+            let now = try await txn.now()
             var own = old ?? PartyCommitments(of: promiser, in: event.currency)
             let known = own.commitments.first { $0.amount == amount }
             if let known, known.status != .undone {
@@ -168,7 +169,8 @@ package struct Commitments: Sendable {
         by user: UserID,
         in txn: Transaction
     ) async throws {
-        let (organization, id) = (event.organizationID, event.id)
+        let organization = event.organizationID
+        let id = event.id
         try await services.recordActivity(
             action,
             by: user,

@@ -19,7 +19,9 @@ struct Instalment: Record, Hashable {
     var unknownFields = UnknownFields()
 
     init(_ gift: Commitment.GiftReference, amount: Int64, of owner: some Identifier) {
-        (self.gift, self.amount, self.owner) = (gift, amount, owner.rawValue)
+        self.gift = gift
+        self.amount = amount
+        self.owner = owner.rawValue
     }
 
     /// Returns whether a gift of this size can be its source.
@@ -78,7 +80,8 @@ extension PartyCommitments {
             var left = gift.instalment?.amount ?? .max
             return commitments.indices.map { index in
                 let share = commitments[index].gifts.contains(gift.reference) ? min(left, rests[index]) : 0
-                (left, rests[index]) = (left - share, rests[index] - share)
+                left = left - share
+                rests[index] = rests[index] - share
                 return share
             }
         }
@@ -103,7 +106,8 @@ extension PartyCommitments {
     }
 
     mutating func rebalance() {
-        let (shares, settling) = (shares, gifts.filter { $0.instalment?.settles ?? true }.map(\.reference))
+        let shares = shares
+        let settling = gifts.filter { $0.instalment?.settles ?? true }.map(\.reference)
         for index in commitments.indices {
             let rest = shares.reduce(commitments[index].amount) { $0 - $1[index] }
             commitments[index].uncovered = commitments[index].gifts.contains(where: settling.contains) ? 0 : rest
@@ -112,7 +116,8 @@ extension PartyCommitments {
 
     /// - Parameter nets: What is left of each of ``gifts``.
     func balances(nets: [Int64]) -> (commitments: [CommitmentBalance], gifts: [AppliedGift]) {
-        let (gifts, shares) = (gifts, shares)
+        let gifts = gifts
+        let shares = shares
         var found = commitments.map { CommitmentBalance(due: $0.due) }
         var left = nets
         // First each gift's own share. An excess then makes up for a refund or for a settlement at less.
@@ -122,7 +127,8 @@ extension PartyCommitments {
                 where commitment.gifts.contains(gifts[gift].reference) {
                     let missing = commitment.amount - commitment.due - found[index].paid
                     let part = min(left[gift], isExcess ? missing : shares[gift][index])
-                    (left[gift], found[index].paid) = (left[gift] - part, found[index].paid + part)
+                    left[gift] = left[gift] - part
+                    found[index].paid = found[index].paid + part
                 }
             }
         }
@@ -131,7 +137,8 @@ extension PartyCommitments {
             found[index].writtenOff = (commitment.status == .open ? covered : commitment.amount) - found[index].paid
         }
         let applied = gifts.indices.map { index in
-            let (reference, isAttached) = (gifts[index].reference, gifts[index].instalment?.isAttached == true)
+            let reference = gifts[index].reference
+            let isAttached = gifts[index].instalment?.isAttached == true
             return AppliedGift(
                 reference: reference,
                 net: nets[index],
@@ -146,7 +153,8 @@ extension PartyCommitments {
 extension Snapshot {
     /// Returns what is left of each gift of each element, in two batches of reads.
     func nets(of all: [PartyCommitments], at event: Event) async throws -> [[Int64]] {
-        var (cards, offline) = ([DomainKey](), [OfflineGiftID]())
+        var cards = [DomainKey]()
+        var offline = [OfflineGiftID]()
         for own in all {
             for (gift, instalment) in own.gifts {
                 let donor = instalment.map { UserID($0.owner) } ?? own.buyer

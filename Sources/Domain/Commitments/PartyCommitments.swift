@@ -62,7 +62,10 @@ package struct PartyCommitments: Record, Hashable {
     package var due: Money { Money(open.reduce(0) { $0 + $1.due }, currency) }
 
     init(of promiser: Promiser, in currency: Currency) {
-        (id, event, party, buyer) = (promiser.id, promiser.event, promiser.party, promiser.buyer)
+        id = promiser.id
+        event = promiser.event
+        party = promiser.party
+        buyer = promiser.buyer
         self.currency = currency
         wasReachable = promiser.user != nil
     }

@@ -12,16 +12,17 @@ extension Transaction {
     /// - Throws: ``RebuildObstacle``, or `payment-in-progress` to be tried again later.
     func resumeCommitments(_ promises: [ChargeMemo.Promise], paidBy donation: inout Donation) async throws {
         guard let number = donation.options.party else { return }
-        let (id, event) = (PromiserID(number), donation.legs[0].event)
+        let id = PromiserID(number)
+        let event = donation.legs[0].event
         let party = ReservationID(number)
-        let (stored, shared) = (
-            try await self.promiser(id, of: donation.donor), try await self.paddle(of: party, at: event)
-        )
+        let stored = try await self.promiser(id, of: donation.donor)
+        let shared = try await self.paddle(of: party, at: event)
         let old = try await commitments(of: id, at: event)
         let current: Int64? = stored?.paddle ?? shared?.number
         guard let paddle = current ?? old?.commitments.last?.paddle else { return donation.leaveParty() }
         let promiser = try await self.promiser(id, at: event)
-        let (levels, paid) = (promises.map(\.amount), donation.total.amount)
+        let levels = promises.map(\.amount)
+        let paid = donation.total.amount
         guard promiser.user == donation.donor, donation.legs.count == 1,
             levels.allSatisfy({ Commitment.amounts.contains($0) }), Set(levels).count == levels.count,
             Set(promises.map(\.id)).count == levels.count,

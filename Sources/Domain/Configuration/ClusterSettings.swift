@@ -78,13 +78,15 @@ package final class ClusterSettings: Sendable {
     ///
     /// Another release may have stored names or values that this one does not accept. They are ignored.
     func apply(_ configuration: ConfigurationState) {
-        let (values, version) = (configuration.values, configuration.version)
+        let values = configuration.values
+        let version = configuration.version
         guard version > self.version else { return }
         var decoded: [String: any Sendable] = [:]
         for setting in all { decoded[setting.name] = values[setting.name].flatMap(setting.decode) }
         update { state in
             guard version > state.version else { return }
-            (state.stored, state.version) = (decoded, version)
+            state.stored = decoded
+            state.version = version
         }
     }
 

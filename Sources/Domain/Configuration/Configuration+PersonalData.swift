@@ -40,7 +40,8 @@ extension ConfigurationCapability: PersonalDataProvider {
             let stored = try Stored<ConfigurationChange>(item.entry, at: item.key)
             var change = stored.record
             guard change.changedBy == context.user else { return }
-            (change.changedBy, change.comment) = (nil, nil)
+            change.changedBy = nil
+            change.comment = nil
             context.replace(stored, with: change)
         }
     }
@@ -50,7 +51,8 @@ extension ConfigurationCapability: PersonalDataProvider {
             stored.record.changedBy == context.user
         else { return nil }
         var setting = stored.record
-        (setting.changedBy, setting.comment) = (nil, nil)
+        setting.changedBy = nil
+        setting.comment = nil
         context.replace(Effects.key, version: stored.version, with: setting)
         return nil
     }

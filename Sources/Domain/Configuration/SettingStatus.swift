@@ -25,13 +25,16 @@ package struct SettingStatus: Sendable {
     static func tag(ofVersion version: Int) -> Timestamp { Timestamp(UInt64(version)) }
 
     init(_ setting: any AnySetting, _ change: ConfigurationChange?, _ settings: ClusterSettings) {
-        let (stored, local) = (change?.value.flatMap(setting.normalized), settings.localValue(of: setting.name))
+        let stored = change?.value.flatMap(setting.normalized)
+        let local = settings.localValue(of: setting.name)
         self.setting = setting
         value = stored ?? local ?? setting.encodedDefault
         source = stored != nil ? .cluster : local != nil ? .node : .default
         version = change?.version ?? 0
         tag = Self.tag(ofVersion: version)
-        (changedAt, changedBy, comment) = (change?.changedAt, change?.changedBy, change?.comment)
+        changedAt = change?.changedAt
+        changedBy = change?.changedBy
+        comment = change?.comment
     }
 
     /// The switch's record is authoritative: nodes also hold a copy of the data by themselves, outside the history.
@@ -42,6 +45,8 @@ package struct SettingStatus: Sendable {
         source = record.mode == .hold || change?.value != nil ? .cluster : .default
         version = change?.version ?? 0
         tag = stored.version
-        (changedAt, changedBy, comment) = (record.changedAt, record.changedBy, record.comment)
+        changedAt = record.changedAt
+        changedBy = record.changedBy
+        comment = record.comment
     }
 }

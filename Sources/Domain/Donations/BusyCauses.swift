@@ -31,7 +31,10 @@ package final class BusyCauses: Sendable {
         causes.withLock { causes in
             var cause = causes[event] ?? Cause()
             guard cause.homes?.canInsert(slice) ?? true else { return false }
-            if cause.since.advanced(by: Self.window) <= now { (cause.misses, cause.since) = (0, now) }
+            if cause.since.advanced(by: Self.window) <= now {
+                cause.misses = 0
+                cause.since = now
+            }
             cause.misses += 1
             if causes.count >= Self.capacity { causes = [:] }
             causes[event] = cause

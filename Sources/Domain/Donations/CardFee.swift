@@ -25,7 +25,8 @@ package struct CardFee: Sendable {
 
     /// Returns the least addition after which the fee leaves `money`. The fee is also charged on the addition.
     package func addition(to money: Money) -> Int64 {
-        let (amount, kept) = (Int128(money.amount), Int128(10_000 - basisPoints))
+        let amount = Int128(money.amount)
+        let kept = Int128(10_000 - basisPoints)
         let step = Int128(payments?.step(of: money.currency) ?? 1)
         let total = ((amount + Int128(fixed)) * 10_000 + kept - 1) / kept
         return Int64(clamping: (total + step - 1) / step * step - amount)

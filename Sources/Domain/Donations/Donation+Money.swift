@@ -13,7 +13,8 @@ extension Donation {
                 transfer: leg.transfer,
                 subject: leg.transfer
             )
-            (credit.refunded, credit.isAnonymous) = (leg.refunded, isAnonymous)
+            credit.refunded = leg.refunded
+            credit.isAnonymous = isAnonymous
             credit.home = leg.home
             return credit
         }

@@ -23,7 +23,8 @@ struct DonationCountRule: VerificationRule {
 
     mutating func finish(_ report: inout VerificationReport) {
         for event in Set(counters.keys).union(entries.keys).sorted() {
-            let (counter, listed) = (counters[event] ?? 0, entries[event] ?? 0)
+            let counter = counters[event] ?? 0
+            let listed = entries[event] ?? 0
             guard counter != listed else { continue }
             report.breach("count-is-history", "event \(event) counts \(counter) donations, its history has \(listed)")
         }

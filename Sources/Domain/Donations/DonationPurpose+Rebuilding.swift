@@ -7,7 +7,9 @@ extension Donation {
     /// The ``CardOrder/details`` of a new donation: the record without anything that the donor has typed.
     var memoDetails: [UInt8] {
         var plain = self
-        (plain.message, plain.guest, plain.options) = (nil, nil, options.erased)
+        plain.message = nil
+        plain.guest = nil
+        plain.options = options.erased
         return plain.encoded
     }
 
@@ -36,7 +38,8 @@ extension DonationPurpose: RebuildablePurpose, AssignablePurpose {
         var donation = isTaken ? try await Donations(services).place(gift, in: .none) : Donation(ids, gift)
         if let occurrence = lost.memo.occurrence, !occurrence.schedule.isEmpty {
             guard let series = RecurringGiftID(checking: occurrence.subject) else { throw RebuildObstacle.damagedMemo }
-            (donation.recurringGift, donation.date) = (series, occurrence.date)
+            donation.recurringGift = series
+            donation.date = occurrence.date
         }
         return purchase(donation, of: (gift, lost.memo))
     }

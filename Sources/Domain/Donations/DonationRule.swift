@@ -17,7 +17,8 @@ struct DonationRule: VerificationRule {
             links.add(DonorLink(donationKey: item.keyBytes, indexKey: indexKey, donor: donation.donor))
             return []
         case .donors:
-            let (id, donor) = (DonationID(try reader.number()), try item.record(DonorOf.self).donor)
+            let id = DonationID(try reader.number())
+            let donor = try item.record(DonorOf.self).donor
             guard let links = item.links else { return [Self.donation(id, of: donor)] }
             let key = DonationKeys.donation(id, of: donor).bytes
             links.subtract(DonorLink(donationKey: key, indexKey: item.keyBytes, donor: donor))

@@ -129,11 +129,13 @@ extension Donations {
     package func look(at known: Stored<Donation>) async throws -> Stored<Donation> {
         guard known.record.status == .processing, let id = known.record.payment, let payments else { return known }
         let payment = try await payments.payment(id, for: known.record.donor)
-        var (donation, version) = (known.record, known.version)
+        var donation = known.record
+        var version = known.version
         if payment.status != .processing {
             let key = DonationKeys.donation(donation.id, of: donation.donor)
             let now: Stored<Donation>? = try await services.database.snapshot().record(at: key)
-            (donation, version) = (now?.record ?? donation, now?.version ?? version)
+            donation = now?.record ?? donation
+            version = now?.version ?? version
         }
         donation.nextAction = payment.nextAction
         return Stored(donation, version: version)

@@ -35,7 +35,8 @@ extension DonationsCapability: PersonalDataProvider {
         .step("receipts", issueMissingReceipts),
         .each("donation-messages", under: DonationKeys.history(of:), eraseMessage),
         .step("donation-webhooks") { context in
-            let (user, snapshot) = (context.user, context.snapshot)
+            let user = context.user
+            let snapshot = context.snapshot
             return try await context.rewriteWebhookBodies(of: .donationReceived) { bytes in
                 guard let body = DonationWebhookBody(bytes), body.donor ?? user == user,
                     try await snapshot.transfer(body.transfer)?.record.payer == user
@@ -109,7 +110,8 @@ extension DonationsCapability: PersonalDataProvider {
         // The deliveries to an organization's webhooks are in its home.
         context.homes.formUnion(events.map { Home(of: $0.organizationID) })
 
-        (donation.message, donation.made) = (nil, donation.made ?? stored.version.instant)
+        donation.message = nil
+        donation.made = donation.made ?? stored.version.instant
         context.replace(DonationKeys.donation(donation.id, of: donation.donor), version: stored.version, with: donation)
     }
 }

@@ -37,7 +37,9 @@ package struct GiftOptions: Record, Hashable {
     /// The options that remain after the donor's erasure.
     package var erased: GiftOptions {
         var options = self
-        (options.tribute, options.showsName, options.allowsContact) = (nil, false, false)
+        options.tribute = nil
+        options.showsName = false
+        options.allowsContact = false
         options.taxDetails = nil
         return options
     }

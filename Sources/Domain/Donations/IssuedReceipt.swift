@@ -182,7 +182,8 @@ struct IssuedReceiptRule: VerificationRule {
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard item.table == .receipts else { return [] }
         var key = item.key
-        let (receipt, donor) = (try item.record(IssuedReceipt.self), UserID(try key.number()))
+        let receipt = try item.record(IssuedReceipt.self)
+        let donor = UserID(try key.number())
         try item.require(IssuedReceipt.keys(of: donor).appendingNewestFirst(receipt.donation))
         let label = "the donation of receipt \(receipt.donation)"
         return [

@@ -28,7 +28,8 @@ extension DonorsCapability: PersonalDataProvider {
         },
         .each("offline-gift-texts", under: offlineGifts(of:)) { (stored: Stored<OfflineGift>, context) in
             var gift = stored.record
-            (gift.reference, gift.note) = (nil, nil)
+            gift.reference = nil
+            gift.note = nil
             if gift.terms.benefit != nil { gift.terms.benefit = TaxTerms.unnamedBenefit }
             if gift != stored.record { context.replace(stored, with: gift) }
         },
@@ -87,7 +88,8 @@ extension DonorsCapability: PersonalDataProvider {
         _ stored: Stored<DonorContact>,
         _ context: inout ErasureContext
     ) async throws {
-        let (contact, organization) = (stored.record, OrganizationID.personal(context.user))
+        let contact = stored.record
+        let organization = OrganizationID.personal(context.user)
         let identity = contact.details.identity(context.registry[(any SecretMaker).self])
         context.change { txn in
             txn.delete(DonorKeys.contact(contact.id, of: organization))

@@ -20,7 +20,8 @@ struct EventRule: VerificationRule {
             return Self.of(event)
         case .causeHomes: return markers(of: EventID(try reader.number()), in: try item.record())
         case .openCauses:
-            let (id, currency) = (try EventKeys.event(&reader), try reader.currency())
+            let id = try EventKeys.event(&reader)
+            let currency = try reader.currency()
             let open = Expectation("open-cause", EventKeys.event(id), "event \(id), which accepts donations,") {
                 (event: Event) in event.acceptsDonations && event.currency == currency
             }

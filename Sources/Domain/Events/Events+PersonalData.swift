@@ -8,7 +8,8 @@ extension EventsCapability: PersonalDataProvider {
             let (events, next) = try await context.snapshot.events(createdBy: context.user, after: context.page.after)
             let managed = try await context.snapshot.managedOrganizations(of: context.user, for: .personalExport)
             let rows = events.map { stored -> ExportValue in
-                let (event, details) = (stored.record, stored.record.details)
+                let event = stored.record
+                let details = stored.record.details
                 // Others may have changed everything else since the user left.
                 guard event.organizationID == .personal(context.user) || managed.contains(event.organizationID) else {
                     return [
@@ -34,8 +35,11 @@ extension EventsCapability: PersonalDataProvider {
             let (events, next) = try await context.snapshot.personalEvents(of: context.user, after: context.cursor)
             for stored in events {
                 var event = stored.record
-                (event.details.description, event.details.story, event.details.thankYou) = (nil, nil, nil)
-                (event.picture, event.details.slug) = (nil, nil)
+                event.details.description = nil
+                event.details.story = nil
+                event.details.thankYou = nil
+                event.picture = nil
+                event.details.slug = nil
                 if context.registry.services.database.level >= .declaredTables { event.slugs = [] }
                 if event == stored.record { continue }
                 event.made = event.made ?? stored.version.instant

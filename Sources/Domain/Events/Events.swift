@@ -248,7 +248,8 @@ public struct Events: Sendable {
             event.made = event.made ?? stored.version.instant
             try await txn.save(event, replacing: stored.record)
             try await notifyObservers(of: event, previousStatus: stored.record.status, in: txn)
-            let (old, new) = (stored.record.details, event.details)
+            let old = stored.record.details
+            let new = event.details
             if (old.starts, old.ends, old.location) != (new.starts, new.ends, new.location) {
                 for observer in observers {
                     try await observer.eventMoved(event, from: old, at: services.now, in: txn)

@@ -24,7 +24,8 @@ package struct OfflineCounters {
         let prefix = DomainKey(.offlineTotals, in: organization.map { Bucket(of: $0) } ?? Bucket(of: event))
             .appending(event)
         let first: UInt8 = organization == nil ? 0 : 2
-        (amount, count) = (prefix.appending(byte: first), prefix.appending(byte: first + 1))
+        amount = prefix.appending(byte: first)
+        count = prefix.appending(byte: first + 1)
     }
 
     package static func both(of event: EventID, _ organization: OrganizationID) -> [Self] {

@@ -23,9 +23,17 @@ package struct OrganizerNews: Job {
         package private(set) var money: Money
         package var unknownFields = UnknownFields()
 
-        package init(gift money: Money, to event: EventID) { (self.event, isSale, self.money) = (event, false, money) }
+        package init(gift money: Money, to event: EventID) {
+            self.event = event
+            isSale = false
+            self.money = money
+        }
 
-        package init(sale money: Money, of event: EventID) { (self.event, isSale, self.money) = (event, true, money) }
+        package init(sale money: Money, of event: EventID) {
+            self.event = event
+            isSale = true
+            self.money = money
+        }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
             event = try reader.id(1)

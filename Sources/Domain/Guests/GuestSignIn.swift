@@ -91,10 +91,12 @@ extension GuestVisits {
         guard let numbers = tokens.verify(Self.signInPurpose, token), numbers.count == 2 else {
             throw Accounts.linkExpired
         }
-        let (user, id) = (UserID(numbers[0]), numbers[1])
+        let user = UserID(numbers[0])
+        let id = numbers[1]
         let request = retryKey.map { secrets.digest(Array($0.utf8), key: Array("retry".utf8)) } ?? secrets.random(16)
         return try await services.database.transact { txn in
-            let (key, now) = (GuestSignIns.key(of: user), try await txn.now())
+            let key = GuestSignIns.key(of: user)
+            let now = try await txn.now()
             guard var signIns = try await txn.record(GuestSignIns.self, at: key)?.record,
                 signIns.use(id, by: request, at: now)
             else { throw Accounts.linkExpired }

@@ -93,7 +93,8 @@ package struct GuestVisits: Sendable {
         guard let numbers = tokens.verify(Self.linkPurpose, token), numbers.count == 3,
             let kind = GuestObject.Kind(rawValue: numbers[1])
         else { return nil }
-        let (user, snapshot) = (UserID(numbers[0]), try await services.database.snapshot())
+        let user = UserID(numbers[0])
+        let snapshot = try await services.database.snapshot()
         guard let origin = try await snapshot.origin(of: GuestObject(kind, numbers[2]), guest: user) else { return nil }
         let mark = GuestMark(visit: origin.root.id, isConfirmed: true)
         let pass = GuestPass(user, .object(origin.root), mark, from: snapshot.timestamp.instant)

@@ -36,7 +36,8 @@ extension BatchPlanner {
     /// Plans a row against the slots of its id. A slot serves only one row of a file, so two rows with the same id and
     /// day remain two gifts.
     mutating func plan(_ candidate: ImportCandidate, among keys: [DonorDigest]) async throws {
-        let (id, day) = (upload.id, candidate.payment.writtenDate)
+        let id = upload.id
+        let day = candidate.payment.writtenDate
         let all = keys + [candidate.transaction].compactMap(\.self)
         let unclaimed = all.filter {
             self[$0].booked > 0 && (candidate.action == .deduct || !self[$0].isClaimed(by: id))

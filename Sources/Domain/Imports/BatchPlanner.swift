@@ -74,8 +74,11 @@ struct BatchPlanner {
         _ context: DonorContext
     ) async throws {
         batch = ImportBatch(upload: upload)
-        (self.decisions, level) = (decisions, context.database.level)
-        (self.snapshot, self.met, secrets) = (snapshot, met, context.secrets)
+        self.decisions = decisions
+        level = context.database.level
+        self.snapshot = snapshot
+        self.met = met
+        secrets = context.secrets
         ids =
             met != nil || candidates.isEmpty
             ? candidates.map { UInt64($0.line) }[...]
@@ -133,8 +136,11 @@ struct BatchPlanner {
 
     @discardableResult
     mutating func add(_ candidate: ImportCandidate) async throws -> Verdict {
-        let (before, added) = (upload.booked + upload.updated, batch.added.count)
-        (verdict, oldGift, hasAdopted) = (Verdict(), nil, false)
+        let before = upload.booked + upload.updated
+        let added = batch.added.count
+        verdict = Verdict()
+        oldGift = nil
+        hasAdopted = false
         oldRows.removeAll(keepingCapacity: true)
         operations += 2
         let decision = finalDecision(of: candidate)
@@ -190,10 +196,13 @@ struct BatchPlanner {
     private mutating func recordChange(line: Int, new replacement: OfflineGift?) {
         var change = ImportChange(line: line)
         if let old = oldGift, let gift = gifts[old.id] {
-            (change.gift, change.oldRow, change.isVoided) = (old.id, old.row, gift.isVoid && !old.isVoid)
+            change.gift = old.id
+            change.oldRow = old.row
+            change.isVoided = gift.isVoid && !old.isVoid
             if gift.money != old.money { change.oldAmount = old.money.amount }
             change.addedRefunds = Array(gift.refunds.dropFirst(old.refunds.count))
-            (change.replacement, change.refunded) = (replacement?.id, (replacement ?? gift).refunded)
+            change.replacement = replacement?.id
+            change.refunded = (replacement ?? gift).refunded
         }
         change.rows = oldRows.map { ImportChange.Row($0, from: $1, to: self[$0]) }.sorted {
             $0.digest.short < $1.digest.short
@@ -285,7 +294,8 @@ struct BatchPlanner {
         // A row that contradicts the gift with its id is recognized by its content, even in a statement.
         let isDecided = candidate.isInStatement && candidate.id != nil && verdict.standing == .new
         let content = candidate.contents[0]
-        (gift.importID, gift.row) = (upload.id, transaction ?? (isDecided ? .zero : content))
+        gift.importID = upload.id
+        gift.row = transaction ?? (isDecided ? .zero : content)
         deduct(candidate.refunds, candidate, from: &gift)
         insert(gift, from: candidate.details)
         if let transaction {
@@ -329,7 +339,8 @@ struct BatchPlanner {
         verdict = Verdict(standing: .known, gift: old.id.rawValue)
         guard !old.isVoid else { return }
         var gift = old
-        let (payment, refunds) = (candidate.payment, refundRows(at: key, candidate))
+        let payment = candidate.payment
+        let refunds = refundRows(at: key, candidate)
         let contradicted = self[key].source.flatMap { source -> ImportedRow.Source? in
             // A row does not update the gift if it only repeats the amount that staff have since corrected.
             let earlier = source.amount ?? (old.isCorrected ? payment.entry.amount : nil)
@@ -340,7 +351,8 @@ struct BatchPlanner {
         if candidate.action == .void || contradicted != nil, !mayVoid(for: candidate) { return }
         if candidate.action == .book, self[key].source != nil { hold(key) }
         if candidate.action == .void {
-            (gift.voidedAt, gift.row) = (now, nil)
+            gift.voidedAt = now
+            gift.row = nil
             self[key].booked -= 1
         } else if let source = contradicted, upload.keepsDecisions, old.method.account == .hand, old.refunds.isEmpty,
             source.donor == candidate.donor, source.writtenDate == payment.writtenDate
@@ -350,12 +362,14 @@ struct BatchPlanner {
             deduct(refunds, candidate, from: &gift)
             register(gift, candidate, as: key)
         } else if let source = contradicted {
-            (gift.voidedAt, gift.row) = (now, nil)
+            gift.voidedAt = now
+            gift.row = nil
             let contact = source.donor == candidate.donor ? old.contact : nil
             var replacement = newGift(payment.entry, from: contact, to: old.event)
             replacement.certifiedElsewhere = replacement.certifiedElsewhere ?? old.certifiedElsewhere
             if replacement.terms.isPlain { replacement.terms = old.terms }
-            (replacement.importID, replacement.row) = (old.importID, key)
+            replacement.importID = old.importID
+            replacement.row = key
             // The file repeats its own refunds, but lacks the refunds that staff have recorded.
             let isAlike = old.money == replacement.money && old.refunds.allSatisfy { $0.date >= replacement.date }
             for refund in old.refunds where (isAlike || refund.isByHand) && replacement.net.amount > 0 {
@@ -443,7 +457,8 @@ struct BatchPlanner {
     mutating func change(_ gift: OfflineGift) {
         let old = gifts[gift.id] ?? gift
         oldGift = oldGift ?? old
-        (gifts[gift.id], batch.changed[gift.id]) = (gift, (batch.changed[gift.id]?.old ?? old, gift))
+        gifts[gift.id] = gift
+        batch.changed[gift.id] = (batch.changed[gift.id]?.old ?? old, gift)
         operations += Self.operationsPerChange
     }
 }

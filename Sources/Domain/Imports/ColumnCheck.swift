@@ -9,7 +9,10 @@ struct ColumnCheck {
 
     private var layout: ImportLayout { reader.layout }
 
-    init(_ reader: ImportRowReader, _ rows: [[String]]) { (self.reader, self.rows) = (reader, rows) }
+    init(_ reader: ImportRowReader, _ rows: [[String]]) {
+        self.reader = reader
+        self.rows = rows
+    }
 
     /// Returns a question about the first column whose values do not fit its header.
     ///

@@ -52,7 +52,9 @@ package struct ImportLine: Sendable {
     init(_ reading: RowClassifier.Reading, _ plan: ImportPlan, _ rules: ImportRules?) {
         let asked = plan.questions[reading.line]
         let question = asked?.isSettled == true ? nil : asked
-        (self.question, doubt, answer) = (question, question?.doubt, question?.answer(rules))
+        self.question = question
+        doubt = question?.doubt
+        answer = question?.answer(rules)
         choices = question?.choices(rules) ?? []
         reference = reading.payment.flatMap { $0.description ?? $0.entry.reference }
         let remembered = reading.payment?.facts.payer.flatMap { plan.donors[importHash($0)] }
@@ -67,10 +69,18 @@ package struct ImportLine: Sendable {
             }
         line = reading.line
         switch reading.outcome {
-        case .gift: (outcome, reason) = (.gift, nil)
-        case .leftOut(let text): (outcome, reason) = (.leftOut, text)
-        case .error(let error): (outcome, reason) = (.error, error.detail)
-        case .undecided: (outcome, reason) = (.undecided, nil)
+        case .gift:
+            outcome = .gift
+            reason = nil
+        case .leftOut(let text):
+            outcome = .leftOut
+            reason = text
+        case .error(let error):
+            outcome = .error
+            reason = error.detail
+        case .undecided:
+            outcome = .undecided
+            reason = nil
         }
         donor = reading.payment?.entry.donor
         amount = reading.payment.map { $0.isNegative ? -$0.entry.amount : $0.entry.amount }
@@ -100,7 +110,8 @@ extension GiftImports {
         var classifier = try await snapshot.classifier(for: upload, layout)
         let plan = classifier.links.plan
         var file = ImportFile(upload, layout, at: start, context.database)
-        var (rows, hasMore): ([CSVRows.Row], Bool) = ([], false)
+        var rows: [CSVRows.Row] = []
+        var hasMore: Bool = false
         if selection == .all {
             rows = try await file.next(limit: page.limit)
             hasMore = file.position.offset < upload.size

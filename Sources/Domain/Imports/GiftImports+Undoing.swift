@@ -35,7 +35,8 @@ extension GiftImports {
         batch.upload.booked = max(0, upload.booked - gifts.count)
         batch.upload.bookedSum = max(0, gifts.reduce(upload.bookedSum) { $0 - $1.money.amount + $1.refunded })
         if batch.upload.undoCursor == nil {
-            (batch.upload.booked, batch.upload.bookedSum) = (0, 0)
+            batch.upload.booked = 0
+            batch.upload.bookedSum = 0
             if upload.hasDecisions { batch.upload.hasUndoneGifts = true } else { batch.upload.status = .undone }
             if upload.isPlanned { batch.upload.updated = 0 }
         }
@@ -112,7 +113,9 @@ extension GiftImports {
             }
         }
         if decisions.isEmpty {
-            (batch.upload.status, batch.upload.hasDecisions, batch.upload.payments) = (.undone, false, 0)
+            batch.upload.status = .undone
+            batch.upload.hasDecisions = false
+            batch.upload.payments = 0
         }
         return batch
     }
@@ -122,7 +125,8 @@ extension GiftImports {
         after cursor: [UInt8]?,
         _ snapshot: Snapshot
     ) async throws -> Page<Stored<OfflineGift>> {
-        let (organization, request) = (upload.organization, PageRequest(limit: Self.batchRows, after: cursor))
+        let organization = upload.organization
+        let request = PageRequest(limit: Self.batchRows, after: cursor)
         if upload.undoesInAllCauses {
             return try await snapshot.records(under: DonorKeys.rows(.offlineGifts, of: organization), request)
         }
@@ -176,7 +180,8 @@ extension GiftImports {
             throw DomainError(.conflict, "import-changed-since", detail)
         }
         // Only the import's last change to a gift or a row shows the state in which the import left it.
-        var (seenGifts, seenRows): (Set<OfflineGiftID>, Set<DonorDigest>) = ([], [])
+        var seenGifts: Set<OfflineGiftID> = []
+        var seenRows: Set<DonorDigest> = []
         var pages = snapshot.all(ImportChange.self, under: ImportKeys.changes(of: upload))
         while let changes = try await pages.nextPage()?.items.map(\.record) {
             let rows = try await snapshot.importedRows(changes.flatMap(\.rows).map(\.digest), of: upload)

@@ -106,7 +106,9 @@ extension GiftImports {
                 [upload, layout] in
                 try await visit(upload, layout, $0)
             }
-            (upload.layout, upload.preview, links) = (analysis.layout, analysis.preview, analysis.links)
+            upload.layout = analysis.layout
+            upload.preview = analysis.preview
+            links = analysis.links
             layout = analysis.layout
             layout.rules = books?.revisedRules ?? layout.rules
             layout.rules?.removeAnswers(to: shown, changedIn: links.plan.questions)

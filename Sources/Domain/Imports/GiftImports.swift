@@ -214,12 +214,14 @@ package struct GiftImports: Sendable {
         if upload.makesDecisions { upload.actor = user }
         upload.preview.removePersonalData()
         if upload.duplicateOf != nil || upload.preview.rows + upload.preview.leftOut == 0 {
-            (upload.status, upload.skipped) = (.done, upload.preview.rows)
+            upload.status = .done
+            upload.skipped = upload.preview.rows
             upload.layout?.rules?.donors = [:]
             txn.deleteFile(of: upload)
             try await txn.releaseStorage(at: upload.key)
         } else {
-            (upload.status, upload.position) = (.running, upload.layout?.start ?? upload.position)
+            upload.status = .running
+            upload.position = upload.layout?.start ?? upload.position
             if !upload.isReconciled { txn.put(DonorReference(id), at: ImportKeys.file(upload)) }
             let preview = upload.preview
             let sum = Money(preview.forecast?.bookableSum ?? preview.sum, upload.currency)
@@ -311,7 +313,8 @@ package struct GiftImports: Sendable {
             var upload = found.record
             if upload.status == .undoing || upload.status == .undone { return answer(upload) }
             guard upload.status == .done else { throw upload.illegalTransition }
-            (upload.status, upload.undoesInAllCauses) = (.undoing, txn.level >= .importPlans)
+            upload.status = .undoing
+            upload.undoesInAllCauses = txn.level >= .importPlans
             if upload.hasDecisions { upload.actor = user }
             if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(ImportKeys.file(upload)) }
             let sum = Money(upload.bookedSum, upload.currency)

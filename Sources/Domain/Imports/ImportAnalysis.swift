@@ -25,7 +25,8 @@ struct ImportAnalysis {
         if let rules = self.layout.rules, !rules.reconciles,
             rules.hasNegativeAmounts || !rules.filters.isEmpty || self.layout.columns[.transactionId] != nil
         {
-            var (classifier, survey) = (RowClassifier(reader), LinkSurvey())
+            var classifier = RowClassifier(reader)
+            var survey = LinkSurvey()
             try await pass { rows in
                 for row in rows {
                     if let reading = classifier.read(row), !rules.paysForTickets(row.line) { survey.note(reading) }

@@ -44,7 +44,9 @@ struct ImportBatch {
         try await book.update(ids: changed.keys.sorted()) { gift in
             guard let (old, new) = changed[gift.id] else { return }
             guard gift.payment == old.payment else { throw Overtaken() }
-            (gift.row, gift.refunds, gift.voidedAt) = (new.row, new.refunds, new.voidedAt)
+            gift.row = new.row
+            gift.refunds = new.refunds
+            gift.voidedAt = new.voidedAt
             gift.setAmount(new.money.amount)
         }
         try await passOnGifts(in: book)
@@ -91,7 +93,10 @@ struct ImportBatch {
         let id: DonorID = if let known = donor.id { known } else { try await context.services.ids.mint() }
         try await book.reader.load([id])
         if let name = donor.name { book.createContact(id, ContactDetails(name: name), statedAt: book.now) }
-        return try await book.update(ids: [gift]) { ($0.contact, $0.showsName) = (id, false) }
+        return try await book.update(ids: [gift]) {
+            $0.contact = id
+            $0.showsName = false
+        }
     }
 
     private func reverseParts(for upload: inout GiftImport, in txn: Transaction, _ context: DonorContext) async throws {

@@ -92,7 +92,8 @@ struct ImportCandidate {
             _ key: LineKey?,
             _ secrets: any SecretMaker
         ) {
-            (self.key, fingerprint) = (upload.keepsDecisions ? key : nil, reader.layout.fingerprint)
+            self.key = upload.keepsDecisions ? key : nil
+            fingerprint = reader.layout.fingerprint
             self.reader = reader
             self.plan = plan
             self.secrets = secrets
@@ -120,7 +121,8 @@ struct ImportCandidate {
             var seen: Set<[ImportColumn: Int]> = differing.allSatisfy { layout.columns[$0] == nil } ? [chosen] : []
             return (answers + [chosen]).filter { seen.insert($0).inserted }.map { columns in
                 var basic = layout
-                (basic.columns, basic.rules) = (columns, nil)
+                basic.columns = columns
+                basic.rules = nil
                 return basic
             }
         }
@@ -137,7 +139,8 @@ struct ImportCandidate {
             guard let payment = reading.payment, let cells = row.cells,
                 let action = Self.action(reading, payment) ?? (lineID == nil ? nil : answeredAction(reading))
             else { return nil }
-            let (rules, fund) = (reader.layout.rules, reader.cell(.fund, cells))
+            let rules = reader.layout.rules
+            let fund = reader.cell(.fund, cells)
             let event = (fund.isEmpty ? nil : rules?.funds[ImportForecast.Fund.number(of: fund)]) ?? event
             let id = action == .deduct ? payment.relatedID : payment.transactionID
             let written = reading.content == nil ? payment : (try? reader.payment(cells)) ?? payment

@@ -16,8 +16,10 @@ struct ImportChange: Record, Hashable {
         var unknownFields = UnknownFields()
 
         init(_ digest: DonorDigest, from old: ImportedRow, to new: ImportedRow) {
-            (self.digest, added) = (digest, Int64(new.booked - old.booked))
-            (oldSource, holder) = (old.source, new.source?.gift)
+            self.digest = digest
+            added = Int64(new.booked - old.booked)
+            oldSource = old.source
+            holder = new.source?.gift
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {

@@ -13,7 +13,10 @@ extension ImportColumn {
             others[index] = ""
             let next = detectAll(in: others)
             let isBetter = next[column].map { !column.isContradicted(by: rows, at: $0) } ?? (column == .currency)
-            if isBetter { (headers, columns) = (others, next) }
+            if isBetter {
+                headers = others
+                columns = next
+            }
         }
         return columns
     }

@@ -41,7 +41,9 @@ final class ImportComparison {
     }
 
     private func begin(_ rowReader: ImportRowReader, _ snapshot: Snapshot) async throws {
-        (upload.layout, start, revisedRules) = (rowReader.layout, rowReader.layout.start, rowReader.layout.rules)
+        upload.layout = rowReader.layout
+        start = rowReader.layout.start
+        revisedRules = rowReader.layout.rules
         let book = try await snapshot.contactBook(of: upload.organization)
         forecast.bookVersion = book?.version.rawValue ?? 0
         if upload.keepsDecisions { key = LineKey(book?.record, context.secrets) }
@@ -120,7 +122,10 @@ final class ImportComparison {
                     && abs(movement.date.daysSince1970 - line.day) <= MoneyMatcher.maxDays
                     && LineWords(line).hasName(of: MoneyLabel(item))
             }
-            if let match { (question.match, question.proposal) = (match.item.id, .skip) }
+            if let match {
+                question.match = match.item.id
+                question.proposal = .skip
+            }
             ask(question)
         }
     }
@@ -270,7 +275,8 @@ final class ImportComparison {
         if reader == nil { try await begin(rowReader, snapshot) }
         if proposals.lines.count >= ProposalList.maxCount { forecast.open[.size] = 1 }
         forecast.known += forecast.ownCharges
-        (plan.occurrences, plan.firstUncountedLine) = (counter.occurrences, counter.firstUncountedLine)
+        plan.occurrences = counter.occurrences
+        plan.firstUncountedLine = counter.firstUncountedLine
         let identified = try await boundary.identify(in: upload, snapshot)
         for (line, occurrence) in identified.occurrences { plan.occurrences[line] = occurrence > 0 ? occurrence : nil }
         for question in identified.questions { ask(question) }
@@ -312,7 +318,8 @@ final class ImportComparison {
         guard !cell.isEmpty else { return }
         let key = cell.foldedWords
         guard var fund = funds[key] ?? (funds.count < ImportForecast.Fund.maxCount ? .init(cell) : nil) else { return }
-        (fund.count, fund.sum) = (fund.count + 1, fund.sum + amount)
+        fund.count = fund.count + 1
+        fund.sum = fund.sum + amount
         funds[key] = fund
     }
 

@@ -19,7 +19,10 @@ package struct ImportForecast: Record, Hashable {
 
         static func number(of cell: String) -> UInt64 { importHash(cell.foldedWords) }
 
-        init(_ cell: String) { (number, label) = (Self.number(of: cell), String(cell.unicodeScalars.prefix(80))) }
+        init(_ cell: String) {
+            number = Self.number(of: cell)
+            label = String(cell.unicodeScalars.prefix(80))
+        }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
             number = try reader.number(1)
@@ -86,9 +89,14 @@ package struct ImportForecast: Record, Hashable {
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
-        (new, probablyKnown, replacing) = (try reader.tally(1), try reader.tally(2), try reader.tally(3))
-        (known, ownCharges, refunding) = (try reader.tally(4), try reader.tally(5), try reader.tally(6))
-        (bookable, bookableSum) = (try reader.tally(7), try reader.signed(8))
+        new = try reader.tally(1)
+        probablyKnown = try reader.tally(2)
+        replacing = try reader.tally(3)
+        known = try reader.tally(4)
+        ownCharges = try reader.tally(5)
+        refunding = try reader.tally(6)
+        bookable = try reader.tally(7)
+        bookableSum = try reader.signed(8)
         let ends = try reader.numbers(9).map { CalendarDate(daysSince1970: Int(min($0, 2_000_000))) }
         if let first = ends.min(), let last = ends.max() { days = first...last }
         funds = try reader.records(10)

@@ -97,7 +97,8 @@ package struct ImportLayout: Record, Hashable {
         columns =
             rules == nil ? ImportColumn.detect(in: headers) : ImportColumn.detectAll(in: headers, checking: best.sample)
         if rules?.isPlanned == true { ImportColumn.detectPlanned(in: headers, &columns) }
-        (self.rules, encoding) = (rules, legacy)
+        self.rules = rules
+        encoding = legacy
     }
 
     /// The reading of a file with one delimiter.

@@ -90,7 +90,9 @@ struct ImportPlan: Record, Hashable {
         var unknownFields = UnknownFields()
 
         init(_ doubt: ImportDoubt, line: Int, after start: CSVRows.Position, gift: UInt64? = nil) {
-            (self.doubt, self.line, self.start) = (doubt, line, start)
+            self.doubt = doubt
+            self.line = line
+            self.start = start
             match = gift.map { MoneyReference(.offlineGift, $0) }
         }
 

@@ -61,7 +61,9 @@ package struct ImportPreview: Record, Hashable {
 
     /// Removes the copies of donors' data, which deleting a contact would not reach.
     mutating func removePersonalData() {
-        (samples, firstRow, values) = ([], [], [])
+        samples = []
+        firstRow = []
+        values = []
         forecast?.misfit = nil
         forecast?.funds = []
         func redacted(_ error: LineError) -> LineError {
@@ -70,7 +72,8 @@ package struct ImportPreview: Record, Hashable {
             }
             return LineError(line: error.line, column: column, detail: "The \(column.name) is not valid.")
         }
-        (errors, refusals) = (errors.map(redacted), refusals.map(redacted))
+        errors = errors.map(redacted)
+        refusals = refusals.map(redacted)
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

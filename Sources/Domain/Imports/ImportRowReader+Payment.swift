@@ -60,9 +60,11 @@ extension ImportRowReader {
         )
         if part == 0 { entry.terms = try terms(cells) }
         var payment = ImportedPayment(entry, writtenDate: written)
-        (payment.isNegative, payment.isGiftPart) = (isNegative || isDebit, part > 0)
+        payment.isNegative = isNegative || isDebit
+        payment.isGiftPart = part > 0
         payment.isDebit = isDebit || isNegative && isBank
-        let (description, balance) = (statement.description(in: cells), statement.balance(in: cells))
+        let description = statement.description(in: cells)
+        let balance = statement.balance(in: cells)
         if !description.isEmpty { payment.description = String(description.unicodeScalars.prefix(500)) }
         if !balance.isEmpty { payment.balance = roughAmount(balance) }
         payment.transactionID = Self.identifier(cell(.transactionId, cells))
@@ -156,13 +158,15 @@ extension ImportRowReader {
     /// Reads the donor. The anonymous flag is ignored, because it only hides a name from the public, and the public
     /// never sees imported names.
     private func details(_ cells: [String]) throws -> ContactDetails? {
-        let (first, last) = (cell(.firstName, cells), cell(.lastName, cells))
+        let first = cell(.firstName, cells)
+        let last = cell(.lastName, cells)
         let parts = [first, last].filter { !$0.isEmpty }.joined(separator: " ")
         var name = prefersNameParts && !parts.isEmpty ? parts : filled(.name, cells) ?? parts
         if name.isEmpty { name = statement.party(in: cells) }
         var isCompany = Self.companyTypes.contains(cell(.donorType, cells).searchable)
         if let company = filled(.company, cells), name.isEmpty || isCompany || prefersCompany {
-            (name, isCompany) = (company, true)
+            name = company
+            isCompany = true
         }
         let folded = name.searchable
         if Self.anonymousNames.contains(folded)

@@ -47,7 +47,8 @@ extension ImportRules {
     /// Names the donor of a line. The choice extends to the payer's other lines only while all choices for them agree.
     mutating func name(_ donor: DonorChoice, for line: Int, from payer: UInt64, _ questions: [Int: ImportPlan.Question])
     {
-        (donors[UInt64(line)], answers[line]) = (donor, .assign)
+        donors[UInt64(line)] = donor
+        answers[line] = .assign
         let named = donors.filter { questions[Int(clamping: $0.key)]?.payer == payer }
         donors[payer] = named.values.allSatisfy { $0 == donor } ? donor : nil
     }

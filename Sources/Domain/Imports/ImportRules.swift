@@ -49,7 +49,10 @@ package struct ImportRules: Record, Hashable {
     var reconciles = false
     package var unknownFields = UnknownFields()
 
-    init(timeZone: String?, isPlanned: Bool = false) { (self.timeZone, self.isPlanned) = (timeZone, isPlanned) }
+    init(timeZone: String?, isPlanned: Bool = false) {
+        self.timeZone = timeZone
+        self.isPlanned = isPlanned
+    }
 
     /// Returns whether money that went out to a donor is a refund, or nil if nobody has said.
     func isRefund(_ line: Int) -> Bool? {

@@ -94,11 +94,15 @@ struct ImportedRow: Record, Hashable {
     func copies(metBy id: GiftImportID) -> Int { lastImport == id ? seen : 0 }
 
     /// Restores the count that a trial has reached, because a trial stores nothing between its chunks of rows.
-    mutating func resume(_ id: GiftImportID, copies: Int) { (seen, lastImport) = (copies, id) }
+    mutating func resume(_ id: GiftImportID, copies: Int) {
+        seen = copies
+        lastImport = id
+    }
 
     /// Counts one more copy in the import's file, and counts it as booked if no earlier import booked that many.
     mutating func meet(in id: GiftImportID) {
-        (seen, lastImport) = (copies(metBy: id) + 1, id)
+        seen = copies(metBy: id) + 1
+        lastImport = id
         booked = max(booked, seen)
     }
 

@@ -25,7 +25,10 @@ package struct KeptMoney: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     init(_ id: MoneyReference, amount: Int64, on date: CalendarDate, because reason: Reason) {
-        (self.id, self.amount, self.date, self.reason) = (id, amount, date, reason)
+        self.id = id
+        self.amount = amount
+        self.date = date
+        self.reason = reason
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

@@ -52,8 +52,10 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         guard text.contains(where: { $0 >= 0x80 }) else { return nil }
         // The first part of a file may end within a character.
         let isCut = text.count == GiftImport.partBytes
-        var (isLegacy, score) = (false, 0)
-        var (suggestsLatin9, excludesLatin9) = (false, false)
+        var isLegacy = false
+        var score = 0
+        var suggestsLatin9 = false
+        var excludesLatin9 = false
         for word in text.split(whereSeparator: { $0 < 0x80 && !(97...122).contains($0 | 0x20) })
         where word.contains(where: { $0 >= 0x80 }) && !(isCut && word.endIndex == text.count) {
             guard String(validating: word, as: UTF8.self) == nil else { continue }

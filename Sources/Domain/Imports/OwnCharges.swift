@@ -42,7 +42,8 @@ struct OwnCharges {
         guard let first = unread.first, let last = unread.last else { return }
         days.formUnion(first...last)
         var filter = ReceivedGiftFilter()
-        (filter.from, filter.to) = (CalendarDate(daysSince1970: max(0, first)), CalendarDate(daysSince1970: last))
+        filter.from = CalendarDate(daysSince1970: max(0, first))
+        filter.to = CalendarDate(daysSince1970: last)
         filter.source = .online
         var pages = try await GiftReader(of: organization, in: snapshot, details: []).all(filter)
         while let page = try await pages.nextPage() {

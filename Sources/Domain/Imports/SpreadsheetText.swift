@@ -43,9 +43,8 @@ package struct SpreadsheetText {
             return
         }
         let head = pending.prefix(256)
-        let (even, odd) = (
-            head.indices.count { head[$0] == 0 && $0 % 2 == 0 }, head.indices.count { head[$0] == 0 && $0 % 2 == 1 }
-        )
+        let even = head.indices.count { head[$0] == 0 && $0 % 2 == 0 }
+        let odd = head.indices.count { head[$0] == 0 && $0 % 2 == 1 }
         encoding =
             max(even, odd) > head.count / 4 && min(even, odd) <= head.count / 32
             ? .utf16(isBigEndian: even > odd) : .bytes

@@ -48,7 +48,8 @@ extension LedgerCapability: PersonalDataProvider {
     private static func requireEmptyWallet(_ user: UserID, _ txn: Transaction) async throws {
         guard try await txn.holds(at: .wallet(user)).collect().isEmpty else { throw DomainError.openPayment }
         for balance in try await txn.balances(of: .wallet(user)) where balance.amount != 0 {
-            let (amount, currency) = (balance.amount, balance.currency)
+            let amount = balance.amount
+            let currency = balance.currency
             if amount < 0 { throw DomainError.debtRemains("The account has a debt in \(currency). Repay it first.") }
             throw DomainError.balanceRemains("The wallet still holds money in \(currency). Spend or donate it first.")
         }
@@ -85,7 +86,8 @@ extension Ledger {
             return
         }
         var entry = stored.record
-        (entry.message, entry.postedAt) = (nil, stored.version)
+        entry.message = nil
+        entry.postedAt = stored.version
         context.replace(key, version: stored.version, with: entry)
     }
 }

@@ -20,7 +20,10 @@ struct AttendeeCopyJob: Job {
     var subject: UInt64 { target.rawValue }
 
     init(from source: MeetingID, to target: MeetingID, since first: LocalDateTime, by actor: UserID) {
-        (self.source, self.target, self.first, self.actor) = (source, target, first, actor)
+        self.source = source
+        self.target = target
+        self.first = first
+        self.actor = actor
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -65,7 +68,8 @@ extension Meetings {
         )
         var copied: [AttendeeID] = []
         for var attendee in page.items.map(\.record) where !attendee.isRemoved && !attendee.isErased {
-            (attendee.meeting, attendee.invitedAt) = (meeting.id, try await txn.now())
+            attendee.meeting = meeting.id
+            attendee.invitedAt = try await txn.now()
             guard let key = attendee.indexKey, try await txn.get(key.bytes) == nil else { continue }
             if let user = attendee.user, try await txn.isErased(user) { continue }
             attendee.occurrenceAnswers.removeAll { meeting.recurrence == nil || $0.occurrence.date < job.first.date }
@@ -81,7 +85,8 @@ extension Meetings {
         }
         guard let next = page.next else { return false }
         var rest = job
-        (rest.after, rest.revision) = (next, job.revision + 1)
+        rest.after = next
+        rest.revision = job.revision + 1
         try txn.schedule(rest, at: Home(of: meeting.id), due: services.now)
         return true
     }

@@ -37,10 +37,14 @@ extension Transaction {
     func mergeTwin(into old: MeetingAttendee) async throws -> MeetingAttendee {
         guard level >= .meetingRevisions, let twin = try await twin(user: old.user, email: old.email, in: old.meeting)
         else { return old }
-        var (kept, removed) = (old, twin)
-        (removed.isRemoved, removed.mergedInto) = (true, old.id)
+        var kept = old
+        var removed = twin
+        removed.isRemoved = true
+        removed.mergedInto = old.id
         if twin.answer == .accepted {
-            (kept.answer, kept.answeredSequence, kept.isEntered) = (.accepted, twin.answeredSequence, twin.isEntered)
+            kept.answer = .accepted
+            kept.answeredSequence = twin.answeredSequence
+            kept.isEntered = twin.isEntered
             removed.answer = old.answer
             try await save(kept, replacing: old)
         }

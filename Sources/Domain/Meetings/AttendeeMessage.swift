@@ -16,7 +16,10 @@ package struct AttendeeMessage: TableRecord, Hashable {
 
     /// Repairs the text, because the sender of a mail would never see an error.
     init(_ number: UInt64, _ text: String, from attendee: MeetingAttendee, at now: Instant) {
-        (self.number, meeting, self.attendee, createdAt) = (number, attendee.meeting, attendee.id, now)
+        self.number = number
+        meeting = attendee.meeting
+        self.attendee = attendee.id
+        createdAt = now
         let printable = CalendarEntry.clipped(text, to: Self.maxCharacters).unicodeScalars.filter {
             $0 == "\n" || $0 == "\t" || $0.properties.generalCategory != .control
         }
@@ -60,7 +63,8 @@ package struct AttendeeMessage: TableRecord, Hashable {
         key: "meeting │ newest message first │ attendee",
         entries: { [IndexEntry(MeetingKeys.messages(of: $0.meeting).appending(~$0.number).appending($0.attendee))] },
         record: { row in
-            let (meeting, attendee) = (MeetingID(try row.number(at: 0)), AttendeeID(try row.number(at: 16)))
+            let meeting = MeetingID(try row.number(at: 0))
+            let attendee = AttendeeID(try row.number(at: 16))
             return MeetingKeys.messages(of: attendee, in: meeting).appending(try ~row.number(at: 8))
         }
     )

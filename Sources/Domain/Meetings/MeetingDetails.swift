@@ -90,18 +90,30 @@ extension Meeting {
     package var details: MeetingDetails {
         get {
             var details = MeetingDetails(name: name, start: start, timeZone: timeZone)
-            (details.durationMinutes, details.recurrence) = (durationMinutes, recurrence)
-            (details.location, details.link) = (location, link)
-            (details.agenda, details.minutes, details.attachments) = (agenda, minutes, attachments)
-            (details.capacity, details.reminderMinutes) = (capacity, reminderMinutes)
+            details.durationMinutes = durationMinutes
+            details.recurrence = recurrence
+            details.location = location
+            details.link = link
+            details.agenda = agenda
+            details.minutes = minutes
+            details.attachments = attachments
+            details.capacity = capacity
+            details.reminderMinutes = reminderMinutes
             return details
         }
         set {
-            (name, start, timeZone) = (newValue.name, newValue.start, newValue.timeZone)
-            (durationMinutes, recurrence) = (newValue.durationMinutes, newValue.recurrence)
-            (location, link) = (newValue.location, newValue.link)
-            (agenda, minutes, attachments) = (newValue.agenda, newValue.minutes, newValue.attachments)
-            (capacity, reminderMinutes) = (newValue.capacity, newValue.reminderMinutes)
+            name = newValue.name
+            start = newValue.start
+            timeZone = newValue.timeZone
+            durationMinutes = newValue.durationMinutes
+            recurrence = newValue.recurrence
+            location = newValue.location
+            link = newValue.link
+            agenda = newValue.agenda
+            minutes = newValue.minutes
+            attachments = newValue.attachments
+            capacity = newValue.capacity
+            reminderMinutes = newValue.reminderMinutes
         }
     }
 }

@@ -104,7 +104,11 @@ package struct MeetingIndexEntry: Record, Hashable {
     }
 
     /// An entry without the event, which an attendee's record does not have.
-    init(_ attendee: MeetingAttendee) { (meeting, event, self.attendee) = (attendee.meeting, nil, attendee.id) }
+    init(_ attendee: MeetingAttendee) {
+        meeting = attendee.meeting
+        event = nil
+        self.attendee = attendee.id
+    }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         meeting = try reader.id(1)

@@ -35,7 +35,10 @@ struct MeetingRule: VerificationRule {
         if bucket != item.bucket {
             checkSums(&report)
             bucket = item.bucket
-            if home != Home(of: item.bucket) { (home, timers) = (Home(of: item.bucket), []) }
+            if home != Home(of: item.bucket) {
+                home = Home(of: item.bucket)
+                timers = []
+            }
         }
         var key = item.key
         switch item.table {
@@ -47,7 +50,8 @@ struct MeetingRule: VerificationRule {
             }
         case .meetings: return try check(meeting: item, &report)
         case .meetingTimers:
-            let (id, state) = (try known(&key), try item.record(MeetingTimerState.self))
+            let id = try known(&key)
+            let state = try item.record(MeetingTimerState.self)
             if state.due != nil, !timers.contains(Timer(meeting: id.rawValue, revision: state.revision)) {
                 report.breach(Self.rule, "the timer of meeting \(id) has no job")
             }
@@ -70,7 +74,8 @@ struct MeetingRule: VerificationRule {
             ]
         case .meetingAttendees: return try check(attendee: item, of: known(&key))
         case .meetingAnswerCounts:
-            let (id, answer) = (try known(&key), try key.number())
+            let id = try known(&key)
+            let answer = try key.number()
             sums[id]?.answers[answer, default: 0] -= try item.counter()
         case .meetingGuests, .meetingsOfUsers: return try check(indexEntry: item)
         case .meetingFeedback, .meetingFeedbackLinks, .meetingFeedbackTotals: try check(feedback: item)
@@ -146,7 +151,8 @@ struct MeetingRule: VerificationRule {
     private func check(indexEntry item: ScannedEntry) throws -> [Expectation] {
         let entry: MeetingIndexEntry = try item.record()
         var key = item.key
-        let (id, owner) = (entry.meeting, try key.number())
+        let id = entry.meeting
+        let owner = try key.number()
         guard let attendee = entry.attendee else { throw RecordError("an index entry names no attendee") }
         let user = item.table == .meetingsOfUsers ? UserID(owner) : nil
         return [

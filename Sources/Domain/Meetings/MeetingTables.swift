@@ -171,7 +171,8 @@ extension MeetingsCapability {
             value: .record(ReplyHistory.self),
             personalData: .none,
             references: { row in
-                let (meeting, attendee) = (MeetingID(try row.number(at: 0)), AttendeeID(try row.number(at: 8)))
+                let meeting = MeetingID(try row.number(at: 0))
+                let attendee = AttendeeID(try row.number(at: 8))
                 try row.require(ReplyHistory.key(of: attendee, in: meeting))
                 return MeetingKeys.attendee(attendee, of: meeting)
             }

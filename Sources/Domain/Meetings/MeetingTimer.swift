@@ -205,13 +205,15 @@ extension Meetings {
         case .scheduled:
             // An overdue timer may still owe a request.
             if txn.level >= .meetingRevisions, state.due ?? .latest > now { state.feedbackAskedUntil = now }
-            (due, state.archiveAt) = (nextRun(state, of: meeting, at: now), nil)
+            due = nextRun(state, of: meeting, at: now)
+            state.archiveAt = nil
         case .ended, .cancelled:
             due = state.archiveAt ?? now.advanced(by: .days(settings[.meetingArchiveDays]))
             state.archiveAt = due
         case .archived: due = nil
         }
-        let (home, key) = (Home(of: meeting.id), MeetingKeys.timer(of: meeting.id))
+        let home = Home(of: meeting.id)
+        let key = MeetingKeys.timer(of: meeting.id)
         if due != state.due {
             if let old = state.due {
                 txn.cancel(MeetingTimer(meeting.id, revision: state.revision), at: home, due: old)

@@ -59,7 +59,8 @@ package struct MeetingTimetable: Sendable {
         limit: Int,
         where isIncluded: (MeetingOccurrence) -> Bool = { _ in true }
     ) -> [MeetingOccurrence] {
-        let (from, to) = (from ?? Instant(milliseconds: 0), to ?? .latest)
+        let from = from ?? Instant(milliseconds: 0)
+        let to = to ?? .latest
         var found: [MeetingOccurrence] = []
         let longest = meeting.heldDetails.map(\.durationMinutes).reduce(meeting.durationMinutes, max)
         for next in series.occurrences(startingAtOrAfter: from.advanced(by: .minutes(-longest))) {

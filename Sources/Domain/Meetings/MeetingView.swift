@@ -39,7 +39,8 @@ package struct MeetingView: Sendable {
     func redacted() -> MeetingView {
         guard !showsMinutes else { return self }
         var view = self
-        (view.meeting.minutes, view.meeting.attachments) = (nil, [])
+        view.meeting.minutes = nil
+        view.meeting.attachments = []
         return view
     }
 }

@@ -78,7 +78,8 @@ extension Meetings {
             let others = try await otherParts(answeredBy: reply, scope, of: view, as: .user(user, of: id), in: txn)
             for part in others {
                 guard let same = try await txn.counterpart(of: own, in: part.meeting.id) else { continue }
-                let (whole, number) = (MeetingReply(answer: reply.answer), try await services.ids.mint(1)[0])
+                let whole = MeetingReply(answer: reply.answer)
+                let number = try await services.ids.mint(1)[0]
                 _ = try await apply(whole, to: same, enteredBy: user, part, number: number, in: txn)
             }
             if others.isEmpty || view.meeting.isComing(at: view.now) {
@@ -226,7 +227,10 @@ extension MeetingAttendee {
         guard let occurrence else {
             keepHeldAnswers(replacedBy: new, in: meeting, at: now)
             dropOutdatedAnswers(in: meeting, at: now)
-            (answer, answeredSequence, answeredAt, self.isEntered) = (new, seen, now, isEntered)
+            answer = new
+            answeredSequence = seen
+            answeredAt = now
+            self.isEntered = isEntered
             return
         }
         occurrenceAnswers.removeAll { $0.occurrence.date == occurrence.date }

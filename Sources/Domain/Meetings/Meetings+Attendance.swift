@@ -11,7 +11,9 @@ package struct AttendeeFilter: Hashable, Sendable {
     package var occurrence: LocalDateTime?
 
     package init(words: String? = nil, answer: MeetingAnswer? = nil, occurrence: LocalDateTime? = nil) {
-        (self.words, self.answer, self.occurrence) = (words, answer, occurrence)
+        self.words = words
+        self.answer = answer
+        self.occurrence = occurrence
     }
 }
 
@@ -61,7 +63,8 @@ extension Meetings {
 
     /// Counts the answers for one occurrence. Returns nil for a series with too many attendees.
     package func tally(of view: MeetingView, on occurrence: LocalDateTime) async throws -> MeetingTally? {
-        let (meeting, snapshot) = (view.meeting, try await services.database.snapshot())
+        let meeting = view.meeting
+        let snapshot = try await services.database.snapshot()
         let whole = try await snapshot.tally(of: meeting.id)
         if meeting.recurrence == nil { return whole }
         guard whole.total <= Self.maxAttendeesCounted else { return nil }

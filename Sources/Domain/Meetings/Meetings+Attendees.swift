@@ -103,7 +103,8 @@ extension Meetings {
                 throw DomainError.meetingStep("An admin has hidden this meeting.")
             }
             var guests = 0
-            var (part, new): ([MeetingAttendee], [AttendeeID]) = ([], [])
+            var part: [MeetingAttendee] = []
+            var new: [AttendeeID] = []
             for index in candidates.indices.dropFirst(attendees.count).prefix(Self.inviteesPerCommit) {
                 let (attendee, isNew) = try await add(candidates[index], as: numbers[index], to: view, by: user, txn)
                 part.append(attendee)
@@ -276,7 +277,8 @@ extension Meetings {
     /// Reads each part after the removal from the one before, from which a split may just have copied the attendee.
     private func remove(_ attendee: AttendeeID, fromOtherPartsOf id: MeetingID, by user: UserID) async throws {
         var snapshot = try await services.database.snapshot()
-        let (meeting, key) = (try await snapshot.meeting(id).record, MeetingKeys.attendee(attendee, of: id))
+        let meeting = try await snapshot.meeting(id).record
+        let key = MeetingKeys.attendee(attendee, of: id)
         guard meeting.isSplit, let removed = try await snapshot.record(MeetingAttendee.self, at: key)?.record,
             removed.mergedInto == nil
         else { return }

@@ -25,7 +25,8 @@ extension Meetings {
     ) async throws {
         let mapping = DateMapping(changes, of: source, from: first, to: target)
         target.changes = []
-        var (operations, bytes) = (0, 0)
+        var operations = 0
+        var bytes = 0
         for old in changes {
             guard let new = try mapping.carried(old, at: now, level: txn.level) else { continue }
             if new != OccurrenceChange(new.occurrence) { target.changes.append(new) }
@@ -35,7 +36,8 @@ extension Meetings {
             else { continue }
             txn.put(notes, at: to)
             txn.delete(from)
-            (operations, bytes) = (operations + 3, bytes + notes.encoded.count)
+            operations = operations + 3
+            bytes = bytes + notes.encoded.count
             if source.id != target.id {
                 try await txn.transferAttachments(notes.attachments, to: AttachmentOwner(.meeting, target.id))
                 operations += 2 * notes.attachments.count

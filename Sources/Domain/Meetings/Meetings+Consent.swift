@@ -37,7 +37,8 @@ private struct UnansweredMeetings: InvitationSource {
 
     func invitations(of user: UserID, _ page: PageRequest, in snapshot: Snapshot) async throws -> Page<Invitation> {
         var filter = MeetingFilter()
-        (filter.isOwn, filter.statuses) = (true, [.scheduled])
+        filter.isOwn = true
+        filter.statuses = [.scheduled]
         return try await meetings.list(filter, for: user, page).invitations { view in
             isOpen(view)
                 ? Invitation(to: view.meeting.id, of: view.meeting.organization, title: view.meeting.name) : nil

@@ -15,8 +15,11 @@ extension Meetings {
         at now: Instant,
         in txn: Transaction
     ) async throws -> MeetingFact.Change? {
-        let (before, old, new) = (meeting, meeting.details, try details.validated(at: txn.level))
-        let (isSameEntry, keepsSlots) = (new.hasSameEntry(as: old), new.hasSameSlots(as: old))
+        let before = meeting
+        let old = meeting.details
+        let new = try details.validated(at: txn.level)
+        let isSameEntry = new.hasSameEntry(as: old)
+        let keepsSlots = new.hasSameSlots(as: old)
         let isCorrection = try await isCorrection(of: before, to: new, at: now, in: txn)
         if !keepsSlots, !isCorrection, MeetingTimetable(before).hasBegun(at: now) {
             try meeting.requireScheduled()
@@ -68,7 +71,8 @@ extension Meetings {
         in txn: Transaction
     ) async throws -> Bool {
         guard new.start != meeting.start, !meeting.wasCancelled else { return false }
-        let (timetable, enteredAt) = (MeetingTimetable(meeting), meeting.backdatedAt ?? meeting.createdAt)
+        let timetable = MeetingTimetable(meeting)
+        let enteredAt = meeting.backdatedAt ?? meeting.createdAt
         let days = abs(new.start.date.daysSince1970 - meeting.start.date.daysSince1970)
         let isWrongYear = days >= Self.yearCorrectionDays && timetable.first(from: enteredAt, to: now) == nil
         guard timetable.isOver(at: enteredAt) || isWrongYear else { return false }

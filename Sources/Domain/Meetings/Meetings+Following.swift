@@ -44,12 +44,16 @@ extension Meetings {
             later = new
 
             meeting.changes.removeAll { $0.occurrence >= local }
-            (meeting.recurrence, meeting.next) = (meeting.rule(endingBefore: local), new.id)
+            meeting.recurrence = meeting.rule(endingBefore: local)
+            meeting.next = new.id
             meeting.sequence += 1
             return txn.level >= .meetingDates ? .shortened(from: local, isContinued: true) : .changed(occurrence: nil)
         }
         // One commit wrote both meetings, so they have the same version.
-        if let later { (view.meeting, view.attendee) = (later, nil) }
+        if let later {
+            view.meeting = later
+            view.attendee = nil
+        }
         return view
     }
 
@@ -86,7 +90,9 @@ extension Meeting {
     package func details(from local: LocalDateTime) -> MeetingDetails {
         var rest = details
         if local == start { return rest }
-        (rest.start, rest.minutes, rest.attachments) = (local, nil, [])
+        rest.start = local
+        rest.minutes = nil
+        rest.attachments = []
         if case .count(let count) = recurrence?.end { rest.recurrence?.end = .count(count - self.count(before: local)) }
         return rest
     }
@@ -137,12 +143,16 @@ extension Meeting {
             timeZone: details.timeZone,
             createdAt: now
         )
-        (new.details, new.previous, new.next, new.isHidden) = (details, self.id, next, isHidden)
+        new.details = details
+        new.previous = self.id
+        new.next = next
+        new.isHidden = isHidden
         new.successors = successors.suffix(1)
         // The copied answers refer to this meeting's sequences.
         let keepsTimes =
             details.hasSameSlots(as: self.details(from: local)) && details.durationMinutes == durationMinutes
-        (new.sequence, new.timeSequence) = (sequence + 1, keepsTimes ? timeSequence : sequence + 1)
+        new.sequence = sequence + 1
+        new.timeSequence = keepsTimes ? timeSequence : sequence + 1
         return new
     }
 }

@@ -47,8 +47,10 @@ extension Meetings {
         let prefixes =
             [MeetingKeys.invitations(of: user), address.map(MeetingKeys.invitations(to:))].compactMap(\.self)
             + roles.keys.sorted().map { MeetingKeys.meetings(of: $0) }
-        var (items, places): ([MeetingView], [[UInt8]]) = ([], [])
-        var (after, bytes) = (page.after, 0)
+        var items: [MeetingView] = []
+        var places: [[UInt8]] = []
+        var after = page.after
+        var bytes = 0
         for _ in 0..<Self.scanLimit / Self.batchSize {
             let part = try await snapshot.entries(under: prefixes, PageRequest(limit: Self.batchSize, after: after))
             var listed: [(id: MeetingID, place: [UInt8])] = []

@@ -30,9 +30,15 @@ package struct OccurrenceDetails: Hashable, Sendable {
     package init() {}
 
     fileprivate init(_ change: OccurrenceChange, _ notes: OccurrenceNotes) {
-        (start, durationMinutes, location, link) = (change.start, change.durationMinutes, change.location, change.link)
-        (agenda, minutes, isCancelled) = (notes.agenda, notes.minutes, change.isCancelled)
-        (attachments, cancelReason) = (notes.attachments, change.cancelReason)
+        start = change.start
+        durationMinutes = change.durationMinutes
+        location = change.location
+        link = change.link
+        agenda = notes.agenda
+        minutes = notes.minutes
+        isCancelled = change.isCancelled
+        attachments = notes.attachments
+        cancelReason = change.cancelReason
     }
 
     fileprivate func validate() throws(DomainError) {
@@ -131,10 +137,12 @@ extension Meetings {
         try details.validate()
         try Self.validate(reason: details.cancelReason, at: "/cancelReason", in: txn)
 
-        var (new, notes) = (try meeting.change(old, to: details, at: now, level: txn.level), oldNotes)
+        var new = try meeting.change(old, to: details, at: now, level: txn.level)
+        var notes = oldNotes
         let seriesAgenda = try await txn.seriesAgenda(forStart: new.start ?? local, in: meeting)
         notes.agenda = details.agenda == seriesAgenda && details.agenda != oldNotes.agenda ? nil : details.agenda
-        (notes.minutes, notes.attachments) = (details.minutes, details.attachments)
+        notes.minutes = details.minutes
+        notes.attachments = details.attachments
         new.hasNotes = notes != OccurrenceNotes()
 
         if notes.attachments != oldNotes.attachments {
@@ -173,18 +181,22 @@ extension Meetings {
         at now: Instant,
         in txn: Transaction
     ) async throws -> MeetingFact.Change? {
-        var (details, own) = (meeting.details, OccurrenceDetails())
-        (own.location, own.link, own.agenda, own.minutes) = (
-            details.location, details.link, details.agenda, details.minutes
-        )
-        (own.attachments, own.isCancelled) = (details.attachments, meeting.wasCancelled)
+        var details = meeting.details
+        var own = OccurrenceDetails()
+        own.location = details.location
+        own.link = details.link
+        own.agenda = details.agenda
+        own.minutes = details.minutes
+        own.attachments = details.attachments
+        own.isCancelled = meeting.wasCancelled
         try edit(&own)
         details.attachments = own.attachments
         details.start = own.start ?? details.start
         details.durationMinutes = own.durationMinutes ?? details.durationMinutes
-        (details.location, details.link, details.agenda, details.minutes) = (
-            own.location, own.link, own.agenda, own.minutes
-        )
+        details.location = own.location
+        details.link = own.link
+        details.agenda = own.agenda
+        details.minutes = own.minutes
         let fact = try await apply(details, to: &meeting, by: user, at: now, in: txn)
         if own.isCancelled == meeting.wasCancelled { return fact }
         try cancel(&meeting, reason: own.cancelReason, at: now, in: txn)
@@ -217,7 +229,8 @@ extension Meeting {
         at now: Instant,
         level: FeatureLevel
     ) throws -> OccurrenceChange {
-        let (timetable, start) = (MeetingTimetable(self), details.start ?? old.occurrence)
+        let timetable = MeetingTimetable(self)
+        let start = details.start ?? old.occurrence
         guard details.isCancelled || timetable.series.contains(old.occurrence) else {
             throw DomainError.meetingStep("This date is no longer in the series. Change the series to bring it back.")
         }
@@ -283,7 +296,8 @@ extension RecordView {
     ) async throws(TransactionError) -> OccurrenceView {
         var notes = OccurrenceNotes()
         if meeting.recurrence == nil {
-            (notes.minutes, notes.attachments) = (meeting.minutes, meeting.attachments)
+            notes.minutes = meeting.minutes
+            notes.attachments = meeting.attachments
         } else if occurrence.hasNotes {
             let key = MeetingKeys.notes(occurrence.occurrence, of: meeting.id)
             notes = try await record(OccurrenceNotes.self, at: key)?.record ?? notes

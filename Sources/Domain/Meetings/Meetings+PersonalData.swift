@@ -143,10 +143,14 @@ extension Meetings {
             else { return }
             let meeting = try await txn.meeting(entry.meeting).record
             var attendee = old
-            (attendee.name, attendee.email, attendee.locale) = ("", nil, nil)
+            attendee.name = ""
+            attendee.email = nil
+            attendee.locale = nil
             if meeting.status == .scheduled {
-                (attendee.answer, attendee.answeredSequence) = (.rejected, meeting.sequence)
-                (attendee.answeredAt, attendee.occurrenceAnswers) = (try await txn.now(), [])
+                attendee.answer = .rejected
+                attendee.answeredSequence = meeting.sequence
+                attendee.answeredAt = try await txn.now()
+                attendee.occurrenceAnswers = []
             }
             if old.user == nil, let indexKey = old.indexKey { txn.delete(indexKey) }
             // A later invitation of this address cannot tell that it was removed before.
@@ -175,17 +179,24 @@ extension Meetings {
         var hasMoreNotes = true
         while hasMoreNotes {
             hasMoreNotes = try await services.database.transact { txn in
-                let (old, now) = (try await txn.meeting(id).record, try await txn.now())
+                let old = try await txn.meeting(id).record
+                let now = try await txn.now()
                 var meeting = old
-                (meeting.location, meeting.link, meeting.agenda, meeting.minutes) = (nil, nil, nil, nil)
+                meeting.location = nil
+                meeting.link = nil
+                meeting.agenda = nil
+                meeting.minutes = nil
                 try await txn.removeAttachments(meeting.attachments)
-                (meeting.attachments, meeting.cancelReason) = ([], nil)
+                meeting.attachments = []
+                meeting.cancelReason = nil
                 for index in meeting.changes.indices {
-                    (meeting.changes[index].location, meeting.changes[index].link) = (nil, nil)
+                    meeting.changes[index].location = nil
+                    meeting.changes[index].link = nil
                     meeting.changes[index].cancelReason = nil
                 }
                 for index in meeting.heldDetails.indices {
-                    (meeting.heldDetails[index].location, meeting.heldDetails[index].link) = (nil, nil)
+                    meeting.heldDetails[index].location = nil
+                    meeting.heldDetails[index].link = nil
                 }
                 try await txn.deleteSomeNotes(of: &meeting)
                 if meeting.status == .scheduled {

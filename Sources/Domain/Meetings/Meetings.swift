@@ -174,7 +174,8 @@ package final class Meetings: Sendable {
         number: UInt64,
         in txn: Transaction
     ) async throws {
-        let (old, now) = (meeting, try await txn.now())
+        let old = meeting
+        let now = try await txn.now()
         if step == .cancel { try old.requireNotArchived() }
         guard try meeting.take(step, at: now) else { return }
         if step == .cancel { meeting.cancelReason = reason }

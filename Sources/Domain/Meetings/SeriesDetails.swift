@@ -18,8 +18,11 @@ struct SeriesDetails: Record, Hashable {
     var unknownFields = UnknownFields()
 
     init(_ meeting: Meeting) {
-        (durationMinutes, location, link) = (meeting.durationMinutes, meeting.location, meeting.link)
-        (timeSequence, hasAgenda) = (meeting.timeSequence, meeting.agenda != nil)
+        durationMinutes = meeting.durationMinutes
+        location = meeting.location
+        link = meeting.link
+        timeSequence = meeting.timeSequence
+        hasAgenda = meeting.agenda != nil
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {

@@ -85,7 +85,8 @@ extension NotificationsCapability: PersonalDataProvider {
     @Sendable private static func exportNotifications(
         _ context: ExportContext
     ) async throws -> ([ExportValue], [UInt8]?) {
-        let (user, snapshot) = (context.user, context.snapshot)
+        let user = context.user
+        let snapshot = context.snapshot
         let page: Page<Stored<Notification>> =
             try await snapshot.records(under: NotificationKeys.inbox(of: user), context.page)
         let chosen = try await snapshot.record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))
@@ -101,7 +102,8 @@ extension NotificationsCapability: PersonalDataProvider {
         }
 
         let templates = TemplateCatalog(context.registry.capabilities)
-        let (language, lookups) = (chosen?.record.language ?? .english, snapshot.remembering())
+        let language = chosen?.record.language ?? .english
+        let lookups = snapshot.remembering()
         var rows: [ExportValue] = []
         for notification in page.items.map(\.record) {
             let notice = templates[notification.notice]

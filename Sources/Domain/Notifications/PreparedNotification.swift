@@ -104,7 +104,8 @@ struct PreparedNotification: Sendable {
             )
             delivery.isWebPush = target.isWebPush
             if target.channel == .email, txn.level >= .quotas {
-                (delivery.tracking, delivery.sender) = (message.tracking, message.cause.payer?.user)
+                delivery.tracking = message.tracking
+                delivery.sender = message.cause.payer?.user
                 if let admission = MailAdmission(deliveryID, message.cause, at: createdAt) {
                     try await txn.insert(delivery)
                     try admission.schedule(at: createdAt, in: txn)

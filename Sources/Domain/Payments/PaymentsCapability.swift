@@ -28,7 +28,8 @@ package import DomainNotifications
 package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let services = registry.services
-        let (settings, organizers) = (registry[PaymentSettings.self], registry[(any Organizers).self])
+        let settings = registry[PaymentSettings.self]
+        let organizers = registry[(any Organizers).self]
         let providers = registry.capabilities.compactMap { $0 as? any PaymentPurposeProvider.Type }
         var payments = Payments(
             services,

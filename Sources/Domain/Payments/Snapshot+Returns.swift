@@ -24,7 +24,8 @@ extension Snapshot {
         payer: UserID,
         sum: Int64
     ) async throws(TransactionError) -> [Refund] {
-        var (missing, found) = (sum, [Refund]())
+        var missing = sum
+        var found = [Refund]()
         var all = refunds(to: payer)
         while missing > 0, let page = try await all.nextPage() {
             for refund in page.items.map(\.record) where refund.purpose == purpose && refund.payment == payment {

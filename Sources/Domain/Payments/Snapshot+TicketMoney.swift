@@ -11,7 +11,8 @@ extension Snapshot {
             [LedgerKeys.balance(of: .eventSales(event.id), event.currency)]
                 + uses.map { EventFunds.spent($0, from: .sales, of: event.id) }
         }
-        let (amounts, width) = (try await counters(keys), uses.count + 1)
+        let amounts = try await counters(keys)
+        let width = uses.count + 1
         var found: [EventID: Money] = [:]
         for (index, event) in events.enumerated() {
             found[event.id] = Money(amounts[(index * width)...].prefix(width).reduce(0, +), event.currency)

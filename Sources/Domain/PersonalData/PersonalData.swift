@@ -62,7 +62,8 @@ package struct PersonalData: Sendable {
         ) async throws -> (rows: [ExportValue], next: [UInt8]?) {
             guard !guests.isEmpty, section.isList else { return try await page(of: section, for: user, after: cursor) }
             // The cursor's first byte says whose rows it is in.
-            let (owner, inner) = (cursor?.first ?? 0, Array(cursor?.dropFirst() ?? []))
+            let owner = cursor?.first ?? 0
+            let inner = Array(cursor?.dropFirst() ?? [])
             let id = owner == 0 ? user : guests[Int(owner) - 1]
             let found = try await page(of: section, for: id, after: inner.isEmpty ? nil : inner)
             return (found.rows, found.next.map { [owner] + $0 } ?? (owner < guests.count ? [owner + 1] : nil))

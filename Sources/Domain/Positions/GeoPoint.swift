@@ -72,7 +72,9 @@ struct UnitVector: Sendable {
         let latitude = point.latitude * (.pi / 180)
         let longitude = point.longitude * (.pi / 180)
         let radius = cos(latitude)
-        (x, y, z) = (radius * cos(longitude), radius * sin(longitude), sin(latitude))
+        x = radius * cos(longitude)
+        y = radius * sin(longitude)
+        z = sin(latitude)
     }
 
     /// Uses both the sine and the cosine of the angle, which is accurate for neighbors and for antipodes alike.

@@ -41,7 +41,8 @@ package enum QueryPeriod: String, Hashable, Sendable, CaseIterable {
         case (.quarter, 1) where text.lowercased().contains("q"): return date(3 * numbers[0], 1).map(self.text)
         case (.month, 1): return date(numbers[0], 1).map(self.text)
         case (.day, 2), (.week, 2):
-            let (monthFirst, dayFirst) = (date(numbers[0], numbers[1]), date(numbers[1], numbers[0]))
+            let monthFirst = date(numbers[0], numbers[1])
+            let dayFirst = date(numbers[1], numbers[0])
             if yearIndex == 0 { return monthFirst?.description }
             let readings = [monthFirst, dayFirst].compactMap(\.self).withoutDuplicates()
             return readings.count == 1 ? readings[0].description : nil

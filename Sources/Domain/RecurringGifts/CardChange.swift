@@ -32,7 +32,11 @@ package struct CardChange: Record, Hashable {
         self.url = url
     }
 
-    mutating func end(as status: Status) { (self.status, url, screening) = (status, nil, nil) }
+    mutating func end(as status: Status) {
+        self.status = status
+        url = nil
+        screening = nil
+    }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         session = try reader.text(1)

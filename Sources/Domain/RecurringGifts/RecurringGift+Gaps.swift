@@ -59,13 +59,14 @@ extension Transaction {
         let next = interval.dates(until: paid.date, from: paid.date, day: day).next
         guard next > old.date, old.status == .active || old.status == .paused else { return }
         var recurring = old
-        (recurring.lastDonation, recurring.day, recurring.failures) = (donation.id, day, 0)
+        recurring.lastDonation = donation.id
+        recurring.day = day
+        recurring.failures = 0
         // The donor has lowered the amount, either in the gap or since.
         if gift.total.amount < old.gift.total.amount, gift.allocations.map(\.event) == old.gift.allocations.map(\.event)
         {
-            (recurring.gift.allocations, recurring.gift.options.coveredFee) = (
-                gift.allocations, gift.options.coveredFee
-            )
+            recurring.gift.allocations = gift.allocations
+            recurring.gift.options.coveredFee = gift.options.coveredFee
         }
         try recurring.wait(for: next, in: self)
         try await update(recurring, replacing: old)

@@ -163,7 +163,8 @@ public struct RecurringGift: Record, Hashable {
             isAnonymous: try reader.flag(ifPresent: 5) ?? false,
             message: try reader.text(ifPresent: 6)
         )
-        let (months, seconds) = (try reader.number(ifPresent: 7) ?? 0, try reader.number(ifPresent: 8) ?? 0)
+        let months = try reader.number(ifPresent: 7) ?? 0
+        let seconds = try reader.number(ifPresent: 8) ?? 0
         guard let interval = GiftInterval(months: months, seconds: seconds) else {
             throw RecordError("fields 7 and 8 are not an interval")
         }

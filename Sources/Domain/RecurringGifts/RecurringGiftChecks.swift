@@ -70,7 +70,8 @@ struct RecurringGiftChecks: VerificationRule {
     }
 
     private func check(_ recurring: RecurringGift, _ report: inout VerificationReport) -> [Expectation] {
-        let (id, gift) = (recurring.id, recurring.gift)
+        let id = recurring.id
+        let gift = recurring.gift
         let hasTimer = timers.contains(Timer(gift: id.rawValue, revision: recurring.revision))
         if hasTimer, recurring.status != .active {
             report.breach(Self.rule, "recurring gift \(id) is \(recurring.status.name), and has a renewal job")

@@ -24,8 +24,10 @@ package struct RecurringGiftPayload: WebhookPayload, Equatable {
         guard let recurring, recurring.isRunning else { return nil }
         allocations = recurring.gift.allocations.filter { share in events.contains { $0.id == share.event } }
         if allocations.isEmpty { return nil }
-        (id, donor) = (recurring.id, recurring.gift.donor)
-        (status, interval) = (recurring.status, recurring.interval.name)
+        id = recurring.id
+        donor = recurring.gift.donor
+        status = recurring.status
+        interval = recurring.interval.name
         total = Money(allocations.reduce(0) { $0 + $1.amount }, recurring.gift.currency)
     }
 
@@ -71,7 +73,8 @@ extension Transaction {
             if let cause = try await event(share.event) { causes.append(cause) }
         }
         for (organization, own) in Dictionary(grouping: causes, by: \.organizationID).sorted(by: { $0.key < $1.key }) {
-            let (before, after) = (RecurringGiftPayload(old, to: own), RecurringGiftPayload(new, to: own))
+            let before = RecurringGiftPayload(old, to: own)
+            let after = RecurringGiftPayload(new, to: own)
             if let after, after != before {
                 try await publish(before == nil ? .recurringStarted : .recurringUpdated, after, to: organization)
             } else if after == nil, var last = before {

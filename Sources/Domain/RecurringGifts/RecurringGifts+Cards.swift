@@ -128,7 +128,8 @@ extension RecurringGifts {
         guard case .success(let session) = response, session.status == .complete || session.status == .expired else {
             return response
         }
-        let (key, number) = (RecurringGiftKeys.gift(gift, of: donor), try await services.ids.mint(1)[0])
+        let key = RecurringGiftKeys.gift(gift, of: donor)
+        let number = try await services.ids.mint(1)[0]
         _ = try await services.database.transact { txn in
             guard let old = try await txn.record(RecurringGift.self, at: key)?.record, old.awaitsCard(from: id)
             else { return }
@@ -150,7 +151,10 @@ extension RecurringGifts {
             let due = services.now.advanced(by: gift.undecided == nil ? .zero : Self.cardGracePeriod)
             try txn.schedule(CardDeletion(old, of: gift.id, number: number), at: Home(namedBy: gift.id), due: due)
         }
-        try gift.revise(in: txn) { ($0.card, $0.isFromCard) = (card, true) }
+        try gift.revise(in: txn) {
+            $0.card = card
+            $0.isFromCard = true
+        }
         if gift.stopCause == .cardUnusable { gift.stopCause = .cardReplaced }
     }
 

@@ -21,7 +21,8 @@ extension RecurringGifts {
         else {
             return false
         }
-        var (gift, rest) = (old, old.gift)
+        var gift = old
+        var rest = old.gift
         rest.allocations = []
         for share in old.gift.allocations where try await txn.requiredEvent(share.event).organizationID != organization
         {

@@ -25,7 +25,8 @@ extension RecurringGiftsCapability: PersonalDataProvider {
         },
         .each("recurring-details", under: RecurringGiftKeys.gifts(of:)) { (stored: Stored<RecurringGift>, context) in
             var recurring = stored.record
-            (recurring.gift.message, recurring.card) = (nil, nil)
+            recurring.gift.message = nil
+            recurring.card = nil
             recurring.gift.options = recurring.gift.options.erased
             guard recurring.status == .ended, recurring != stored.record else { return }
             context.replace(stored, with: recurring)

@@ -16,7 +16,8 @@ extension RecurringGifts {
     func renew(_ job: Renewal<WalletPayer>, _ run: JobRun) async throws -> JobChanges {
         guard let known = try await job.due(in: run.snapshot) else { return { _ in } }
         if try await run.snapshot.isSuspended(known.gift) { return { txn in try await skip(job, txn) } }
-        let (donations, now) = (donations, run.now)
+        let donations = donations
+        let now = run.now
         guard try await run.snapshot.acceptsDonations(known.gift) else {
             return { txn in try await close(job, now, txn) }
         }
@@ -49,7 +50,8 @@ extension RecurringGifts {
     /// Begins the next card payment. A ``PaymentJob`` then makes the charge.
     func renew(_ job: Renewal<CardPayer>, _ run: JobRun) async throws {
         guard let known = try await job.due(in: run.snapshot) else { return }
-        let (database, now) = (services.database, run.now)
+        let database = services.database
+        let now = run.now
         if try await run.snapshot.isSuspended(known.gift) {
             _ = try await database.transact { txn in try await skip(job, txn) }
             return
@@ -143,7 +145,8 @@ extension RecurringGift {
     /// - Returns: The donation to write.
     fileprivate mutating func begin(_ prepared: Donation, for date: Instant) -> Donation {
         var donation = prepared
-        (donation.recurringGift, donation.date) = (id, date)
+        donation.recurringGift = id
+        donation.date = date
         lastDonation = donation.id
         return donation
     }

@@ -48,8 +48,10 @@ public struct RecurringGifts: Sendable {
         try await snapshot.requireNotOver(draft.gift, at: now, unlessSeen: key)
         guard let card = draft.card else { return try await make(id, draft, at: now, once: key, answer) }
         var order = try await donations.order(draft.gift, by: card.cardSource, title: draft.interval.checkoutItem)
-        (order.order.keepsCard, order.order.begun) = (true, now)
-        (order.donation.recurringGift, order.donation.date) = (id, now)
+        order.order.keepsCard = true
+        order.order.begun = now
+        order.donation.recurringGift = id
+        order.donation.date = now
         let made = RecurringGift(id, draft, first: order.donation, made: now, .processing)
         order.order.occurrence = made.occurrence(on: now)
         return try await donations.pay(order, once: key) { txn throws(TransactionError) in
@@ -76,7 +78,8 @@ public struct RecurringGifts: Sendable {
         _ answer: (RecurringGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
         var donation = try await donations.place(draft.gift)
-        (donation.recurringGift, donation.date) = (id, now)
+        donation.recurringGift = id
+        donation.date = now
         let made = RecurringGift(id, draft, first: donation, made: now, .active)
         return try await donations.give(donation, of: draft.gift, once: key, answer(made)) {
             txn throws(TransactionError) in
@@ -184,7 +187,8 @@ public struct RecurringGifts: Sendable {
             try await txn.update(gift, replacing: found.record)
             return Stored(gift, version: .zero)
         }
-        let (gift, known) = (committed.value.record, committed.value.version)
+        let gift = committed.value.record
+        let known = committed.value.version
         return Stored(gift, version: known == .zero ? committed.timestamp : known)
     }
 
@@ -205,7 +209,8 @@ public struct RecurringGifts: Sendable {
         }
         if isResumed { try await txn.requireNotOver(gift.gift, at: now) }
         guard gift.stopCause != .cardUnusable else { throw DomainError.newCardNeeded }
-        (gift.failures, gift.stopCause) = (0, nil)
+        gift.failures = 0
+        gift.stopCause = nil
         if let next = change.next {
             gift.day = next.dayOfMonth
             try gift.wait(for: next, in: txn)

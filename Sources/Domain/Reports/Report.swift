@@ -149,7 +149,8 @@ package struct Report: Record, Hashable {
     var titleWithPeriod: String {
         let (first, last) = periodEnds
         if first == nil, last == nil { return content.title }
-        let (start, end) = (first ?? "…", last ?? "…")
+        let start = first ?? "…"
+        let end = last ?? "…"
         return content.title + ", " + (start == end ? start : "\(start) – \(end)")
     }
 
@@ -157,7 +158,8 @@ package struct Report: Record, Hashable {
     var periodEnds: (first: String?, last: String?) {
         let (from, to) = (try? QueryPlan(content.query))?.usedBounds(from: from, to: to) ?? (from, to)
         let zone = NamedTimeZone(storedOrUTC: timeZone)
-        let (start, end) = (from.map(zone.localTime(at:)), to.map(zone.localTime(at:)))
+        let start = from.map(zone.localTime(at:))
+        let end = to.map(zone.localTime(at:))
         // People name a period of whole days by its last day, although `to` is exclusive.
         let isWholeDays = [start, end].allSatisfy { ($0?.minuteOfDay ?? 0) == 0 }
         let first = start.map { isWholeDays ? $0.date.description : $0.spacedText }

@@ -21,7 +21,8 @@ extension RecordView {
 
     /// Returns a case, the case that it was merged into, and so on.
     func mergeChain(from id: SupportCaseID) async throws(TransactionError) -> [SupportCase] {
-        var (chain, next) = ([SupportCase](), Optional(id))
+        var chain = [SupportCase]()
+        var next = Optional(id)
         while let current = next, let found = try await supportCase(current)?.record {
             guard chain.count <= SupportLimits.mergedCases else {
                 throw .unreadable("the merges of support case \(id) do not end")

@@ -34,7 +34,10 @@ extension SupportCapability: PersonalDataProvider {
         let page = try await person.cases(context.page, context.snapshot)
         var own: [SupportCase] = []
         for var found in page.items where person.matches(found.requester) {
-            if try await !mayExportAll(of: found, person, context) { (found.rating, found.category) = (nil, nil) }
+            if try await !mayExportAll(of: found, person, context) {
+                found.rating = nil
+                found.category = nil
+            }
             own.append(found)
         }
         let rows = own.map { found -> ExportValue in
@@ -144,9 +147,8 @@ extension SupportCapability: PersonalDataProvider {
     }
 
     @Sendable private static func eraseUnlistedMessages(_ context: inout ErasureContext) async throws -> [UInt8]? {
-        let (person, cases) = (
-            try await SupportPerson(context.user, context.snapshot), context.registry[SupportCases.self]
-        )
+        let person = try await SupportPerson(context.user, context.snapshot)
+        let cases = context.registry[SupportCases.self]
         let snapshot = context.snapshot
         return try await person.visitUnlistedMessages(after: context.cursor, snapshot) { message, found in
             if try await person.owns(found, snapshot) || message.kind == .request && person.matches(message.author) {
@@ -157,9 +159,8 @@ extension SupportCapability: PersonalDataProvider {
 
     /// The last pass no longer knows the address, but finds the adopted cases, with any mail that joined them meanwhile.
     @Sendable private static func eraseAddress(_ context: inout ErasureContext) async throws -> [UInt8]? {
-        let (person, cases) = (
-            try await SupportPerson(context.user, context.snapshot), context.registry[SupportCases.self]
-        )
+        let person = try await SupportPerson(context.user, context.snapshot)
+        let cases = context.registry[SupportCases.self]
         if person.addresses.isEmpty { return nil }
         let page = try await person.cases(PageRequest(limit: 100, after: context.cursor), context.snapshot)
         for found in page.items {
@@ -177,7 +178,8 @@ extension SupportCapability: PersonalDataProvider {
         _ entry: Stored<SupportCaseEntry>,
         _ context: inout ErasureContext
     ) async throws {
-        let (cases, snapshot) = (context.registry[SupportCases.self], context.snapshot)
+        let cases = context.registry[SupportCases.self]
+        let snapshot = context.snapshot
         guard let found = try await snapshot.supportCase(entry.record.id)?.record else { return }
         if try await SupportPerson(context.user, snapshot).owns(found, snapshot) {
             try await cases.eraseRecord(found.id)

@@ -143,7 +143,8 @@ struct SupportCaseEditor {
     }
 
     private mutating func updateClocks() {
-        let (hours, target) = (settings[.supportHours], settings[.supportTargets][current.priority])
+        let hours = settings[.supportHours]
+        let target = settings[.supportTargets][current.priority]
         let awaitsAnswer = current.status.isActive && current.answeredAt == nil
         let awaitsClose = current.status.isActive && current.status != .pending
         current.answerClock.set(running: awaitsAnswer, targetMinutes: target.answerMinutes, hours, at: now)

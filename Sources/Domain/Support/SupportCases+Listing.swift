@@ -20,9 +20,12 @@ extension SupportCases {
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         let candidates = try await SupportCaseCandidates(filter, search, for: actor, snapshot)
         var matcher = SupportCaseMatcher(search, matchesSubstrings: filter.matchesSubstrings)
-        var (items, places) = ([Stored<SupportCase>](), [[UInt8]]())
+        var items = [Stored<SupportCase>]()
+        var places = [[UInt8]]()
         // `passed` is the last case that counts as examined.
-        var (after, passed, scanned) = (page.after, page.after, 0)
+        var after = page.after
+        var passed = page.after
+        var scanned = 0
         repeat {
             // A full page needs one more case, to tell whether the list goes on.
             let wanted = scanned == 0 ? page.limit + 1 : items.count == page.limit ? 10 : 4 * scanned

@@ -73,7 +73,8 @@ package final class SupportCases: Sendable {
             }
             let allowance = Allowance.messages(to: "support \(user)", perDay: SupportLimits.casesPerDay)
             guard try await allowance.take(at: txn.now(), txn) else { throw DomainError.tooManyCases }
-            let (category, organization) = (draft.category, draft.organization)
+            let category = draft.category
+            let organization = draft.organization
             return answer(
                 try await open(
                     id,
@@ -203,7 +204,8 @@ package final class SupportCases: Sendable {
         draft.check(&errors)
         try errors.finish()
         let message = try await editor.store(draft, as: kind)
-        let (author, subject) = (draft.author.user, SupportHistoryEntry.Change("messageId", message.id.description))
+        let author = draft.author.user
+        let subject = SupportHistoryEntry.Change("messageId", message.id.description)
         switch kind {
         case .note:
             try editor.record(.noted, by: author, about: subject)

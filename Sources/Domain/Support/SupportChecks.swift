@@ -31,7 +31,8 @@ struct SupportChecks: VerificationRule {
             enter(key.bucket)
             return check(try item.record(SupportThread.self), of: SupportCaseID(try key.number()))
         case .supportHistory:
-            let (id, entry) = (SupportCaseID(try key.number()), try item.record(SupportHistoryEntry.self))
+            let id = SupportCaseID(try key.number())
+            let entry = try item.record(SupportHistoryEntry.self)
             try item.require(SupportKeys.history(of: id).appending(entry.sequence))
             check(entry, of: id, &report)
         case .supportMessages, .supportNotes:
@@ -49,11 +50,15 @@ struct SupportChecks: VerificationRule {
     func finish(_ report: inout VerificationReport) { report.counts.additional["supportCases"] = count }
 
     private mutating func enter(_ next: Bucket) {
-        if bucket != next { (bucket, statuses) = (next, [:]) }
+        if bucket != next {
+            bucket = next
+            statuses = [:]
+        }
     }
 
     private func check(_ found: SupportCase, _ report: inout VerificationReport) -> [Expectation] {
-        let (id, label) = (found.id, "support case \(found.id)")
+        let id = found.id
+        let label = "support case \(found.id)"
         if found.status == .new, found.assignee != nil { report.breach(Self.rule, "\(label) is new and assigned") }
         let expected = found.sources.map { source in
             expect(source, "support case \(source), merged into \(id)") { $0.mergedInto != nil }
@@ -68,7 +73,8 @@ struct SupportChecks: VerificationRule {
     }
 
     private func check(_ thread: SupportThread, of id: SupportCaseID) -> [Expectation] {
-        let (history, status) = (SupportKeys.history(of: id), statuses[id])
+        let history = SupportKeys.history(of: id)
+        let status = statuses[id]
         let label = "the last history entry of support case \(id)"
         return [
             Expectation(Self.rule, history.appending(thread.historyCount), label) { (entry: SupportHistoryEntry) in

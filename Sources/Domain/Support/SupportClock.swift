@@ -25,7 +25,8 @@ package struct SupportClock: Record, Hashable {
             retarget(minutes: targetMinutes, hours)
         } else if !running, let since = runningSince {
             usedMilliseconds += hours.workingTime(from: since, to: max(since, now))
-            (runningSince, due) = (nil, nil)
+            runningSince = nil
+            due = nil
         }
     }
 

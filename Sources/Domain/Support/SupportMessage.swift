@@ -99,7 +99,10 @@ package struct SupportMessage: Record, Hashable {
     }
 
     mutating func erase() {
-        (text, attachments, authorName, envelope) = (Self.erasedText, [], nil, nil)
+        text = Self.erasedText
+        attachments = []
+        authorName = nil
+        envelope = nil
         if author.user == nil { author = .erased }
     }
 

@@ -73,7 +73,8 @@ struct SupportNotifier: Sendable {
             )
         }
         changes.append(try await notify(messages, run))
-        let (writes, next) = (changes, rest)
+        let writes = changes
+        let next = rest
         return { txn in
             for write in writes { try await write(txn) }
             if let next { try txn.schedule(next, at: run.home, due: run.now) }
@@ -147,7 +148,9 @@ extension SupportFact {
     /// The job for the agents who remain. The first job has notified the requesters.
     fileprivate func continued(after cursor: [UInt8]) -> SupportFact {
         var next = self
-        (next.audience, next.round, next.after) = (.agents, round + 1, cursor)
+        next.audience = .agents
+        next.round = round + 1
+        next.after = cursor
         return next
     }
 }

@@ -68,7 +68,8 @@ package struct SupportTeams: Sendable {
         try actor.require(.admin)
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         try team.checkForm()
-        var (members, categories) = (Set<UserID>(), Set<String>())
+        var members = Set<UserID>()
+        var categories = Set<String>()
         let distinct = SupportTeam(
             name: team.name,
             members: team.members.filter { members.insert($0).inserted },

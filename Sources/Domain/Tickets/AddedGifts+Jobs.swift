@@ -95,7 +95,8 @@ extension AddedGifts {
         draft.order.keptCard = card
         draft.order.occurrence = .init(of: job.reservation, at: Instant(milliseconds: 0))
         try await donations.openCauses(of: draft.donation)
-        let (order, payment) = (draft, try await draft.payments.prepare(draft.order))
+        let order = draft
+        let payment = try await draft.payments.prepare(draft.order)
         return { txn in
             try await order.payments.insert(payment, in: txn)
             try donations.hold(order.donation, paidBy: payment, in: txn)
@@ -143,7 +144,9 @@ extension AddedGifts {
             try await notify(txn)
             guard let old = try await txn.record(Reservation.self, at: job.key)?.record else { return }
             var reservation = old
-            (reservation.addedGift, reservation.addedDonation, reservation.giftTaxDetails) = (nil, nil, [])
+            reservation.addedGift = nil
+            reservation.addedDonation = nil
+            reservation.giftTaxDetails = []
             try await txn.save(reservation, replacing: old)
         }
     }

@@ -42,7 +42,8 @@ package struct AddedGifts: Sendable {
                 throw DomainError.notFound
             }
             var reservation = old
-            (reservation.addedGift, reservation.includesGift) = (amount, inSamePayment && amount != nil)
+            reservation.addedGift = amount
+            reservation.includesGift = inSamePayment && amount != nil
             reservation.giftTaxDetails = amount == nil ? [] : [taxDetails].compactMap(\.self)
             guard reservation != old else { return }
             if taxDetails != nil, try await txn.isErased(user) { throw DomainError.notFound }

@@ -83,7 +83,8 @@ struct PlaceCounts {
         do throws(RecordError) {
             var reader = try KeyReader(item.key)
             _ = try reader.number()
-            let (type, count) = (try reader.number(), try reader.byte())
+            let type = try reader.number()
+            let count = try reader.byte()
             counts[type, default: [:]][count] = value
         } catch {
             throw .unreadable("a key of an event's places: \(error)")

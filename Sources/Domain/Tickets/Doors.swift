@@ -92,7 +92,8 @@ public struct Doors: Sendable {
                 try await txn.save(ticket, replacing: stored.record)
                 try TicketCounts.addUse(of: ticket, in: txn)
                 // The job of an earlier admission that was undone may still be scheduled under the same key.
-                let (job, due) = (TicketCheckedIn(checkIn), services.now)
+                let job = TicketCheckedIn(checkIn)
+                let due = services.now
                 txn.cancel(job, at: Home(of: code.event), due: due)
                 try txn.schedule(job, at: Home(of: code.event), due: due)
             }

@@ -28,7 +28,9 @@ package struct EventCopies: Sendable {
         try services.requireDinners()
         var details = source.details
         details.name = name ?? details.name
-        (details.starts, details.ends, details.slug) = (starts, nil, nil)
+        details.starts = starts
+        details.ends = nil
+        details.slug = nil
         let shift = EventShift(from: source.details, to: details)
         func moved(_ time: Instant?) -> Instant? { time.flatMap { shift?.shifted($0) } }
         details.ends = moved(source.details.ends)
@@ -43,9 +45,8 @@ package struct EventCopies: Sendable {
         )
         draft.isDraft = true
 
-        let (offer, plan) = (
-            try await Offers.read(sourceID, snapshot), try await SeatingPlan.read(of: sourceID, snapshot)
-        )
+        let offer = try await Offers.read(sourceID, snapshot)
+        let plan = try await SeatingPlan.read(of: sourceID, snapshot)
         let ids = try await services.ids.mint(1 + (offer?.types.count ?? 0)).sorted()
         let id = EventID(ids[0])
         let secret = context.secrets.random(32)
@@ -79,7 +80,8 @@ extension TicketQuestions {
     fileprivate func copy(for types: [TicketTypeID: TicketTypeID], at level: FeatureLevel) throws -> TicketQuestions {
         let copies = questions.map { question in
             var copy = question
-            (copy.id, copy.type) = (0, question.type.flatMap { types[$0] })
+            copy.id = 0
+            copy.type = question.type.flatMap { types[$0] }
             return copy
         }
         return try TicketQuestions(requiresNames: requiresNames, questions: copies)

@@ -36,10 +36,8 @@ extension Reservation {
             claims.append(PlaceClaim(key: own, delta: item.places, ceiling: holder.isGuest ? nil : limit))
         }
         if let code, let promoCode {
-            let (money, uses) = (
-                TicketKeys.uses(.discount, of: promoCode, at: event),
-                TicketKeys.uses(.tickets, of: promoCode, at: event)
-            )
+            let money = TicketKeys.uses(.discount, of: promoCode, at: event)
+            let uses = TicketKeys.uses(.tickets, of: promoCode, at: event)
             claims.append(PlaceClaim(key: money, delta: discount, ceiling: code.budget))
             claims.append(PlaceClaim(key: uses, delta: discountedPlaces, ceiling: code.ticketLimit))
         }

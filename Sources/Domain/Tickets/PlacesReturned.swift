@@ -154,7 +154,8 @@ private struct OfferRound {
     private mutating func keep(for queued: QueuedEntry, until starts: Instant) throws(TransactionError) -> Bool {
         guard reservations.services.database.level >= .realMoney else { return false }
         pools.keep(queued)
-        let (job, home) = (PlacesReturned(pools.sales.event, cause: .max / 2), Home(of: pools.sales.event))
+        let job = PlacesReturned(pools.sales.event, cause: .max / 2)
+        let home = Home(of: pools.sales.event)
         txn.cancel(job, at: home, due: starts)
         try txn.schedule(job, at: home, due: starts)
         return true

@@ -21,7 +21,9 @@ extension PromoCodes {
         return try await update(known, .promoCodeChanged, by: user, once: key, answer: answer) { stored, txn in
             try await Self.requireTypes(of: terms, in: txn)
             var code = terms
-            (code.code, code.made, code.unknownFields) = (stored.code, stored.made, stored.unknownFields)
+            code.code = stored.code
+            code.made = stored.made
+            code.unknownFields = stored.unknownFields
             return code
         }
     }
@@ -40,7 +42,8 @@ extension PromoCodes {
         return try await update(known, .promoCodeEnded, by: user, once: key, answer: answer) { stored, txn in
             let now = try await txn.now()
             var code = stored
-            (code.starts, code.ends) = (stored.starts.map { min($0, now) }, min(stored.ends ?? now, now))
+            code.starts = stored.starts.map { min($0, now) }
+            code.ends = min(stored.ends ?? now, now)
             return code
         }
     }

@@ -119,7 +119,8 @@ struct RefundPlan: Sendable {
         at now: Instant,
         in txn: Transaction
     ) async throws(TransactionError) {
-        let (event, holder) = (reservation.record.event, reservation.record.holder)
+        let event = reservation.record.event
+        let holder = reservation.record.holder
         var owned: [TicketTypeID: Int64] = [:]
         var free: [TicketTypeID: Int64] = [:]
         for stored in tickets {

@@ -17,7 +17,9 @@ extension Reservation {
     /// Sets the gift that is paid together with the places. A gift that is a second payment is dropped: if that gift
     /// was charged, it is rebuilt from its own charge.
     fileprivate mutating func setIncludedGift(_ donation: Donation?) {
-        (addedGift, addedDonation, includesGift) = (donation?.total.amount, donation?.id, donation != nil)
+        addedGift = donation?.total.amount
+        addedDonation = donation?.id
+        includesGift = donation != nil
     }
 
     /// Whether a decoded memo is within the limits of a reservation.
@@ -49,7 +51,8 @@ extension ReservationPurpose: RebuildablePurpose {
                 try reservation.take(.beginPayment)
                 reservation.paymentEnds = try await txn.now().advanced(by: .seconds(60))
             }
-            (reservation.payment, reservation.sale) = (payment.id, sale)
+            reservation.payment = payment.id
+            reservation.sale = sale
             reservation.setIncludedGift(donation)
             if let donation { try Donations(services).hold(donation, paidBy: payment, in: txn) }
             try await txn.save(reservation, replacing: stored?.record)

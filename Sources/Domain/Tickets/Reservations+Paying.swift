@@ -47,14 +47,16 @@ extension Reservations {
         let runResult = try await once.run(.init(.reservationChange, id)) { txn in
             let (stored, now): (Stored<Reservation>, Instant)
             if let first = known {
-                (stored, now) = (first, foundAt)
+                stored = first
+                now = foundAt
                 txn.check(reservationKey.bytes, .hasVersion(first.version))
                 known = nil
             } else {
                 guard let again = try await txn.record(Reservation.self, at: reservationKey) else {
                     throw DomainError.notFound
                 }
-                (stored, now) = (again, try await txn.now())
+                stored = again
+                now = try await txn.now()
             }
             let (reservation, tickets) = try await sell(stored.record, ids, offer, at: now, in: txn)
             let shown = tickets.map { context.shown($0, to: user, offer.sales) }

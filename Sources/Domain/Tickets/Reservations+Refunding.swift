@@ -281,7 +281,8 @@ extension Reservation {
     /// order that is unpaid or was paid offline.
     fileprivate func requireWhole(_ ending: [Ticket], of all: [Ticket], at level: FeatureLevel) throws(DomainError) {
         guard !ending.isEmpty else { return }
-        let (ids, groups) = (Set(ending.map(\.id)), Set(ending.compactMap(\.group)))
+        let ids = Set(ending.map(\.id))
+        let groups = Set(ending.compactMap(\.group))
         let isOneUnit = isPricedOffline && level < .paymentMovements
         let isPartial = all.contains { ticket in
             ticket.isLive && !ids.contains(ticket.id) && (isOneUnit || ticket.group.map(groups.contains) == true)

@@ -113,7 +113,8 @@ public struct TicketHolders: Sendable {
             let receiver = try await txn.guestUser(for: address, context.secrets).id
             var ticket = try await transferred(stored.record, to: receiver, in: txn)
             let response = answer(VisibleTicket(ticket: ticket, code: nil), stored.record.isKeptByOrganization)
-            (ticket.attendee, ticket.isPassedByMail) = (name.map { TicketAttendee(name: $0) }, true)
+            ticket.attendee = name.map { TicketAttendee(name: $0) }
+            ticket.isPassedByMail = true
             // Keep the answers that a table's host has given for the guest whom they name.
             if stored.record.isWithHost, name != nil, stored.record.attendee?.name == name {
                 ticket.attendee = stored.record.attendee
@@ -144,7 +145,8 @@ public struct TicketHolders: Sendable {
     }
 
     private func transferred(_ old: Ticket, to receiver: UserID, in txn: Transaction) async throws -> Ticket {
-        let (type, sales) = (TicketKeys.type(old.type, of: old.event), TicketKeys.sales(of: old.event))
+        let type = TicketKeys.type(old.type, of: old.event)
+        let sales = TicketKeys.sales(of: old.event)
         guard let type = try await txn.record(TicketType.self, at: type)?.record,
             let sales = try await txn.record(TicketSales.self, at: sales)?.record
         else { throw TransactionError.unreadable("ticket \(old.id) has no type") }

@@ -41,14 +41,16 @@ enum TicketRecord {
             try item.require(TicketKeys.type(type.id, of: type.event))
             self = .type(type)
         case .ticketPlaces:
-            let (event, type) = (EventID(try reader.number()), try reader.number())
+            let event = EventID(try reader.number())
+            let type = try reader.number()
             guard let count = PlaceCount(rawValue: try reader.byte()) else {
                 throw RecordError("unknown counter kind")
             }
             self = .places(event, type == 0 ? nil : TicketTypeID(type), count, try item.counter())
         case .reservations: self = .reservation(try item.record())
         case .placesOfUsers:
-            let (user, type) = (UserID(try reader.number()), TicketTypeID(try reader.number()))
+            let user = UserID(try reader.number())
+            let type = TicketTypeID(try reader.number())
             self = .placesOfUser(user, type, try item.counter())
         case .tickets: self = .ticket(try item.record())
         case .scans: self = .checkIn(try item.record())
@@ -124,7 +126,8 @@ enum TicketRecord {
     private static func expectations(of entry: WaitlistEntry) -> [Expectation] {
         guard let reservation = entry.reservation else {
             if entry.hasEnded { return [] }
-            let (key, label) = (TicketKeys.sales(of: entry.event), "the sale for which \(entry.user) waits")
+            let key = TicketKeys.sales(of: entry.event)
+            let label = "the sale for which \(entry.user) waits"
             return [Expectation("waitlist", key, label) { (sales: TicketSales) in sales.hasWaitlist }]
         }
         let key = TicketKeys.reservation(reservation, of: entry.user)

@@ -130,7 +130,8 @@ struct TicketSums: GlobalVerificationRule {
             }
         }
         for use in Set(promoCounts.keys).union(promoUses.keys).sorted(by: { $0.code < $1.code }) {
-            let (count, sum) = (promoCounts[use] ?? 0, promoUses[use] ?? 0)
+            let count = promoCounts[use] ?? 0
+            let sum = promoUses[use] ?? 0
             guard count != sum else { continue }
             report.breach(
                 "promo-code",
@@ -148,7 +149,8 @@ struct TicketSums: GlobalVerificationRule {
     private mutating func compareUsers(_ report: inout VerificationReport) {
         let owners = Set(counted.keys).union(owned.keys).sorted { ($0.user, $0.type) < ($1.user, $1.type) }
         for owner in owners {
-            let (count, sum) = (counted[owner] ?? 0, owned[owner] ?? 0)
+            let count = counted[owner] ?? 0
+            let sum = owned[owner] ?? 0
             guard count != sum else { continue }
             let detail = "user \(owner.user) counts \(count) places of ticket type \(owner.type), and has \(sum)"
             report.breach("places-of-user", detail)

@@ -102,7 +102,8 @@ public struct TicketTypes: Sendable {
             let committed = try await services.database.transact { txn in
                 let owner = try await context.event(event, organizedBy: user, or: .forbidden, in: txn).organizationID
                 try await services.recordActivity(.ticketTypeChanged, by: user, for: owner, event: event, in: txn)
-                let (key, salesKey) = (TicketKeys.type(id, of: event), TicketKeys.sales(of: event))
+                let key = TicketKeys.type(id, of: event)
+                let salesKey = TicketKeys.sales(of: event)
                 guard let stored = try await txn.record(TicketType.self, at: key),
                     let sales = try await txn.record(TicketSales.self, at: salesKey)
                 else { throw DomainError.notFound }

@@ -31,7 +31,8 @@ extension TicketsCapability: PersonalDataProvider {
                 guard
                     let released = try await reservations.services.database.snapshot().record(Reservation.self, at: key)
                 else { return }
-                (reservation, version) = (released.record, released.version)
+                reservation = released.record
+                version = released.version
             }
             let old = reservation
             reservation.erasePersonalData()
@@ -192,13 +193,18 @@ extension Reservation {
     mutating func erasePersonalData() {
         attendees = []
         staffOrder?.name = nil
-        (billing, giftTaxDetails) = (nil, [])
+        billing = nil
+        giftTaxDetails = []
         for index in refunds.indices { refunds[index].reason = nil }
     }
 }
 
 extension Ticket {
-    mutating func erasePersonalData() { (attendee, note, hostEntry) = (nil, nil, nil) }
+    mutating func erasePersonalData() {
+        attendee = nil
+        note = nil
+        hostEntry = nil
+    }
 }
 
 extension TicketTransferred {

@@ -61,9 +61,8 @@ struct TicketsBought: Job {
                 try await notices(txn)
                 try await news(txn)
                 for purchase in paid where subscribers.contains(purchase.event.organizationID) {
-                    let (payload, organization) = (
-                        ReservationPayload(purchase.reservation), purchase.event.organizationID
-                    )
+                    let payload = ReservationPayload(purchase.reservation)
+                    let organization = purchase.event.organizationID
                     try await txn.notifyWebhooks(.reservationPaid, payload, of: organization, at: group.now)
                 }
             }

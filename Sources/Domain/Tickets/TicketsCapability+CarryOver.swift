@@ -6,7 +6,9 @@ extension TicketsCapability: CarryOverProvider {
             var sales: TicketSales = try row.record()
             // Replace the signing key. With the old key, an offline scanner would admit the rehearsal's tickets.
             (sales.secret, sales.publicKey) = live.newSigningKey()
-            (sales.hasWaitlist, sales.moveAnnouncedAt, sales.isMoveWithheld) = (false, nil, false)
+            sales.hasWaitlist = false
+            sales.moveAnnouncedAt = nil
+            sales.isMoveWithheld = false
             live.put(sales, from: row)
             live.add(sales.capacity ?? TicketSales.unlimited, to: TicketKeys.places(.free, of: sales.event), from: row)
         }
@@ -14,7 +16,8 @@ extension TicketsCapability: CarryOverProvider {
             var type: TicketType = try row.record()
             type.earlierTerms = []
             live.put(type, from: row)
-            let (size, blocked) = (type.details.sizeInPlaces, type.details.blockedPlaces)
+            let size = type.details.sizeInPlaces
+            let blocked = type.details.blockedPlaces
             live.add(size - blocked, to: TicketKeys.places(.free, of: type.event, type.id), from: row)
             live.add(-blocked, to: TicketKeys.places(.free, of: type.event), from: row)
             if type.usedBlocked > 0 { live.afterAllRows { [type] in $0.blockUsedPlaces(of: type, from: row) } }
@@ -36,9 +39,8 @@ extension CarriedRows {
     /// fit, because the type or the event may have become smaller since.
     fileprivate mutating func blockUsedPlaces(of rehearsed: TicketType, from row: ScannedEntry) {
         var type = rehearsed
-        let (ofEvent, ofType) = (
-            TicketKeys.places(.free, of: type.event), TicketKeys.places(.free, of: type.event, type.id)
-        )
+        let ofEvent = TicketKeys.places(.free, of: type.event)
+        let ofType = TicketKeys.places(.free, of: type.event, type.id)
         let count = min(type.usedBlocked, min(sum(at: ofEvent), sum(at: ofType)) / type.details.admits)
         type.details.blocked += count
         type.usedBlocked = 0

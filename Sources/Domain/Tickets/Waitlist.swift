@@ -182,7 +182,8 @@ extension Transaction {
     /// Removes a waiting entry from its event's queue, with or without an offer.
     func dequeue(_ waiting: WaitlistEntry, offering reservation: ReservationID? = nil) async throws(TransactionError) {
         var entry = waiting
-        (entry.reservation, entry.hasEnded) = (reservation, reservation == nil)
+        entry.reservation = reservation
+        entry.hasEnded = reservation == nil
         entry.guest = waiting.guest.map { GuestMark(visit: $0.visit) }
         entry.client = nil
         try await save(entry, replacing: waiting)

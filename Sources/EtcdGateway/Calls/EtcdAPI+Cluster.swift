@@ -33,7 +33,8 @@ extension EtcdAPI {
     func status(_ call: Call, _ body: Body) async throws -> Answer {
         try body.read { _ in }
         let view = try await open(call, for: []).view
-        let (revision, usage) = (try await view.present().revision, view.namespace.usage)
+        let revision = try await view.present().revision
+        let usage = view.namespace.usage
         // etcdctl divides by it.
         let size = max(1, usage.bytes)
         return header(revision).with(2, "version", text: Self.version).with(3, "dbSize", integer: size)

@@ -29,7 +29,8 @@ extension EtcdAPI {
         // First, so that nothing is deleted if the response is too large, or must wait for memory.
         let previous = request.returnsPrevious ? try await records(of: selection, at: began, in: view, holding) : []
         var deletion = try RangeDeletion(of: selection, unchangedSince: began.timestamp, in: view)
-        var (count, deleted) = (0, Set<[UInt8]>())
+        var count = 0
+        var deleted = Set<[UInt8]>()
         do {
             while !deletion.isFinished {
                 let keys = try await retryingDuringOutage { try await deletion.deleteBatch() }

@@ -46,7 +46,8 @@ extension EtcdAPI {
         let bytes = body.sizeBytes + 256 * step.size
         var outcome = try await evaluateInTurn(deferred?.transaction ?? step, in: view, bytes: bytes)
         try await deferred?.complete(&outcome, in: view)
-        let (result, timestamp) = (outcome.result, outcome.timestamp)
+        let result = outcome.result
+        let timestamp = outcome.timestamp
         let revision = result.followsWrite ? timestamp : try await view.revision(at: timestamp)
         return Reply(answer: result.answer(header: header(revision), revision: revision), memory: outcome.memory)
     }

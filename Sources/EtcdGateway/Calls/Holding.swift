@@ -72,7 +72,11 @@ final class Holding {
     }
 
     /// Releases the memory of a transaction's attempt. The credit remains for the next one.
-    func release() { (reservations, reservedBytes, heldBytes) = ([], 0, 0) }
+    func release() {
+        reservations = []
+        reservedBytes = 0
+        heldBytes = 0
+    }
 
     private func reserve(bytes: Int) throws {
         reservedBytes += bytes

@@ -56,7 +56,8 @@ struct RangeRequest {
 
     init(_ message: inout Message) throws {
         span = try KeySpan(&message)
-        let (limit, revision) = (try message.integer(3, "limit"), try message.integer(4, "revision"))
+        let limit = try message.integer(3, "limit")
+        let revision = try message.integer(4, "revision")
         self.limit = limit > 0 ? Int(limit) : .max
         self.revision = revision > 0 ? Timestamp(UInt64(revision)) : nil
         order = try message.choice(5, "sort_order")

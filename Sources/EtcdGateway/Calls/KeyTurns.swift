@@ -28,7 +28,8 @@ final class KeyTurns: Sendable {
         of namespace: NamespaceID,
         _ body: () async throws -> Value
     ) async throws -> Value {
-        let (key, began) = (Key(namespace: namespace, bytes: bytes), ContinuousClock.now)
+        let key = Key(namespace: namespace, bytes: bytes)
+        let began = ContinuousClock.now
         var lastProgress = try await wait(for: key)
         defer { pass(key, lastProgress: lastProgress) }
         try Task.checkCancellation()

@@ -60,7 +60,8 @@ struct RangeReader {
 
     private func readInOrder() async throws -> RangeResult {
         var result = RangeResult()
-        var (rest, lastKey) = (KeySelection?.some(request.span.selection), [UInt8]())
+        var rest = KeySelection?.some(request.span.selection)
+        var lastKey = [UInt8]()
         while let selection = rest, result.count < request.limit {
             if mayStream, result.unread == nil, holding.heldBytes >= Self.bufferedBytes {
                 result.unread = RangeResult.Unread(selection: selection)
@@ -68,7 +69,8 @@ struct RangeReader {
             let content = result.unread == nil ? request.content : .metadata
             let page = try await source.page(selection, content, limit: request.limit - result.count)
             try add(page.records, to: &result)
-            (rest, lastKey) = (page.rest, page.records.last?.key ?? lastKey)
+            rest = page.rest
+            lastKey = page.records.last?.key ?? lastKey
         }
         guard let rest else { return result }
         let left: Int
@@ -102,7 +104,10 @@ struct RangeReader {
     }
 
     private func readSorted() async throws -> RangeResult {
-        var (records, count, matches, heldBytes) = ([KeyRecord](), 0, 0, 0)
+        var records = [KeyRecord]()
+        var count = 0
+        var matches = 0
+        var heldBytes = 0
         func sortAndLimit() {
             if !request.isInKeyOrder { records.sort(by: request.precedes) }
             records.removeLast(max(0, records.count - request.limit))

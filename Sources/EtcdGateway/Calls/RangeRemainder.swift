@@ -22,7 +22,10 @@ struct RangeRemainder: Sendable {
         credit: [Share]
     ) {
         self.credit = credit
-        (content, self.unread, self.view, self.snapshot) = (request.content, unread, view, snapshot)
+        content = request.content
+        self.unread = unread
+        self.view = view
+        self.snapshot = snapshot
     }
 
     var sizeBytes: Int { unread.sizeBytes }

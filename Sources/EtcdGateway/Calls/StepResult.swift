@@ -38,7 +38,9 @@ struct StepResult {
         case .range: field = (1, "response_range")
         case .put: field = (2, "response_put")
         case .delete: field = (3, "response_delete_range")
-        case .conditional: (field, revision) = ((4, "response_txn"), 0)
+        case .conditional:
+            field = (4, "response_txn")
+            revision = 0
         }
         let header = Answer().with(1, "header", message: Answer().with(3, "revision", integer: revision))
         return Answer().with(field.number, field.name, message: answer(header, commit, before: before))

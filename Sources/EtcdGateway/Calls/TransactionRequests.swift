@@ -208,7 +208,8 @@ enum Step {
         case .put(let put): return ([put.key], [])
         case .delete(let delete): return ([], [delete.span])
         case .conditional(let txn):
-            let (success, failure) = (try Self.written(by: txn.success), try Self.written(by: txn.failure))
+            let success = try Self.written(by: txn.success)
+            let failure = try Self.written(by: txn.failure)
             return (success.puts.union(failure.puts), success.deletions + failure.deletions)
         }
     }

@@ -38,7 +38,10 @@ final class FrameWriter: ChannelOutboundHandler, NIOHTTP2FrameDelegate {
     func goAway() {
         guard !hasSentGoAway, let context else { return }
         hasSentGoAway = true
-        let (length, flags, stream, noError) = (UInt32(8), UInt8(0), UInt32(0), UInt32(0))
+        let length = UInt32(8)
+        let flags = UInt8(0)
+        let stream = UInt32(0)
+        let noError = UInt32(0)
         batch.writeMultipleIntegers(length << 8 | UInt32(Self.goAwayType), flags, stream)
         batch.writeMultipleIntegers(Int32(lastAccepted), noError)
         flush(context: context)
@@ -47,7 +50,9 @@ final class FrameWriter: ChannelOutboundHandler, NIOHTTP2FrameDelegate {
     /// NIOHTTP2 calls this just before it writes the frame.
     func wroteFrame(_ frame: HTTP2Frame) {
         guard case .goAway = frame.payload else { return }
-        (isNextWriteGoAway, hasSentGoAway, hasFailed) = (true, true, true)
+        isNextWriteGoAway = true
+        hasSentGoAway = true
+        hasFailed = true
     }
 
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }

@@ -44,7 +44,10 @@ final class GRPCConnection: ChannelInboundHandler {
         _ resources: ListenerResources,
         on loop: any EventLoop
     ) {
-        (self.etcd, self.observer, self.peer, self.resources) = (etcd, observer, peer, resources)
+        self.etcd = etcd
+        self.observer = observer
+        self.peer = peer
+        self.resources = resources
         executor = EventLoopExecutor(loop)
     }
 

@@ -54,7 +54,8 @@ final class GRPCStream {
     private var loop: any EventLoop { connection.executor.loop }
 
     init(_ id: HTTP2StreamID, _ head: GRPC.Head, on connection: GRPCConnection) {
-        (self.id, self.connection) = (id, connection)
+        self.id = id
+        self.connection = connection
         json = JSONExchange(head)
         call = EtcdAPI.Call(
             endpoint: head.endpoint,
@@ -123,7 +124,8 @@ final class GRPCStream {
     }
 
     private func serve(_ json: JSONExchange) {
-        let (responder, body) = (makeResponder(), Body.json(request))
+        let responder = makeResponder()
+        let body = Body.json(request)
         connection.runningCalls += 1
         state = .running(Task { await responder.serve(json, body) }, nil)
     }
@@ -132,7 +134,8 @@ final class GRPCStream {
     func admitLargeRequest() {
         guard case .queued = state, admission == nil else { return }
         guard call.endpoint?.carriesValues == true else { return receiveLargeRequest() }
-        let (responder, bytes) = (makeResponder(), largeRequestBytes)
+        let responder = makeResponder()
+        let bytes = largeRequestBytes
         connection.runningCalls += 1
         admission = Task(executorPreference: connection.executor) { await responder.admitRequest(bytes: bytes) }
     }
@@ -150,7 +153,8 @@ final class GRPCStream {
     }
 
     private func receiveLargeRequest() {
-        (state, lastTransfer) = (.receiving, .now())
+        state = .receiving
+        lastTransfer = .now()
         openWindow(by: largeRequestBytes)
     }
 
@@ -163,7 +167,8 @@ final class GRPCStream {
     private func checkLength() throws {
         guard let length = try requestLength() else { return }
         guard largeRequestBytes == 0, GRPC.prefixBytes + length >= GRPCLimits.initialWindowBytes else { return }
-        (state, largeRequestBytes) = (.queued, length)
+        state = .queued
+        largeRequestBytes = length
         connection.enqueueLargeRequest(self)
     }
 
@@ -210,7 +215,9 @@ final class GRPCStream {
     func complete(_ result: Result<ByteBuffer?, EtcdError>, keeping memory: [Share]) {
         connection.runningCalls -= 1
         guard case .running = state else { return }
-        (request, reservations, responseMemory) = (ByteBuffer(), [], memory)
+        request = ByteBuffer()
+        reservations = []
+        responseMemory = memory
         switch result {
         case .failure(let error): finish(error)
         case .success(let message):
@@ -224,7 +231,9 @@ final class GRPCStream {
     func complete(_ response: PlainResponse, of json: JSONExchange) {
         connection.runningCalls -= 1
         guard case .running = state else { return }
-        (request, reservations, responseMemory) = (ByteBuffer(), [], response.memory)
+        request = ByteBuffer()
+        reservations = []
+        responseMemory = response.memory
         record(response.status)
         stop(because: nil)
         write(response, of: json)
@@ -280,11 +289,14 @@ final class GRPCStream {
         switch exchange(&state, with: .finished) {
         case .finished: return false
         case .running(let task, _): if error != nil { task.cancel() }
-        case .receiving, .queued: (request, reservations) = (ByteBuffer(), [])
+        case .receiving, .queued:
+            request = ByteBuffer()
+            reservations = []
         }
         admission?.cancel()
         requestCredit = nil
-        (deadline, lastTransfer) = (.distantFuture, .now())
+        deadline = .distantFuture
+        lastTransfer = .now()
         record(error?.code.status ?? .ok)
         return true
     }

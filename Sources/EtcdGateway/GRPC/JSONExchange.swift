@@ -15,7 +15,9 @@ struct JSONExchange: Sendable {
     /// Returns nil for gRPC.
     init?(_ head: GRPC.Head) {
         guard head.isJSON else { return nil }
-        (target, contentLength, omitsBody) = (head.path, head.contentLength, head.method == "HEAD")
+        target = head.path
+        contentLength = head.contentLength
+        omitsBody = head.method == "HEAD"
     }
 
     /// Returns the length to make room for. A request that announces none, and may outgrow its window, gets the most.

@@ -28,7 +28,10 @@ package struct EtcdListener: Service, CustomStringConvertible {
         logger: Logger,
         onServing: @escaping @Sendable (Int) -> Void
     ) {
-        (self.etcd, self.resources, self.logger, self.onServing) = (etcd, resources, logger, onServing)
+        self.etcd = etcd
+        self.resources = resources
+        self.logger = logger
+        self.onServing = onServing
         refusals = RefusalLog(logger)
     }
 
@@ -95,7 +98,9 @@ package struct EtcdListener: Service, CustomStringConvertible {
         isSecure: Bool
     ) throws {
         var limits = NIOHTTPDecoderLimitConfiguration()
-        (limits.maxHeaderFieldSize, limits.maxHeaderListSize, limits.maxHeaderFieldCount) = (8 << 10, 16 << 10, 100)
+        limits.maxHeaderFieldSize = 8 << 10
+        limits.maxHeaderListSize = 16 << 10
+        limits.maxHeaderFieldCount = 100
         try pipeline.configureHTTPServerPipeline(
             position: .before(next),
             withPipeliningAssistance: false,

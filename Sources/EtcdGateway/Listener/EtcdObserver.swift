@@ -13,7 +13,8 @@ final class EtcdObserver: Sendable {
         for endpoint in EtcdEndpoint.allCases {
             series[endpoint] = observation.series(endpoint.isGet ? .get : .post, endpoint.rawValue)
         }
-        (self.series, self.logger) = (series, logger)
+        self.series = series
+        self.logger = logger
     }
 
     func record(_ call: EtcdAPI.Call, status: Int, since start: UInt64) {

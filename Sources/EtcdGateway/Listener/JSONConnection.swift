@@ -45,7 +45,9 @@ final class JSONConnection: ChannelInboundHandler {
     private var isQuiescing = false
 
     init(_ etcd: EtcdAPI, _ observer: EtcdObserver, _ peer: Peer) {
-        (self.etcd, self.observer, self.peer) = (etcd, observer, peer)
+        self.etcd = etcd
+        self.observer = observer
+        self.peer = peer
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -72,13 +74,15 @@ final class JSONConnection: ChannelInboundHandler {
             respond(to: request, context)
         case (_, let current):
             // A pipelined request. Closing tells the client to send it again (RFC 9112, section 9.3.2).
-            (state, closesAfterResponse) = (current, true)
+            state = current
+            closesAfterResponse = true
         }
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event is ChannelShouldQuiesceEvent else { return context.fireUserInboundEventTriggered(event) }
-        (closesAfterResponse, isQuiescing) = (true, true)
+        closesAfterResponse = true
+        isQuiescing = true
         if case .idle = state { context.close(promise: nil) } else { endLongLivedCall() }
     }
 
@@ -139,7 +143,8 @@ final class JSONConnection: ChannelInboundHandler {
         _ observer: EtcdObserver,
         _ channel: any Channel
     ) async -> Ending {
-        let (start, call) = (WallClock.monotonicNanoseconds(), request.call)
+        let start = WallClock.monotonicNanoseconds()
+        let call = request.call
         let response: PlainResponse
         do {
             if let refusal = request.refusal { throw refusal }

@@ -25,7 +25,8 @@ final class Peer: Sendable {
 
     /// - Parameter budget: For requests, until the namespace is known.
     init(_ channel: (any Channel)?, budget: MemoryBudget, refusals: RefusalLog? = nil) {
-        (self.channel, self.refusals) = (channel, refusals)
+        self.channel = channel
+        self.refusals = refusals
         address = channel?.remoteAddress?.ipAddress ?? ""
         certificate = channel.flatMap(ClientCertificates.presented)
         state = Mutex(State(budget: budget))

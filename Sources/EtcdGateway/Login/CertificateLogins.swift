@@ -29,7 +29,8 @@ package final class CertificateLogins: Sendable {
         usages.withLock { usages in
             var usage = usages[apiKey]?[expiry] ?? Usage()
             usage.connections += 1
-            (usage.address, usage.lastLogin) = (address, now)
+            usage.address = address
+            usage.lastLogin = now
             usages[apiKey, default: [:]][expiry] = usage
         }
     }

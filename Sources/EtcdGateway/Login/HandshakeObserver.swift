@@ -10,7 +10,10 @@ final class HandshakeObserver: ChannelInboundHandler, RemovableChannelHandler {
     private let refusals: RefusalLog
     private let address: String
 
-    init(_ refusals: RefusalLog, address: String) { (self.refusals, self.address) = (refusals, address) }
+    init(_ refusals: RefusalLog, address: String) {
+        self.refusals = refusals
+        self.address = address
+    }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         context.fireChannelRead(data)

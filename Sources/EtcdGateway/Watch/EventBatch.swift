@@ -35,7 +35,9 @@ struct EventBatch {
                 memory.append(try view.shares.reserve(bytes: 2 * $0, forCommitAt: timestamp))
             }
         }
-        (self.memory, allowsFragments, commitCount) = (memory, request.allowsFragments, previous?.count ?? first.count)
+        self.memory = memory
+        allowsFragments = request.allowsFragments
+        commitCount = previous?.count ?? first.count
         for (index, commit) in first.prefix(commitCount).enumerated() {
             var events: [Answer] = []
             for (position, change) in commit.events.enumerated() {
@@ -50,20 +52,24 @@ struct EventBatch {
     ///
     /// - Parameter limit: A message ends with the commit that reaches it.
     func messages(ofBytes limit: Int, _ header: (Timestamp) -> Answer) -> [Answer] {
-        var (messages, events, bytes) = ([Answer](), [Answer](), 0)
+        var messages = [Answer]()
+        var events = [Answer]()
+        var bytes = 0
         for commit in commits {
             for event in commit.events {
                 if allowsFragments, bytes > 0, bytes + event.sizeBytes > Self.fragmentBytes {
                     let fragment = header(commit.revision).with(7, "fragment", flag: true)
                     messages.append(fragment.with(11, "events", messages: events))
-                    (events, bytes) = ([], 0)
+                    events = []
+                    bytes = 0
                 }
                 events.append(event)
                 bytes += event.sizeBytes
             }
             if bytes >= limit || commit.revision == commits.last?.revision {
                 messages.append(header(commit.revision).with(11, "events", messages: events))
-                (events, bytes) = ([], 0)
+                events = []
+                bytes = 0
             }
         }
         return messages

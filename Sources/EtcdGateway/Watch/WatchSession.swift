@@ -32,7 +32,9 @@ final class WatchSession: Sendable {
     private let failures = AsyncStream.makeStream(of: EtcdError.self, bufferingPolicy: .bufferingOldest(1))
 
     init(_ etcd: EtcdAPI, _ call: EtcdAPI.Call, in view: NamespaceView, send: @escaping Send) {
-        (self.etcd, self.call, output) = (etcd, call, send)
+        self.etcd = etcd
+        self.call = call
+        output = send
         origin = view.cursor(at: .zero)
     }
 

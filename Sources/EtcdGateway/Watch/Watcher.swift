@@ -27,7 +27,8 @@ struct Watcher: Sendable {
     var canRun: Bool { watch != nil }
 
     init(_ request: WatchRequest, _ etcd: EtcdAPI, _ call: EtcdAPI.Call, in group: WatchGroup?) async throws {
-        (self.request, self.etcd) = (request, etcd)
+        self.request = request
+        self.etcd = etcd
         (view, caller) = try await etcd.open(call, for: [.read])
         if request.span.isOneKey { try view.scope.check(request.span.key) }
         let present = try await view.present()
@@ -51,7 +52,8 @@ struct Watcher: Sendable {
     /// - Throws: `CancellationError`, or an error after which the client must watch again.
     func run(batchBytes: Int, _ send: Send) async throws {
         guard var watch else { return }
-        var (sentThrough, lastSent) = (watch.cursor.timestamp, ContinuousClock.now)
+        var sentThrough = watch.cursor.timestamp
+        var lastSent = ContinuousClock.now
         do {
             while true {
                 let page = try await nextPage(of: &watch)
@@ -90,7 +92,8 @@ struct Watcher: Sendable {
 
     /// Returns whether the filters have left an event.
     private func deliver(_ commits: ArraySlice<WatchPage.Commit>, batchBytes: Int, _ send: Send) async throws -> Bool {
-        var (rest, hasSent) = (commits, false)
+        var rest = commits
+        var hasSent = false
         let isCatchingUp = commits.count > Self.maxUnbatchedCommits || commits.contains { $0.timestamp <= createdAt }
         while !rest.isEmpty {
             let batch = try await retryingDuringOutage { try await EventBatch(beginning: rest, request, in: view) }

@@ -36,7 +36,10 @@ struct EtcdError: Error, Hashable {
     let code: Code
     let message: String
 
-    init(_ code: Code, _ message: String) { (self.code, self.message) = (code, message) }
+    init(_ code: Code, _ message: String) {
+        self.code = code
+        self.message = message
+    }
 
     static let emptyKey = EtcdError(.invalidArgument, "etcdserver: key is not provided")
     static let keyNotFound = EtcdError(.invalidArgument, "etcdserver: key not found")

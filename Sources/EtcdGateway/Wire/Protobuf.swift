@@ -60,7 +60,8 @@ extension ByteBuffer {
 
     mutating func writeVarint(_ value: UInt64) {
         writeWithUnsafeMutableBytes(minimumWritableBytes: Protobuf.size(ofVarint: value)) { bytes in
-            var (rest, index) = (value, 0)
+            var rest = value
+            var index = 0
             while rest >= 0x80 {
                 bytes[index] = UInt8(truncatingIfNeeded: rest) | 0x80
                 rest >>= 7

@@ -48,7 +48,9 @@ struct Catalog: Sendable {
         for item in try await snapshot.entries(in: KeyRange(Self.epochKey, Self.range(.ledger).lower)) {
             let id = NamespaceID(UInt64(bytes: item.key.suffix(8)))
             switch item.key.dropFirst().first.flatMap(Table.init) {
-            case .epoch: (epoch, cluster) = (item.entry.version, try Row(item.entry, count: 0).text)
+            case .epoch:
+                epoch = item.entry.version
+                cluster = try Row(item.entry, count: 0).text
             case .namespaces: namespaces.append(try Namespace(item.entry, epoch: epoch))
             case .usage: usage[id] = try NamespaceUsage(item.entry)
             case .written: usage[id, default: NamespaceUsage()].written = item.entry.sum ?? 0

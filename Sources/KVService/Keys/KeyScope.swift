@@ -31,7 +31,8 @@ package struct KeyScope: Sendable {
 
     /// Like ``stored(_:)-(KeySelection)``, but refuses a selection instead of cutting it, for a condition on all its keys.
     func stored(whole selection: KeySelection) throws(ServiceError) -> KeyRange {
-        let (allowed, wanted) = (try stored(selection), try requested(selection))
+        let allowed = try stored(selection)
+        let wanted = try requested(selection)
         guard wanted.isEmpty || allowed == wanted else { throw outsidePrefix }
         return allowed
     }

@@ -91,7 +91,8 @@ extension KeyStore {
         // Deletions and short-lived ids are the ways out, so they have a reserve.
         let onlyDeletes = request.hasWrites && !request.addsData
         let mayUseReserve = onlyDeletes || identity.keptSeconds ?? .max <= ServiceLimits.shortIDSeconds
-        let (used, quota) = (view.namespace.usage.outcomeBytes, view.namespace.outcomeQuotaBytes)
+        let used = view.namespace.usage.outcomeBytes
+        let quota = view.namespace.outcomeQuotaBytes
         guard used >= (mayUseReserve ? 2 * quota : quota) else { return }
         throw ServiceError(
             .quotaExceeded,

@@ -8,9 +8,17 @@ package struct KeyStore: Sendable {
     let view: NamespaceView?
 
     /// The keys of `/v1/kv`.
-    package init(operatorsOf database: Database) { (self.database, scope, view) = (database, .operators, nil) }
+    package init(operatorsOf database: Database) {
+        self.database = database
+        scope = .operators
+        view = nil
+    }
 
-    init(_ view: NamespaceView) { (database, scope, self.view) = (view.database, view.scope, view) }
+    init(_ view: NamespaceView) {
+        database = view.database
+        scope = view.scope
+        self.view = view
+    }
 
     package var maxValueBytes: Int { view?.maxValueBytes ?? KeyValueLimits.valueBytes }
 

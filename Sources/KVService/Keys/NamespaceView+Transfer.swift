@@ -77,7 +77,8 @@ extension NamespaceView {
         func covered(_ page: KeyPage) -> [EntryPage.Entry] {
             page.items.filter { item in next.map { KeyOrder.compare(item.key, $0) < 0 } ?? true }
         }
-        let (old, current) = (covered(past), covered(present))
+        let old = covered(past)
+        let current = covered(present)
         let before = Dictionary(uniqueKeysWithValues: old.map { ($0.key, $0.entry.content) })
         let unchanged = try await equalKeys(of: current, to: old, in: database.snapshot(at: present.at))
         let wanted: [Wanted] = Set((old + current).map(\.key)).sorted { KeyOrder.compare($0, $1) < 0 }

@@ -21,7 +21,8 @@ package struct RangeDeletion {
 
     package init(of selection: KeySelection, unchangedSince began: Timestamp, in view: NamespaceView) throws {
         let range = try view.scope.stored(selection)
-        (self.view, self.began) = (view, began)
+        self.view = view
+        self.began = began
         rest = range.isEmpty ? nil : range
     }
 

@@ -102,7 +102,8 @@ extension TransactionPlan {
         let past = try await allKeys(of: ranges, in: store.snapshot(at: since, field: "unchangedSince"))
         let present = try await allKeys(of: ranges, in: transaction)
         for index in ranges.indices {
-            let (then, now) = try await (past.entries(at: index), present.entries(at: index))
+            let then = try await past.entries(at: index)
+            let now = try await present.entries(at: index)
             guard max(then.count, now.count) <= ServiceLimits.rangeKeys else { throw Self.tooManyKeys }
             let changed = Set(then).symmetricDifference(now).map(\.key)
             if let first = changed.min(by: { KeyOrder.compare($0, $1) < 0 }) { return first }

@@ -13,7 +13,8 @@ struct TransactionPlan {
 
     init(_ request: TransactionRequest, _ store: KeyStore) throws {
         let scope = store.scope
-        (self.request, self.store) = (request, store)
+        self.request = request
+        self.store = store
         reads = try request.reads.map { try scope.stored($0) }
         rangeReads = try request.rangeReads.map { try scope.stored($0.keys) }
         checks = try request.checks.map { try scope.stored($0.key) }

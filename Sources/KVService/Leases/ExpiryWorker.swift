@@ -81,12 +81,14 @@ final class ExpiryWorker: Sendable {
             }
             throw error
         }
-        let (now, grown) = (database.now, runtime.leases.takeGrown())
+        let now = database.now
+        let grown = runtime.leases.takeGrown()
         state.withLock { state in
             if state.hadOutage || now - state.polledAt > wait + Self.outageDelay {
                 state.schedule.timers.grantGrace(at: now)
             }
-            (state.hadOutage, state.polledAt) = (false, now)
+            state.hadOutage = false
+            state.polledAt = now
             state.schedule.trustedUntil = now + Self.pollWait + Self.outageDelay
             state.schedule.leasesToPrune.append(contentsOf: grown)
         }
@@ -141,7 +143,8 @@ final class ExpiryWorker: Sendable {
 
     /// Returns true if the caller must start, or stop, the dispatching task.
     private func changeDispatching(to wanted: Bool) -> Bool {
-        let (now, isLeader) = (database.now, isLeader)
+        let now = database.now
+        let isLeader = isLeader
         return state.withLock { state in
             guard state.isDispatching != wanted, state.schedule.expectsWork(at: now, isLeader: isLeader) == wanted
             else {
@@ -164,7 +167,8 @@ final class ExpiryWorker: Sendable {
     }
 
     func startJob(in lane: ExpirySchedule.Lane) -> ExpirySchedule.Job? {
-        let (now, isLeader) = (database.now, isLeader)
+        let now = database.now
+        let isLeader = isLeader
         return withSchedule { $0.startJob(in: lane, at: now, isLeader: isLeader) }
     }
 

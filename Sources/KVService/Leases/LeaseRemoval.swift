@@ -149,7 +149,8 @@ struct LeaseRemoval {
         // Only without closing does this commit decide an expiry.
         try await database.transact(patience: canClose ? .seconds(5) : Self.timeout) { transaction in
             for candidate in batch {
-                let (lease, counter) = (candidate.lease, layout.key(.attachmentCounts, candidate.lease.id))
+                let lease = candidate.lease
+                let counter = layout.key(.attachmentCounts, candidate.lease.id)
                 transaction.check(layout.key(of: lease), .hasVersion(lease.version))
                 transaction.check(counter, candidate.counter.map { .hasVersion($0.version) } ?? .isAbsent)
                 try delete(lease, with: candidate.attachments, in: transaction)

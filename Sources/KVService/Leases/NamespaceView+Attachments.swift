@@ -30,7 +30,8 @@ extension NamespaceView {
 
     /// Reads those of the leases that the node does not know, in one round trip. Returns all in any order.
     private func require(_ ids: [LeaseID], in transaction: Transaction) async throws -> [Lease] {
-        var (leases, unknown) = ([Lease](), [LeaseID]())
+        var leases = [Lease]()
+        var unknown = [LeaseID]()
         for id in ids {
             if let lease = try cachedLease(id) { leases.append(lease) } else { unknown.append(id) }
         }

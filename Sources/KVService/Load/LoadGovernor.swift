@@ -34,9 +34,13 @@ struct LoadGovernor {
     init(_ service: NamespaceService) { self.service = service }
 
     mutating func step() async {
-        let (views, database, throttle) = (service.lastViews, service.database, service.shared.throttle)
+        let views = service.lastViews
+        let database = service.database
+        let throttle = service.shared.throttle
         guard !views.isEmpty else { return }
-        let (previous, earlier, now) = (last, requests, database.now)
+        let previous = last
+        let earlier = requests
+        let now = database.now
         let current = Sample(
             at: now,
             siteRequests: service.options.siteRequests(nil),

@@ -177,7 +177,8 @@ final class NamespaceRuntime: Sendable {
     /// Like ``admit(bytes:)`` and ``admitRead(values:)``, but waits until the task is cancelled, as long as other requests
     /// succeed. Call ``noteSuccess()`` if this one does.
     func waitForAdmission(bytes: Int, reading values: Int) async throws -> Permit {
-        let (began, earlierSuccesses) = (shared.database.now, successes.load(ordering: .relaxed))
+        let began = shared.database.now
+        let earlierSuccesses = successes.load(ordering: .relaxed)
         let bytes = max(bytes, ServiceLimits.requestBytes)
         var permit = Permit(share: try await shares.waitForInFlight(bytes: bytes))
         try await queueForTurn(bytes: bytes)

@@ -26,7 +26,8 @@ package struct KeyRecord: Hashable, Sendable {
         guard case .bytes(let row) = entry.content, row.count >= Self.envelopeBytes, row[0] == Self.format else {
             throw TransactionError.unreadable("the metadata of a key has an unknown format")
         }
-        let (created, lease) = (UInt64(bytes: row[1..<9]), UInt64(bytes: row[17..<25]))
+        let created = UInt64(bytes: row[1..<9])
+        let lease = UInt64(bytes: row[17..<25])
         self.key = key
         omittedBytes = entry.omittedBytes
         value = Array(row[Self.envelopeBytes...])

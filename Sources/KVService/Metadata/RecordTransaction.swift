@@ -16,7 +16,8 @@ package final class RecordTransaction {
     private var deleted = (keys: 0, leased: 0)
 
     fileprivate init(_ view: NamespaceView, _ transaction: Transaction) {
-        (self.view, self.transaction) = (view, transaction)
+        self.view = view
+        self.transaction = transaction
     }
 
     /// The timestamp of the snapshot that it reads.
@@ -70,7 +71,8 @@ package final class RecordTransaction {
     /// Returns the record that it replaces, without its value.
     package func put(_ value: [UInt8], at key: [UInt8], lease id: LeaseID?) async throws -> KeyRecord? {
         try view.checkSpace()
-        let (row, previous) = (try view.scope.stored(key), try await records(at: nil).get(key, .metadata))
+        let row = try view.scope.stored(key)
+        let previous = try await records(at: nil).get(key, .metadata)
         transaction.put(try KeyRecord.envelope(value, after: previous, lease: id, level: transaction.level), at: row)
         if let id { try await view.attach(key: row, to: require(id), in: transaction) }
         added.rows += id == nil ? 1 : 4

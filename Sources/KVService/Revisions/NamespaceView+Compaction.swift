@@ -45,7 +45,8 @@ extension NamespaceView {
     /// before the namespace belongs to another store, whose client must not conclude that its keys are gone.
     func uncompacted(_ revision: Timestamp, _ present: Present) async throws -> Timestamp {
         do { try checkHistory(at: revision) } catch { throw CompactedError(floor: present.revision) }
-        let (floor, createdAt) = (try await floor(in: present.snapshot), namespace.id.createdAt)
+        let floor = try await floor(in: present.snapshot)
+        let createdAt = namespace.id.createdAt
         guard revision >= floor, revision >= createdAt || revision == Timestamp(1) else {
             throw CompactedError(floor: floor >= createdAt ? floor : present.revision)
         }

@@ -25,9 +25,13 @@ struct ExpirySweep {
     }
 
     mutating func beginIfDue(expiries: Int, keys: Int, _ layout: NamespaceKeys) {
-        if expiries == 0 { (cursor, suspected) = (nil, 0) }
+        if expiries == 0 {
+            cursor = nil
+            suspected = 0
+        }
         guard cursor == nil, Self.isDue(outdated: max(suspected, expiries - keys), of: expiries) else { return }
-        (cursor, suspected) = (layout.key(.expiries), 0)
+        cursor = layout.key(.expiries)
+        suspected = 0
     }
 
     /// Returns the number of removed expiries.

@@ -74,7 +74,9 @@ package struct NamespaceUsage: Hashable, Sendable {
         }
         let outcomeTables: [NamespaceKeys.Table] = level >= .outcomeQuotas ? [.transactions] : []
         let dataTables = NamespaceKeys.Table.allCases.filter { !outcomeTables.contains($0) && $0 != .quietRanges }
-        (keys, leases, lockRequests) = (rows(.data), rows(.leases), rows(.locks))
+        keys = rows(.data)
+        leases = rows(.leases)
+        lockRequests = rows(.locks)
         liveBytes = bytes(dataTables)
         settledBytes = bytes(dataTables, upTo: marks[0].timestamp)
         leaseBytes = bytes([.leases, .expiries, .attachments, .attachmentCounts, .marks, .leaseCount])
@@ -106,8 +108,12 @@ extension NamespaceUsage {
     init(_ entry: StoredEntry) throws(TransactionError) {
         let row = try Row(entry, count: 7)
         measuredAt = Timestamp(row.numbers[0])
-        (keys, liveBytes, leases, lockRequests) = (row.integer(1), row.integer(2), row.integer(3), row.integer(4))
-        (settledBytes, measuredWritten) = (row.integer(5), row.integer(6))
+        keys = row.integer(1)
+        liveBytes = row.integer(2)
+        leases = row.integer(3)
+        lockRequests = row.integer(4)
+        settledBytes = row.integer(5)
+        measuredWritten = row.integer(6)
         marks = stride(from: 16, through: row.bytes.count, by: 16).map { end in
             Mark(
                 timestamp: Timestamp(UInt64(bytes: row.bytes[end - 16..<end - 8])),
@@ -115,7 +121,8 @@ extension NamespaceUsage {
             )
         }
         guard row.numbers.count >= 14 + marks.count else { return }
-        (leaseBytes, lockBytes) = (row.integer(7), row.integer(8))
+        leaseBytes = row.integer(7)
+        lockBytes = row.integer(8)
         outcomes = Outcomes(liveBytes: row.integer(9), settledBytes: row.integer(10), measuredWritten: row.integer(11))
         for index in marks.indices { marks[index].writtenOutcomes = row.integer(12 + index) }
         compacted = CompactedUsage(written: row.integer(12 + marks.count), bytes: row.integer(13 + marks.count))

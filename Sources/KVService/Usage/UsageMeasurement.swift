@@ -27,7 +27,10 @@ struct UsageMeasurement {
         let boundaries = previous?.boundaries ?? [id.createdAt]
         // A ledger proves the feature level, even if this node has not learned of it yet.
         let level = max(service.database.level, stored[1] == nil ? .first : .sizeChanges)
-        (self.service, self.id, self.level, self.previous) = (service, id, level, previous)
+        self.service = service
+        self.id = id
+        self.level = level
+        self.previous = previous
         self.timeSlice = level >= .sizeChanges ? timeSlice : nil
         layout = NamespaceKeys(id)
         versions = stored.map { $0?.version }
@@ -80,9 +83,9 @@ struct UsageMeasurement {
     }
 
     private mutating func sweepOutcomes() async throws {
-        let (outcomes, retention, began) = (
-            ledger.rows(in: .transactions), service.options.outcomeRetention, database.now
-        )
+        let outcomes = ledger.rows(in: .transactions)
+        let retention = service.options.outcomeRetention
+        let began = database.now
         ledger.outcomes.beginIfDue(outcomes: outcomes, at: ledger.timestamp, retention: retention, layout)
         repeat {
             removedRows += try await ledger.outcomes.sweepPage(retention: retention, layout, database)
@@ -120,7 +123,8 @@ struct UsageMeasurement {
         let snapshot = try await database.snapshot(at: ledger.timestamp)
         let counters = try await snapshot.get([Catalog.key(.written, id), Catalog.key(.outcomes, id)])
         var usage = NamespaceUsage()
-        (usage.measuredAt, usage.measuredWritten) = (snapshot.timestamp, counters[0]?.sum ?? 0)
+        usage.measuredAt = snapshot.timestamp
+        usage.measuredWritten = counters[0]?.sum ?? 0
         usage.outcomes.measuredWritten = counters[1]?.sum ?? 0
         usage.marks = marks(of: usage)
         usage.markOutcomes(of: usage)

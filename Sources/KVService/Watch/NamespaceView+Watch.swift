@@ -20,7 +20,9 @@ package struct Watch: Sendable {
     fileprivate var quiet: QuietPeriod?
 
     fileprivate init(_ view: NamespaceView, _ range: KeyRange, _ permit: Permit, after timestamp: Timestamp) {
-        (self.view, self.range, self.permit) = (view, range, permit)
+        self.view = view
+        self.range = range
+        self.permit = permit
         cursor = view.cursor(at: timestamp)
     }
 

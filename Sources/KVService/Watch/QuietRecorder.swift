@@ -86,7 +86,8 @@ struct QuietRecorder {
         var record = try QuietRecord(of: noted.range, entry)
         for var period in noted.periods {
             if let known = record.period(containing: period.first) {
-                (period.first, period.keys) = (known.first, known.keys)
+                period.first = known.first
+                period.keys = known.keys
             } else if let keys = try await keys(writtenAt: period.first, present)?.filter(noted.range.contains),
                 keys.reduce(0, { $0 + $1.count }) <= QuietRecord.maxKeyBytes
             {

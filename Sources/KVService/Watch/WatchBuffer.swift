@@ -15,7 +15,10 @@ struct WatchBuffer {
     private static let pageWrites = 1_000
     private static let pageBytes = 1 << 20
 
-    init(after timestamp: Timestamp) { (floor, through) = (timestamp, timestamp) }
+    init(after timestamp: Timestamp) {
+        floor = timestamp
+        through = timestamp
+    }
 
     /// Adds the writes after ``through``. They stay at least until the next call.
     mutating func append(_ changes: Changes) {
@@ -34,7 +37,8 @@ struct WatchBuffer {
     /// Returns the first writes to a range after a cursor, which must not be below the floor.
     func changes(in range: KeyRange, after cursor: Timestamp) -> Changes {
         precondition(cursor >= floor, "the buffer must have all writes after the cursor")
-        var (first, end) = (0, writes.count)
+        var first = 0
+        var end = writes.count
         while first < end {
             let middle = (first + end) / 2
             if writes[middle].timestamp > cursor { end = middle } else { first = middle + 1 }

@@ -9,7 +9,9 @@ package struct WatchCursor: Hashable, Sendable, LosslessStringConvertible {
     package let timestamp: Timestamp
 
     init(_ namespace: Namespace, at timestamp: Timestamp) {
-        (self.namespace, epoch, self.timestamp) = (namespace.id, namespace.epoch, timestamp)
+        self.namespace = namespace.id
+        epoch = namespace.epoch
+        self.timestamp = timestamp
     }
 
     package init?(_ text: String) {
@@ -17,7 +19,9 @@ package struct WatchCursor: Hashable, Sendable, LosslessStringConvertible {
         guard numbers.count == 3, let id = numbers[0], let epoch = numbers[1], let timestamp = numbers[2],
             timestamp < 1 << 62
         else { return nil }
-        (namespace, self.epoch, self.timestamp) = (NamespaceID(id), Timestamp(epoch), Timestamp(timestamp))
+        namespace = NamespaceID(id)
+        self.epoch = Timestamp(epoch)
+        self.timestamp = Timestamp(timestamp)
     }
 
     package var description: String {

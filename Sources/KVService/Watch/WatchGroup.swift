@@ -37,7 +37,11 @@ package final class WatchGroup: Sendable {
     package func reportProgress(of view: NamespaceView, _ send: (Timestamp) async throws -> Void) async throws {
         let present = try await view.present().revision
         defer {
-            state.withLock { ($0.target, $0.behind, $0.isHolding) = (.zero, 0, false) }
+            state.withLock {
+                $0.target = .zero
+                $0.behind = 0
+                $0.isHolding = false
+            }
             wakeWaiters()
         }
         state.withLock { $0.aim(at: present) }

@@ -20,7 +20,8 @@ extension EntryApplier {
         // These versions are in the past of every feed and count.
         recentCounts = RecentCounts()
         let feed = (recorder, journal)
-        (recorder, journal) = (nil, nil)
+        recorder = nil
+        journal = nil
         defer { (recorder, journal) = feed }
         for index in footprint.uses.indices where found[index] == nil {
             guard let change = footprint.uses[index].change else { continue }

@@ -42,7 +42,8 @@ extension Transactions {
             try bounds(for: request, own, machine)
         } warming: {
             guard let namespace = Timeline.namespace(of: request.range) else { return [] }
-            let (reader, facts) = (machine.reader, machine.facts)
+            let reader = machine.reader
+            let facts = machine.facts
             return [{ _ = try reader.commits(of: namespace, for: request, facts) }]
         }
     }

@@ -33,7 +33,8 @@ struct DisjointRanges {
     }
 
     private func firstIndex(endingAfter key: UnsafeRawBufferPointer, _ prefix: UInt64) -> Int {
-        var (low, high) = (0, prefixes.count)
+        var low = 0
+        var high = prefixes.count
         while low < high {
             let middle = (low + high) / 2
             var endsAfter = prefix < prefixes[middle].upperBound

@@ -31,7 +31,8 @@ extension WriteAheadLog {
     func oldExtents(of group: PartitionID, from: LogIndex, maxBytes: Int) -> [LogExtents] {
         guard let state = groups[group]?.state, from > state.summary.base.index else { return [] }
         var extents: [LogExtents] = []
-        var (next, bytes) = (from, 0)
+        var next = from
+        var bytes = 0
         while bytes < maxBytes, let locator = state.locator(at: next) {
             // The first record may also have earlier entries.
             if locator.first >= from { bytes += locator.payloadBytes }

@@ -54,7 +54,8 @@ struct AppliedContents: PartitionContents {
         guard keys.allSatisfy({ machine.facts.owns($0) }) else { return .outcome(.wrongPartition(epoch: epoch)) }
         var entries: [StoredEntry?] = []
         entries.reserveCapacity(keys.count)
-        var (returnedBytes, storedBytes) = (0, 0)
+        var returnedBytes = 0
+        var storedBytes = 0
         do throws(StateMachineError) {
             for key in keys where returnedBytes < WireLimits.readBytes && storedBytes < ReadBudget.loopBytes {
                 let entry = try lookUp(key, at: timestamp, valueBytes: valueBytes)

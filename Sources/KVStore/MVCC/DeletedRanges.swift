@@ -125,7 +125,8 @@ struct DeletedRanges {
 
     /// Returns the first gap that meets a condition which all later ones meet too.
     private func firstIndex(where holds: (KeyRange) -> Bool) -> Int {
-        var (low, high) = (0, gaps.count)
+        var low = 0
+        var high = gaps.count
         while low < high {
             let middle = (low + high) / 2
             if holds(gaps[middle].range) { high = middle } else { low = middle + 1 }

@@ -37,7 +37,8 @@ struct IntentTable {
             let keys = try reader.iterator(over: partition.all(PartitionKeys.Space.intents))
             var found = try keys.seekToFirst()
             while found {
-                let (key, row) = (keys.key.dropFirst(prefix), keys.value[...])
+                let key = keys.key.dropFirst(prefix)
+                let row = keys.value[...]
                 if let part = try Part(packedAt: key, row: row) {
                     insert(part)
                 } else {

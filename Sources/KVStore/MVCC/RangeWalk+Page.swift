@@ -2,7 +2,8 @@ extension RangeWalk {
     /// Returns a page of the entries at the timestamp. After an interruption, it may be short or empty and still have
     /// a successor.
     mutating func page(of reader: any EngineReader, limit: ScanLimit) throws -> EntryPage {
-        let (keys, timestamp) = (keys, timestamp)
+        let keys = keys
+        let timestamp = timestamp
         let valueBytes = limit.onlyCounts ? 0 : limit.valueBytes
         var entries: [EntryPage.Entry] = []
         var counted = RangeSize()

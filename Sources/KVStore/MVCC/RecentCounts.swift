@@ -27,7 +27,8 @@ struct RecentCounts {
 extension StateMachine {
     /// Returns nil if there is no earlier count, or if too much has been written since.
     func recount(_ range: KeyRange, at timestamp: Timestamp) -> Recount? {
-        let (maxJournalBytes, maxWrites) = (1 << 20, 256)
+        let maxJournalBytes = 1 << 20
+        let maxWrites = 256
         guard let known = recentCounts.counts.last(where: { $0.range == range }),
             let writes = recentWrites(after: min(known.timestamp, timestamp)), writes.sizeBytes <= maxJournalBytes
         else { return nil }

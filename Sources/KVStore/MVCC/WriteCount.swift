@@ -16,7 +16,8 @@ package enum WriteCount {
         version: Timestamp
     ) -> [UInt8] {
         guard value.count >= headerBytes, previous.count >= headerBytes else { return Array(value) }
-        let (created, writes) = (number(at: 1, in: previous), number(at: 9, in: previous))
+        let created = number(at: 1, in: previous)
+        let writes = number(at: 9, in: previous)
         var next: [UInt8] = []
         next.reserveCapacity(value.count)
         next += value.prefix(1)

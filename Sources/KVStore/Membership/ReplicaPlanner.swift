@@ -208,14 +208,17 @@ struct ReplicaPlanner {
         var best: Move?
         for (index, holders) in settled {
             let group = groups[index]
-            let (bytes, weight, load) = (bytes(of: group), weight(of: group), load(of: group))
+            let bytes = bytes(of: group)
+            let weight = weight(of: group)
+            let load = load(of: group)
             for source in holders where hosts[source].departing < Self.concurrentMoves {
                 let crowding = sharingZone(with: source, holders)
                 let needsRelief = bytes > 0 && !hosts[source].keeps(percentFree: Self.minPercentFree)
                 let isPinned = group.pinned != nil && group.member(on: hosts[source].record.id)?.id == group.pinned
                 for target in targets where !holders.contains(target) {
                     let excess = hosts[source].bytes - hosts[target].bytes - weight
-                    let (from, to) = (hosts[source].load, hosts[target].load)
+                    let from = hosts[source].load
+                    let to = hosts[target].load
                     let loadGain = load.gain(from: from, to: to)
                     let evensSizes = excess > tolerance + weight / 8 && load.allowsMove(from: from, to: to)
                     let isUneven = !isPinned && (loadGain > 0 || evensSizes)

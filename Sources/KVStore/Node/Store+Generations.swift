@@ -21,7 +21,8 @@ extension Store {
     /// The caller must rule out that the log has lost all trace of this replica.
     func add(_ name: ReplicaName, initial configuration: Configuration) throws(StoreError) {
         precondition(phase == .idle, "replicas must be created between turns")
-        let (partition, generation) = (name.partition, name.id.generation)
+        let partition = name.partition
+        let generation = name.id.generation
         guard replicaID(of: partition) == nil, !hasHad(name.id, of: partition), !shedsWrites else { return }
         try guarded { () throws(StoreError) in
             // A damaged log may not know of an earlier replica whose data is still there.

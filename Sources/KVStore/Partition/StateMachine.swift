@@ -113,7 +113,8 @@ public final class StateMachine {
         maxReplacedBytes: Int,
         within scope: CacheOnlyScope = .unrestricted
     ) throws(StateMachineError) -> [AppliedEntry] {
-        (hasMissed, hasPaused) = (false, false)
+        hasMissed = false
+        hasPaused = false
         if isOutdated { try reload() }
         let start = try firstUnapplied(entries)
         var applied: [AppliedEntry] = []
@@ -129,7 +130,9 @@ public final class StateMachine {
             case .applied(let outcome):
                 applied.append(AppliedEntry(index: index, outcome: outcome))
                 return applier.garbage.versionBytes - replacedBefore < maxReplacedBytes
-            case .missed: (hasMissed, missedEntry) = (true, index)
+            case .missed:
+                hasMissed = true
+                missedEntry = index
             case .paused: hasPaused = true
             }
             return false

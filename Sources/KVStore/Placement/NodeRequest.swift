@@ -98,7 +98,8 @@ enum NodeRequest: Hashable, Sendable {
         case 4: self = .softState(Array(try reader.string("message", upTo: WireLimits.requestBytes)))
         case 5: self = .topology(try Topology(encoded: try reader.string("topology", upTo: WireLimits.requestBytes)))
         case 6:
-            let (earliest, latest) = (try reader.number("earliest"), try reader.number("latest"))
+            let earliest = try reader.number("earliest")
+            let latest = try reader.number("latest")
             guard earliest <= latest else { throw FieldError("latest", "must not be before the earliest time") }
             self = .confirmClocks(within: earliest...latest)
         case 7: self = .survey(PartitionID(try reader.number("partition")))
@@ -214,7 +215,9 @@ enum NodeResponse: Hashable, Sendable {
         switch try reader.byte("kind") {
         case 1:
             let flags = try reader.byte("state")
-            var (later, clock, usage) = (reader, reader, reader)
+            var later = reader
+            var clock = reader
+            var usage = reader
             self = .state(
                 NodeState(
                     isDraining: flags & 1 != 0,

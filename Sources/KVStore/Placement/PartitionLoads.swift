@@ -48,7 +48,8 @@ struct PartitionLoads {
 
     /// Takes the latest reports, and forgets the partitions that have none.
     mutating func observe(_ reports: [Leadership], _ options: PlacementOptions, at tick: Int) {
-        let (busy, split) = (options.busyRequestsPerSecond, options.splitRequestsPerSecond)
+        let busy = options.busyRequestsPerSecond
+        let split = options.splitRequestsPerSecond
         // Two idle partitions together stay far from being split again.
         let idle = split > 0 ? min(busy / 2, split / 8) : busy / 2
         var next = [PartitionID: History](minimumCapacity: reports.count)

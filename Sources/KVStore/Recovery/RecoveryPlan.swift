@@ -130,7 +130,9 @@ struct RecoveryPlan {
     ) -> [PartitionID: [UInt64]]? {
         var epochs = Dictionary(ranges.map { ($0.id, [$0.epoch]) }) { $1 }
         guard let change = topology.change else { return epochs }
-        let (left, right, whole) = (change.left, change.right, change.whole)
+        let left = change.left
+        let right = change.right
+        let whole = change.whole
         let hasDependentStep = surveys.contains { $0.hasDependentStep }
         guard topology.cluster.level >= .abandonment else {
             let isUnchanged = ranges.contains(change.kind == .split ? whole : left)

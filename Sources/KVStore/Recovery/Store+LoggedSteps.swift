@@ -54,7 +54,8 @@ extension Store {
     func loggedState(of partition: PartitionID) -> LoggedState {
         guard let machine = machine(of: partition) else { return LoggedState() }
         var state = LoggedState(epoch: machine.facts.epoch, hasPages: machine.facts.intake != nil)
-        var (isMerged, hasOtherEntries) = (false, false)
+        var isMerged = false
+        var hasOtherEntries = false
         for entry in unappliedEntries(of: partition) ?? [] {
             guard case .command(let bytes) = entry.payload, bytes.first == RepartitionStep.version,
                 let step = try? RepartitionStep(encoded: bytes)
@@ -74,7 +75,10 @@ extension Store {
                 state.mayBeVoid = hasOtherEntries || !machine.intents.isEmpty
             case .absorb(let page, let expected, let whole) where expected.epoch == state.epoch:
                 state.hasPages = page.next != nil
-                if page.next == nil { (state.epoch, isMerged) = (whole.epoch, true) }
+                if page.next == nil {
+                    state.epoch = whole.epoch
+                    isMerged = true
+                }
             case .reopen(let target) where !isMerged && target.epoch > state.epoch:
                 state = LoggedState(epoch: target.epoch)
             default: break

@@ -86,7 +86,8 @@ final class ChildCopy {
                 continue
             }
             guard bytes < maxBytes else { return false }
-            let (key, value) = (child.adopting(iterator.key), iterator.value)
+            let key = child.adopting(iterator.key)
+            let value = iterator.value
             if !child.isTimelineRow(key, outside: range) { try file.put(key, value) }
             bytes += key.count + value.count
             iterators[0].hasRow = try iterator.next()

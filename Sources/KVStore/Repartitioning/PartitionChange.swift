@@ -43,7 +43,14 @@ package struct PartitionChange: Hashable, Sendable {
 struct PartitionChangeRecord: Hashable, Sendable {
     /// The highest id that a partition has or had; zero before the first order. No id is given twice.
     var lastID = PartitionID(0)
-    var current: PartitionChange? { didSet { if current == nil { (isAutomatic, abandonment) = (false, nil) } } }
+    var current: PartitionChange? {
+        didSet {
+            if current == nil {
+                isAutomatic = false
+                abandonment = nil
+            }
+        }
+    }
     var abandonment: PartitionChange.Abandonment?
     /// Whether the current change is a split that no operator has asked for.
     var isAutomatic = false
@@ -77,7 +84,8 @@ extension PartitionChangeRecord {
             guard let kind = PartitionChange.Kind(rawValue: try reader.byte("kind")) else {
                 throw FieldError("kind", "is unknown in this version")
             }
-            let (left, right) = (try PartitionDescriptor(from: &reader), try PartitionDescriptor(from: &reader))
+            let left = try PartitionDescriptor(from: &reader)
+            let right = try PartitionDescriptor(from: &reader)
             guard left.range.upper == right.range.lower, [left, right].allSatisfy({ 1..<1 << 62 ~= $0.epoch }) else {
                 throw FieldError("partitions", "must be neighbours with valid epochs")
             }

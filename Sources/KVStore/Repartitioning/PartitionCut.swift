@@ -34,7 +34,8 @@ struct KeyWeights {
     var median: (lower: [UInt8], upper: [UInt8]) {
         var key: [UInt8] = []
         while key.count < Self.maxKeyBytes {
-            var (low, high) = (0, 255)
+            var low = 0
+            var high = 255
             while low < high {
                 let middle = (low + high + 1) / 2
                 if 2 * below(key + [UInt8(middle)]) <= total { low = middle } else { high = middle - 1 }

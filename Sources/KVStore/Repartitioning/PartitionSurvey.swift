@@ -50,7 +50,8 @@ extension PartitionSurvey {
         _ descriptor: PartitionDescriptor,
         in engine: any Engine
     ) throws(StateMachineError) -> (weights: KeyWeights, bytes: Int) {
-        let (keys, range) = (PartitionKeys(descriptor.id), descriptor.range)
+        let keys = PartitionKeys(descriptor.id)
+        let range = descriptor.range
         var weights = KeyWeights(in: range) { Self.fileBytes(KeyRange(range.lower, $0), keys, engine) }
         var bytes = weights.total
         if bytes < Self.scannedBytes {
@@ -73,7 +74,8 @@ extension PartitionSurvey {
         _ engine: any Engine
     ) throws(StateMachineError) -> (keys: [[UInt8]], bytes: Int) {
         var samples: [[UInt8]] = []
-        var (bytes, distance) = (0, 16)
+        var bytes = 0
+        var distance = 16
         do {
             for rows in keys.rows(in: range) {
                 let iterator = try engine.iterator(over: rows, caching: .bypass)

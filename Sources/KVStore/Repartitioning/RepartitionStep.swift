@@ -81,7 +81,8 @@ enum RepartitionStep: Hashable, Sendable {
         case 2: self = .release(PartitionID(try reader.number("child")))
         case 3: self = .fence(try PartitionDescriptor(from: &reader))
         case 4:
-            let (own, whole) = (try PartitionDescriptor(from: &reader), try PartitionDescriptor(from: &reader))
+            let own = try PartitionDescriptor(from: &reader)
+            let whole = try PartitionDescriptor(from: &reader)
             var page = try MergePage(from: &reader)
             page.timeline = try Timeline(laterField: reader.laterField(Self.timelineField))
             self = .absorb(page, into: own, making: whole)

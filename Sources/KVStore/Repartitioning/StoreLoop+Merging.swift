@@ -30,7 +30,8 @@ extension StoreLoop {
 
     /// A replica that lags may still be fenced for an abandoned merge, so its epoch must be that of this merge's fence.
     private func fetchPage(of right: PartitionDescriptor, from: [UInt8], reply: @escaping (MergePage?) -> Void) {
-        let (partition, epoch) = (right.id, right.epoch + 1)
+        let partition = right.id
+        let epoch = right.epoch + 1
         if store.machine(of: partition)?.facts.epoch == epoch, let page = mergePage(of: partition, from: from) {
             return reply(page)
         }

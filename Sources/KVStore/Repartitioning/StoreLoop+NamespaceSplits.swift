@@ -51,7 +51,8 @@ enum NamespaceCut {
         minWeight: Int,
         among ids: ClosedRange<UInt64> = 0...UInt64.max
     ) -> [UInt8]? {
-        let (lower, upper) = (start(of: ids.lowerBound), end(of: ids.upperBound))
+        let lower = start(of: ids.lowerBound)
+        let upper = end(of: ids.upperBound)
         guard weights.below(upper) - weights.below(lower) >= minWeight else { return nil }
         if ids.lowerBound == ids.upperBound {
             return [upper, lower].first { PartitionCut.isInside($0, weights.range) }

@@ -25,7 +25,9 @@ struct SizeChangeScan {
 
     /// Returns nil if the writes can no longer be listed without reading the whole range.
     init?(_ request: ChangesRequest, of machine: StateMachine) throws(StateMachineError) {
-        let (range, after, facts) = (request.range, request.after, machine.facts)
+        let range = request.range
+        let after = request.after
+        let facts = machine.facts
         if let excerpt = machine.recentWrites(in: range, after: after) {
             source = .journal(excerpt)
         } else if Timeline.namespace(of: range) != nil, let start = facts.timeline.completeAfter,
@@ -54,7 +56,8 @@ struct SizeChangeScan {
 
     /// Returns the key of each write that cannot be counted from its record.
     private mutating func countRecords(of excerpt: ChangeJournal.Excerpt) -> [[UInt8]] {
-        let (request, reordered) = (request, reorderedCounters(in: excerpt))
+        let request = request
+        let reordered = reorderedCounters(in: excerpt)
         var uncounted: [[UInt8]] = []
         excerpt.forEachRecord(in: request.range) { record in
             guard request.after < record.timestamp, record.timestamp <= request.through else { return }

@@ -32,7 +32,8 @@ extension Transactions {
         _ machine: StateMachine,
         reply: @escaping (PartitionResponse) -> Void
     ) {
-        let (lane, partition) = (ReadLane(ReadTenant(key: request.range.lower), .long), machine.keys.partition)
+        let lane = ReadLane(ReadTenant(key: request.range.lower), .long)
+        let partition = machine.keys.partition
         guard machine.matchesEngine else { return reply(.moved(to: nil, mayHappen: false)) }
         guard loop.readPool.hasCapacity(in: lane) else { return reply(.overloaded) }
         let fail = { [unowned self] (error: StateMachineError) in

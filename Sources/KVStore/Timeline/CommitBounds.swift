@@ -62,7 +62,8 @@ extension Database {
         if let node = backend as? any LoopTransactionBackend {
             return try await node.transacting(orElse: .stopping) { loop, reply in
                 var request = ChangesRequest(range: range, after: timestamp, through: snapshot, limit: ScanLimit())
-                (request.findsBounds, request.includesEveryWrite) = (true, listsKeys)
+                request.findsBounds = true
+                request.includesEveryWrite = listsKeys
                 loop.transactions.findBounds(request, until: loop.ticks + loop.ticks(of: .seconds(5)), reply: reply)
             }
         }
@@ -80,7 +81,8 @@ extension PartitionReader {
         for request: ChangesRequest,
         _ facts: PartitionMetadata
     ) throws(StateMachineError) -> CommitBounds? {
-        let (timestamp, snapshot) = (request.after, request.through)
+        let timestamp = request.after
+        let snapshot = request.through
         guard let start = facts.timeline.completeAfter else { return nil }
         guard timestamp >= start else {
             return CommitBounds(last: timestamp, unchangedThrough: timestamp, safePoint: facts.safePoint)

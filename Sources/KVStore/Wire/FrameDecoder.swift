@@ -42,7 +42,9 @@ public struct FrameDecoder: Sendable {
             return nil
         } catch {
             failure = error
-            (header, headerBytes, body) = (nil, [], [])
+            header = nil
+            headerBytes = []
+            body = []
             throw error
         }
     }

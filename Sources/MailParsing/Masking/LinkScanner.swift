@@ -74,7 +74,8 @@ struct LinkScanner {
         guard byte == UInt8(ascii: "=") || byte == UInt8(ascii: "%") else { return byte }
         var ahead = self
         guard let high = ahead.nextHexDigit(), let low = ahead.nextHexDigit() else { return byte }
-        (index, wasEscaped) = (ahead.index, true)
+        index = ahead.index
+        wasEscaped = true
         return high << 4 | low
     }
 

@@ -33,7 +33,9 @@ final class Credentials {
                 hasChanged = true
                 onReload(nil)
             }
-            (contents, contexts, problem) = (found, loaded, nil)
+            contents = found
+            contexts = loaded
+            problem = nil
             return loaded
         } catch {
             guard let contexts else { throw .noCredentials("\(error)") }

@@ -96,8 +96,10 @@ final class OutgoingLink {
     func dropUnsent() {
         counters.messagesDropped.add(waiting.count + unsentMessages)
         gauge.release(waitingBytes + unsentBytes)
-        (waiting, waitingBytes) = ([], 0)
-        (unsentMessages, unsentBytes) = (0, 0)
+        waiting = []
+        waitingBytes = 0
+        unsentMessages = 0
+        unsentBytes = 0
     }
 
     /// Why the link is closed. Nil if no attempt has failed since the peer last connected to this node: it may have
@@ -123,7 +125,8 @@ final class OutgoingLink {
         guard let connection else { return }
         let messages = waiting
         gauge.release(waitingBytes)
-        (waiting, waitingBytes) = ([], 0)
+        waiting = []
+        waitingBytes = 0
         for message in messages where !encode(message, on: connection) { counters.messagesDropped.add(1) }
         write()
     }
@@ -132,7 +135,9 @@ final class OutgoingLink {
     func ended() {
         let livedLong = isOpen && NIODeadline.now() - openedAt >= .nanoseconds(options.backoff.upperBound.nanoseconds)
         failures = livedLong ? 0 : failures + 1
-        (isConnecting, isOpen, connection) = (false, false, nil)
+        isConnecting = false
+        isOpen = false
+        connection = nil
         reconnectAt = .now() + backoffDelay()
         dropUnsent()
     }
@@ -160,8 +165,10 @@ final class OutgoingLink {
     private func write() {
         guard unsentMessages > 0, let connection else { return }
         let now = NIODeadline.now()
-        let (messages, bytes) = (unsentMessages, unsentBytes)
-        (unsentMessages, unsentBytes) = (0, 0)
+        let messages = unsentMessages
+        let bytes = unsentBytes
+        unsentMessages = 0
+        unsentBytes = 0
         lastSent = now
         counters.messagesSent.add(messages)
         untrackedBytes += bytes

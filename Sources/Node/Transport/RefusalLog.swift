@@ -20,7 +20,8 @@ struct RefusalLog {
         if now >= minuteEnd {
             if suppressed > 0 { logger.warning("\(suppressed) more connections were refused") }
             minuteEnd = now + .minutes(1)
-            (lines, suppressed) = (0, 0)
+            lines = 0
+            suppressed = 0
         }
         guard lines < linesPerMinute else {
             suppressed += 1

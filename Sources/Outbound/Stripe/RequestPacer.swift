@@ -31,7 +31,8 @@ struct RequestPacer<Request> {
         to now: ContinuousClock.Instant,
         interval: Duration
     ) -> (admitted: [Request], refused: [Request]) {
-        var (admitted, refused): ([Request], [Request]) = ([], [])
+        var admitted: [Request] = []
+        var refused: [Request] = []
         var slot = max(now, nextSlot ?? now)
         while slot - tolerance <= now, let request = takeNext() {
             admitted.append(request)

@@ -160,7 +160,8 @@ struct StripeBalanceTransaction: Decodable {
         case .charge(let charge):
             intent = charge.intent
             guard type == "charge" || type == "payment" else { break }
-            (transaction.source, transaction.charge) = (.charge, source?.id)
+            transaction.source = .charge
+            transaction.charge = source?.id
             transaction.money = StripeAmount.money(charge.amount, charge.currency)
         case .refund(let found):
             let isReturn = settlement.amount > 0

@@ -82,7 +82,8 @@ extension StripeGateway {
         var savesCard = true
         switch order.mode {
         case .payment(let payment, let money, let item):
-            (intentData, savesCard) = ("payment_intent_data", order.keepsCard)
+            intentData = "payment_intent_data"
+            savesCard = order.keepsCard
             metadata.append((StripeMetadata.payment, payment.description))
             request.add("mode", "payment")
             request.add("submit_type", order.submitType.rawValue)

@@ -57,7 +57,8 @@ extension StripeGateway {
         request.fields.removeAll { $0.name.contains(StripeMetadata.payment) }
         switch await openSession(request, end - .now) {
         case .success(let session):
-            (probe.currency, probe.methodsRefusal) = (currency, session.methodsRefusal)
+            probe.currency = currency
+            probe.methodsRefusal = session.methodsRefusal
             // If this fails, the session expires on its own. Nobody has its URL.
             _ = await expireSession(session.id, attempt: attempt, timeout: end - .now)
         case .failure(let failure):

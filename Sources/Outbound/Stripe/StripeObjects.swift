@@ -21,9 +21,11 @@ struct Expandable<Object: Decodable & Sendable>: Decodable {
 
     init(from decoder: any Decoder) throws {
         if let id = try? decoder.singleValueContainer().decode(String.self) {
-            (self.id, object) = (id, nil)
+            self.id = id
+            object = nil
         } else {
-            (id, object) = (try? StripeObjectID(from: decoder).id, try Object(from: decoder))
+            id = try? StripeObjectID(from: decoder).id
+            object = try Object(from: decoder)
         }
     }
 }

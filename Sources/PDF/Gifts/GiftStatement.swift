@@ -28,7 +28,10 @@ public struct GiftStatement: Sendable {
         let text: String
         let value: Amount
 
-        package init(_ text: String, value: Amount) { (self.text, self.value) = (text, value) }
+        package init(_ text: String, value: Amount) {
+            self.text = text
+            self.value = value
+        }
     }
 
     package var letterhead: DocumentLetterhead
@@ -80,7 +83,8 @@ public struct GiftStatement: Sendable {
 
     /// Lays out the statement.
     public func document(in language: DocumentLanguage, _ size: PaperSize = .a4) -> Document {
-        let (strings, ofYear) = (ReceiptStrings.in(language), StatementStrings(language, period?.label ?? "\(year)"))
+        let strings = ReceiptStrings.in(language)
+        let ofYear = StatementStrings(language, period?.label ?? "\(year)")
         var blocks = marks.banner(in: language) + letterhead.blocks + opening(strings, ofYear, language)
         if entries.isEmpty {
             blocks.append(.paragraph(DocumentText(own: ofYear.nothing)))
@@ -122,7 +126,8 @@ public struct GiftStatement: Sendable {
         }
         // A letter is set closer, so that twelve gifts fit on its page.
         let line = DocumentText(own: facts.map { "\($0) \($1)" }.joined(separator: " · "))
-        let (word, mark) = (DocumentText(own: ofYear.greeting.opening), DocumentText(own: ofYear.greeting.mark))
+        let word = DocumentText(own: ofYear.greeting.opening)
+        let mark = DocumentText(own: ofYear.greeting.mark)
         blocks += [.space(6), .paragraph(line, TextStyle(9.5, colour: .soft)), .space(8)]
         blocks.append(.paragraph("\(word) \(DocumentText(written: donor))\(mark)", .body, .left))
         return blocks + [.paragraph(DocumentText(own: ofYear.thanks), .body, .left), .space(8)]
@@ -136,7 +141,8 @@ public struct GiftStatement: Sendable {
         var rows: [DocumentTable.Row] = []
         var sums: [String: Amount] = [:]
         for entry in entries {
-            let (share, returned) = (entry.share, entry.returned)
+            let share = entry.share
+            let returned = entry.returned
             let date = LocalTime(milliseconds: entry.givenAt, zone: nil).date(in: language)
             rows.append(
                 DocumentTable.Row([

@@ -27,7 +27,8 @@ package struct TicketInvoice: Sendable {
 
     /// Lays out the invoice.
     package func document(in language: DocumentLanguage, _ size: PaperSize) -> Document {
-        let (common, strings) = (InvoiceStrings.in(language), TicketInvoiceStrings(language))
+        let common = InvoiceStrings.in(language)
+        let strings = TicketInvoiceStrings(language)
         let title = "\(common.invoice) \(number)"
         let dueDate = payBy.map { LocalTime(milliseconds: $0, zone: marks.timeZone).date(in: language) }
         let supplyDate = suppliedOn.map { LocalTime(milliseconds: $0, zone: nil).date(in: language) }
@@ -100,24 +101,44 @@ struct TicketInvoiceStrings {
         switch language {
         case .english:
             unitPrice = "Unit price"
-            (event, dueDate, reference) = ("Event", "Due on", "Your reference")
-            (less, more, due) = ("Discounts and refunds", "Agreed addition", "Still to pay")
-            (quote, paid) = ("When you pay, please quote", "This invoice has been paid.")
+            event = "Event"
+            dueDate = "Due on"
+            reference = "Your reference"
+            less = "Discounts and refunds"
+            more = "Agreed addition"
+            due = "Still to pay"
+            quote = "When you pay, please quote"
+            paid = "This invoice has been paid."
         case .german:
             unitPrice = "Einzelpreis"
-            (event, dueDate, reference) = ("Veranstaltung", "Fällig am", "Ihr Zeichen")
-            (less, more, due) = ("Nachlässe und Erstattungen", "Vereinbarter Aufschlag", "Noch zu zahlen")
-            (quote, paid) = ("Bitte nennen Sie bei der Zahlung", "Diese Rechnung ist bezahlt.")
+            event = "Veranstaltung"
+            dueDate = "Fällig am"
+            reference = "Ihr Zeichen"
+            less = "Nachlässe und Erstattungen"
+            more = "Vereinbarter Aufschlag"
+            due = "Noch zu zahlen"
+            quote = "Bitte nennen Sie bei der Zahlung"
+            paid = "Diese Rechnung ist bezahlt."
         case .spanish:
             unitPrice = "Precio unitario"
-            (event, dueDate, reference) = ("Evento", "Vencimiento", "Su referencia")
-            (less, more, due) = ("Descuentos y reembolsos", "Suplemento acordado", "Pendiente de pago")
-            (quote, paid) = ("Al pagar, indique la referencia", "Esta factura está pagada.")
+            event = "Evento"
+            dueDate = "Vencimiento"
+            reference = "Su referencia"
+            less = "Descuentos y reembolsos"
+            more = "Suplemento acordado"
+            due = "Pendiente de pago"
+            quote = "Al pagar, indique la referencia"
+            paid = "Esta factura está pagada."
         case .french:
             unitPrice = "Prix unitaire"
-            (event, dueDate, reference) = ("Événement", "Échéance", "Votre référence")
-            (less, more, due) = ("Remises et remboursements", "Supplément convenu", "Reste à payer")
-            (quote, paid) = ("Lors du paiement, merci d’indiquer", "Cette facture est acquittée.")
+            event = "Événement"
+            dueDate = "Échéance"
+            reference = "Votre référence"
+            less = "Remises et remboursements"
+            more = "Supplément convenu"
+            due = "Reste à payer"
+            quote = "Lors du paiement, merci d’indiquer"
+            paid = "Cette facture est acquittée."
         }
     }
 }

@@ -69,7 +69,8 @@ public struct Document: Sendable {
         let note = Block.paragraph("There is no letter to print.")
         self = letters.first ?? Document(title: "Letters", language: .english, author: "", madeAt: 0, parts: [[note]])
         parts += letters.dropFirst().flatMap(\.parts)
-        (hasPageNumbers, isLong) = (false, true)
+        hasPageNumbers = false
+        isLong = true
     }
 
     public struct Printed: Sendable {

@@ -148,7 +148,8 @@ struct TableLayout {
         let row = table.rows[index]
         let style = table.style(of: row)
         return row.cells.indices.map { column in
-            let (x, width) = (offsets[column], columns.widths[column])
+            let x = offsets[column]
+            let width = columns.widths[column]
             switch row.cells[column] {
             case .empty: return []
             case .text(let content, let more):
@@ -165,7 +166,8 @@ struct TableLayout {
     }
 
     private func pieces(of amount: Amount, _ style: TextStyle, _ column: Int) -> [Piece] {
-        let (x, width) = (offsets[column], columns.widths[column])
+        let x = offsets[column]
+        let width = columns.widths[column]
         guard let parts = columns.amounts[column] else {
             let content = DocumentText(own: amount.text(in: table.language))
             return [Piece(text: setter.set(content, style, width: width, .right), x: x, y: 0)]

@@ -26,8 +26,13 @@ public struct LocalTime: Hashable, Sendable {
         let seconds = Int(milliseconds / 1_000) + offset
         let secondOfDay = (seconds % .secondsPerDay + .secondsPerDay) % .secondsPerDay
         let date = CalendarDate(daysSince1970: 0).adding(days: (seconds - secondOfDay) / .secondsPerDay)
-        (year, month, day, weekday) = (date.year, date.month, date.day, (date.dayOfWeek.rawValue + 1) % 7)
-        (hour, minute, second) = (secondOfDay / 3_600, secondOfDay / 60 % 60, secondOfDay % 60)
+        year = date.year
+        month = date.month
+        day = date.day
+        weekday = (date.dayOfWeek.rawValue + 1) % 7
+        hour = secondOfDay / 3_600
+        minute = secondOfDay / 60 % 60
+        second = secondOfDay % 60
     }
 
     func isOnSameDay(as other: LocalTime) -> Bool { (year, month, day) == (other.year, other.month, other.day) }

@@ -105,7 +105,9 @@ extension Configuration.Outgoing {
             reject(error.rule)
             return NotificationSecrets()
         }
-        (secrets.inbound, secrets.social, secrets.twilio) = (inbound, social, account)
+        secrets.inbound = inbound
+        secrets.social = social
+        secrets.twilio = account
         if smsURL != nil, secrets.sms == nil { reject("must have \"sms\", the signing key for sms.url") }
         if pushURL != nil, secrets.push == nil { reject("must have \"push\", the signing key for push.url") }
         return secrets

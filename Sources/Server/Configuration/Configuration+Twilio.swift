@@ -49,7 +49,8 @@ extension SettingsValidator {
         if let account, !TwilioAccount.isSID(account, prefix: "AC") {
             reject(.twilioAccount, "must be an account SID: AC and 32 hexadecimal digits")
         }
-        let (sender, secrets) = (twilioSender(), text(.twilioSecrets))
+        let sender = twilioSender()
+        let secrets = text(.twilioSecrets)
         guard let account, let sender, let secrets else { return nil }
         return Configuration.Outgoing.Twilio(url: url, account: account, sender: sender, secretsFile: secrets)
     }

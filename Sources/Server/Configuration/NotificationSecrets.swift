@@ -25,7 +25,9 @@ struct NotificationSecrets: Equatable {
     typealias Unusable = SecretFile.Unusable
 
     init(inbound: [String] = [], social: [[UInt8]] = [], twilio: TwilioAccount? = nil) {
-        (self.inbound, self.social, self.twilio) = (inbound, social, twilio)
+        self.inbound = inbound
+        self.social = social
+        self.twilio = twilio
     }
 
     /// Reads the file, which must be accessible only to its owner.

@@ -13,7 +13,8 @@ extension SettingsValidator {
         }
         guard let listen = address(.etcdListen) else { return nil }
         var options = EtcdOptions(host: listen.host, port: listen.port)
-        (options.cluster, options.node) = (configuration.clusterID, configuration.nodeID)
+        options.cluster = configuration.clusterID
+        options.node = configuration.nodeID
         options.namespace = text(.etcdNamespace)
         if let name = options.namespace {
             if !Namespace.isName(name) { reject(.etcdNamespace, "must be 1 to 63 characters from a-z, 0-9 and -") }

@@ -233,7 +233,8 @@ extension Ledger.Outcome {
 extension Array {
     /// Returns the length of the prefix that satisfies the predicate. The array must be partitioned by it.
     fileprivate func partitionPoint(_ isInFront: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if isInFront(self[middle]) { low = middle + 1 } else { high = middle }

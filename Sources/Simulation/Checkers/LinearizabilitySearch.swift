@@ -373,7 +373,8 @@ private struct Timeline {
 
     /// Returns the number of events before a call at `callNs`.
     func count(before callNs: Int64) -> Int {
-        var (low, high) = (0, events.count)
+        var low = 0
+        var high = events.count
         while low < high {
             let middle = (low + high) / 2
             let isBefore = times[middle] < callNs || times[middle] == callNs && !isReturn[middle]

@@ -158,9 +158,10 @@ private struct CycleSearch {
     }
 
     func worst() -> (ListAppendAnomaly.Cycle.Kind, Path)? {
-        let (ww, wr, rw, time) = (
-            DependencyKind.ww.mask, DependencyKind.wr.mask, DependencyKind.rw.mask, DependencyKind.time.mask
-        )
+        let ww = DependencyKind.ww.mask
+        let wr = DependencyKind.wr.mask
+        let rw = DependencyKind.rw.mask
+        let time = DependencyKind.time.mask
         if let path = findCycle(ww) { return (.g0, path) }
         if let path = findCycle(ww | wr) { return (.g1c, path) }
         if let path = findSingleAntiDependencyCycle(ww | wr) { return (.gSingle, path) }

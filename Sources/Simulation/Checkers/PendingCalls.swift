@@ -61,7 +61,8 @@ struct PendingCalls {
     }
 
     private mutating func unlink(_ event: Int32) {
-        let (before, after) = (preceding[Int(event)], following[Int(event)])
+        let before = preceding[Int(event)]
+        let after = following[Int(event)]
         following[Int(before)] = after
         preceding[Int(after)] = before
     }

@@ -115,15 +115,22 @@ private struct Span {
     /// Records a step that proves that the value was held. Steps that did not return prove nothing.
     mutating func addWitness(_ index: Int, _ step: TimedStep<RegisterModel.Step>) {
         guard let returnNs = step.returnNs else { return }
-        if returnNs < firstNs { (firstNs, first) = (returnNs, index) }
-        if step.callNs > lastNs { (lastNs, last) = (step.callNs, index) }
+        if returnNs < firstNs {
+            firstNs = returnNs
+            first = index
+        }
+        if step.callNs > lastNs {
+            lastNs = step.callNs
+            last = index
+        }
     }
 }
 
 extension Array {
     /// Returns the first index that satisfies the predicate, or `count`. The array must be partitioned by it.
     fileprivate func partitioningIndex(where isInSuffix: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if isInSuffix(self[middle]) { high = middle } else { low = middle + 1 }

@@ -207,7 +207,8 @@ final class ChangeSubscribers: Workload {
         scan(process, subscriber.range, at: changes.next, [:], subscriber, world) { [self, unowned world] found in
             comparisons += 1
             if let key = Self.difference(subscriber.copy, found) {
-                let (own, other) = (subscriber.copy[key], found[key])
+                let own = subscriber.copy[key]
+                let other = found[key]
                 return world.fail(
                     """
                     subscriber \(subscriber.number) has \(String(describing: own)) at \

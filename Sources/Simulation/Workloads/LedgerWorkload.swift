@@ -134,7 +134,8 @@ final class LedgerWorkload: TransactionWorkload {
         let targets = some(accounts, 2, &chance)
         let share = Int64(chance.from(2...4))
         let postings = { (view: TransactionView) -> [Ledger.Posting] in
-            let (from, to) = (view.entries[0]?.number ?? 0, view.entries[1]?.number ?? 0)
+            let from = view.entries[0]?.number ?? 0
+            let to = view.entries[1]?.number ?? 0
             let amount = from / share
             return [
                 Ledger.Posting(targets[0].name, -amount, seen: from, floor: 0),

@@ -39,7 +39,8 @@ struct RepartitionMix {
         if followsLoad {
             options.mergeTicks = 100
             options.busyRequestsPerSecond = 10
-            (options.busyLeaderTicks, options.busyReplicaTicks) = (0, 200)
+            options.busyLeaderTicks = 0
+            options.busyReplicaTicks = 200
         }
         return options
     }

@@ -20,7 +20,11 @@ struct UpgradeMix {
     }
 
     /// An upgrade that usually finishes early in the fault phase.
-    init() { (change, finalize, rollbackPercent) = (.milliseconds(300), .milliseconds(300), 0) }
+    init() {
+        change = .milliseconds(300)
+        finalize = .milliseconds(300)
+        rollbackPercent = 0
+    }
 }
 
 /// A workload about the work that follows an upgrade. Each of its runs has one, and a fault phase of twice the length.

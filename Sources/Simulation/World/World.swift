@@ -75,7 +75,8 @@ final class World {
         let conditions = (services as? any ConditionedWorkload)?.conditions
         if let conditions { options.apply(conditions) }
         if services is any UpgradeWorkload {
-            (options.isStable, options.upgrade) = (false, options.upgrade ?? UpgradeMix())
+            options.isStable = false
+            options.upgrade = options.upgrade ?? UpgradeMix()
             options.faultDuration *= 2
         }
         let application = services as? any ApplicationWorkload
@@ -243,7 +244,8 @@ final class World {
             guard workloads.allSatisfy({ $0.isFinished }) else { continue }
             if hasServices, change != nodes.topology?.change {
                 // Each split or merge makes the services follow their homes anew, which overlaps if changes are close.
-                (change, cleanupBegan) = (nodes.topology?.change, nil)
+                change = nodes.topology?.change
+                cleanupBegan = nil
             }
             let since = scheduler.now < lastFault ? scheduler.now : cleanupBegan ?? scheduler.now
             cleanupBegan = since

@@ -57,15 +57,22 @@ struct WorldOptions {
     init(interruptingChanges seed: UInt64, faultSeconds: Int) {
         var chance = Chance(seed: seed ^ 0x696E_7465_7272_7570)
         self.init(&chance, faultSeconds: faultSeconds)
-        (partitions, clients) = (1, 1)
+        partitions = 1
+        clients = 1
         var mix = TransactionMix(drawing: &chance)
-        (mix.hasLedger, mix.hasLists, mix.hasRegisters) = (true, false, false)
-        (mix.clients, mix.auditors, mix.accounts) = (chance.from(12...20), 4, 16...40)
+        mix.hasLedger = true
+        mix.hasLists = false
+        mix.hasRegisters = false
+        mix.clients = chance.from(12...20)
+        mix.auditors = 4
+        mix.accounts = 16...40
         mix.partitions = chance.from(2...4)
-        (mix.coordinatorDeathPercent, mix.oracleKill) = (0, nil)
+        mix.coordinatorDeathPercent = 0
+        mix.oracleKill = nil
         take(mix)
         var changes = RepartitionMix(drawing: &chance)
-        (changes.order, changes.mergePercent) = (.milliseconds(chance.from(50...200)), 30)
+        changes.order = .milliseconds(chance.from(50...200))
+        changes.mergePercent = 30
         take(changes)
         interruptions = InterruptionMix(&chance)
         coldRows = .draw(seed: seed)
@@ -127,19 +134,25 @@ struct WorldOptions {
         var chance = Chance(seed: seed ^ 0x6170_706C_6963_6174)
         upgrade = nil
         var changes = RepartitionMix(drawing: &chance)
-        (changes.order, changes.mergePercent) = (.milliseconds(chance.from(300...1500)), 40)
+        changes.order = .milliseconds(chance.from(300...1500))
+        changes.mergePercent = 40
         take(changes)
         // Each commit makes every node poll every partition of a watched range, so small clusters run many more seeds.
         nodes = min(nodes, chance.pick([3, 3, 3, 5]))
         clients = 0
-        (loop.store.raft.heartbeatTicks, loop.store.raft.idleHeartbeatTicks) = (5, nil)
+        loop.store.raft.heartbeatTicks = 5
+        loop.store.raft.idleHeartbeatTicks = nil
         transactions?.partitions = 2
         loop.placement?.partitions = 2
         loop.placement?.maxPartitions = chance.pick([3, 4, 5, 7])
         var faults = InterruptionMix(&chance)
-        (faults.hasRandomFaults, faults.abandonPercent) = (!isStable, 25)
+        faults.hasRandomFaults = !isStable
+        faults.abandonPercent = 25
         faults.stalledRequestPercent = chance.pick([0, 0, 5])
-        if isStable { (faults.faultPercent, faults.stalledRequestPercent) = (0, 0) }
+        if isStable {
+            faults.faultPercent = 0
+            faults.stalledRequestPercent = 0
+        }
         interruptions = faults
         if chance.percent(40) { clockStep = .milliseconds(chance.from(1500...6000)) }
         guard workload.keepsHistory else { return }
@@ -149,13 +162,18 @@ struct WorldOptions {
 
     /// Changes the options for services into those that ``HealthyWorkload`` describes.
     mutating func makeHealthy() {
-        (isStable, faultDuration, upgrade, repartitioning) = (true, .zero, nil, nil)
-        (nodes, clients) = (3, 0)
+        isStable = true
+        faultDuration = .zero
+        upgrade = nil
+        repartitioning = nil
+        nodes = 3
+        clients = 0
         coldRows = nil
         transactions?.coordinatorDeathPercent = 0
         transactions?.partitions = 2
         let defaults = StoreLoopOptions()
-        (loop.store, loop.transactions) = (defaults.store, defaults.transactions)
+        loop.store = defaults.store
+        loop.transactions = defaults.transactions
         loop.placement = PlacementOptions()
         loop.placement?.partitions = 2
         loop.placement?.settlingTicks = 30

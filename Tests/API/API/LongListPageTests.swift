@@ -26,7 +26,8 @@ import Testing
     @Test func orderPageShowsAllRefundsAndPosts() async throws {
         try await DispatchAPI.run { api in
             let order = try await api.finishedOrder(api.service())
-            let (id, count) = (order.dropFirst("/v1/orders/".count), PageRequest.usualLimit + 1)
+            let id = order.dropFirst("/v1/orders/".count)
+            let count = PageRequest.usualLimit + 1
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             for number in 1...count {
                 try await api.post(order + "/refunds", as: api.mia, #"{"amount": 1, "reason": "Late \#(number)"}"#)

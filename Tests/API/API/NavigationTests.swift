@@ -12,7 +12,9 @@ import Testing
 
     /// Opens every page that the menus lead to from one page, and returns those that have menus.
     private static func walk(from start: String, _ browser: Browser) async throws -> [Browser.Window] {
-        var (queue, seen, pages) = ([start], Set([start, "/docs"]), [Browser.Window]())
+        var queue = [start]
+        var seen = Set([start, "/docs"])
+        var pages = [Browser.Window]()
         while let address = queue.popLast() {
             let page = try await browser.open(address)
             expectEqual(page.status, 200, "\(address)")
@@ -26,7 +28,8 @@ import Testing
     /// Returns the links at the top level of one of the sidebar's groups.
     private static func sections(of page: Browser.Window, in group: String = "Sections") -> [String] {
         let nav = page.html.split(separator: #"<nav aria-label="\#(group)">"#).dropFirst().first ?? ""
-        var (depth, names) = (0, [String]())
+        var depth = 0
+        var names = [String]()
         for tag in nav.matches(of: #/<ul>|</ul>|</nav>|<a [^>]*>([^<]*)/#).prefix(while: { $0.0 != "</nav>" }) {
             if let name = tag.1 {
                 if depth == 1 { names.append(String(name)) }
@@ -129,7 +132,8 @@ import Testing
 
     @Test func aCauseShowsTicketsAndGuestsOnlyOnceItSellsTickets() async throws {
         try await CharityWorld.run { world in
-            let (browser, start) = (try await world.browser(world.owner), "/organize/\(world.event)")
+            let browser = try await world.browser(world.owner)
+            let start = "/organize/\(world.event)"
             let before = try await browser.open(start)
             expectEqual(Self.sections(of: before, in: "Event"), ["Summary", "Gifts", "Balance", "Edit"])
             try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)

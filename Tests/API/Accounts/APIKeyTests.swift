@@ -55,7 +55,8 @@ import Testing
 
     @Test func aKnownKeyCostsNoReadAndNoWrite() async throws {
         try await withShop { server, client, key async throws in
-            let (reads, commits) = (server.backend.reads, server.backend.commits)
+            let reads = server.backend.reads
+            let commits = server.backend.commits
             expectEqual(server.knownCaller(key)?.key?.scopes, [.read])
             try await expectEqual(client.send(.get, "/v1/cluster", key.headers).status, 403)
             expectEqual(server.backend.reads, reads)
@@ -154,7 +155,8 @@ import Testing
 
     @Test func aKeyNeedsAManagerAndScopesOfItsKind() async throws {
         try await CharityWorld.run { world in
-            let (client, body) = (world.client, world.keyBody(#"["gifts:read"]"#))
+            let client = world.client
+            let body = world.keyBody(#"["gifts:read"]"#)
             let staff = try await world.add("carl", as: "member")
             try await expectEqual(world.post("/v1/api-keys", body, as: staff).status, 403)
             try await expectEqual(client.send(.post, "/v1/api-keys", body: body).status, 403)
@@ -177,7 +179,8 @@ import Testing
     @Test(arguments: ["demotion": 403, "block": 403, "removal": 403, "erasure": 401])
     func aKeyLosesTheRightsThatItsCreatorLoses(ending: String, status: Int) async throws {
         try await CharityWorld.run { world in
-            let (client, carl) = (world.client, try await world.add("carl", as: "manager"))
+            let client = world.client
+            let carl = try await world.add("carl", as: "manager")
             let key = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
             try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, 200)
             expectNil(world.server.knownCaller(key))
@@ -201,7 +204,8 @@ import Testing
 
     @Test func aKeyDoesNotReturnWithItsCreator() async throws {
         try await CharityWorld.run { world in
-            let (client, carl) = (world.client, try await world.add("carl", as: "manager"))
+            let client = world.client
+            let carl = try await world.add("carl", as: "manager")
             let old = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
             try await expectEqual(client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner).status, 204)
             world.server.advance(seconds: 1)
@@ -285,12 +289,10 @@ import Testing
 
     @Test func thePageShowsASecretOnceAndNoPageAcceptsIt() async throws {
         try await CharityWorld.run { world in
-            let (browser, path) = (
-                try await world.browser(world.owner), "/organizations/\(world.organization)/api-keys"
-            )
-            let (form, typed) = (
-                try await browser.open(path).form(path + "?send"), ["name": "CRM", "gifts:read": "on"]
-            )
+            let browser = try await world.browser(world.owner)
+            let path = "/organizations/\(world.organization)/api-keys"
+            let form = try await browser.open(path).form(path + "?send")
+            let typed = ["name": "CRM", "gifts:read": "on"]
             let shown = try await browser.send(form, typed)
             let key = TestAPIKey(id: "", secret: String(try require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
             expectEqual(shown.headers[.cacheControl]?.contains("no-store"), true)

@@ -23,7 +23,8 @@ import Testing
     @Test func aConfirmationLinkActsOnlyAfterItsButtonAndThePassword() async throws {
         let site = try await MailedSite()
         try await site.test { client async throws in
-            let (browser, phone) = (Browser(client.client), Browser(client.client))
+            let browser = Browser(client.client)
+            let phone = Browser(client.client)
             try await browser.signUp("ada")
             let link = "/confirm-email?token=" + (try await site.token("welcome", to: "ada@example.org"))
             let before = site.server.backend.contents
@@ -85,7 +86,8 @@ import Testing
     @Test func aChangeOfAddressIsUndoneAfterAButton() async throws {
         let site = try await MailedSite()
         try await site.test { client async throws in
-            let (thief, owner) = (Browser(client.client), Browser(client.client))
+            let thief = Browser(client.client)
+            let owner = Browser(client.client)
             try await thief.signUp("ada")
             let settings = try await thief.open("/me/settings").form()
             try await expectEqual(

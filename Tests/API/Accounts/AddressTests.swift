@@ -43,7 +43,8 @@ extension TestServer.Client {
     @Test func aLinkNeedsTheSessionOrThePasswordOfItsAccount() async throws {
         let site = try await MailedSite()
         try await site.test { client async throws in
-            let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
+            let ada = try await client.user("ada")
+            let bob = try await client.user("bob")
             try await expectEqual(site.mails(to: "ada@example.org").count, 1)
             let token = try await site.token("welcome", to: "ada@example.org")
             expect(try await !client.send(.get, "/v1/notifications", as: ada).text.contains(token))
@@ -232,7 +233,8 @@ extension TestServer.Client {
             func isConfirmed(_ user: TestUser) async throws -> Bool {
                 try await client.send(.get, settings, as: user).json["phoneConfirmed"].isJSONTrue
             }
-            let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
+            let ada = try await client.user("ada")
+            let bob = try await client.user("bob")
             try await expectEqual(client.send(.post, me + "/phone/confirmation", as: ada).code, "no-phone")
             try await client.patchCurrent(settings, #"{"phone": "+49 30 901820"}"#, as: ada)
             let first = try await newestCode()

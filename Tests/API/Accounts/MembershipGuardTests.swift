@@ -31,7 +31,8 @@ import Testing
     @Test(arguments: ["nothing", "reads", "event", "webhook", "member", "payout", "refund", "earlier release"])
     func aLastOwnerLeavesOnlyIfTheyWereAddedAndNeverActed(action: String) async throws {
         try await Site.test { site async throws in
-            let (client, dora) = (site.client, site.dora)
+            let client = site.client
+            let dora = site.dora
             if action == "earlier release" { site.server.backend.level = .jobs }
             let path = try await Self.organization(site, doraAs: "owner")
             site.server.backend.level = .newest
@@ -93,7 +94,8 @@ import Testing
     ) async throws {
         let outside = Site.RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
-            let (client, olga) = (site.client, site.olga)
+            let client = site.client
+            let olga = site.olga
             let path = try await Self.organization(site, doraAs: "manager")
             let hers =
                 "/v1/webhooks/"

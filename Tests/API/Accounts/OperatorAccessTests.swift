@@ -57,7 +57,8 @@ import Testing
         policy.metricsRequireToken = true
         let server = try await TestServer(policy: policy)
         try await server.test { client async throws in
-            let (scraping, idle) = (try await client.clusterKey(.metrics), try await client.clusterKey(.metrics))
+            let scraping = try await client.clusterKey(.metrics)
+            let idle = try await client.clusterKey(.metrics)
             let wider = try await client.clusterKey(.metrics, .cluster)
             for key in [scraping, idle, wider] {
                 try await expectEqual(client.send(.get, "/metrics", key.headers).status, 200)
@@ -77,7 +78,8 @@ import Testing
 
     @Test func theConsoleCreatesAndRevokesTheClustersKeys() async throws {
         try await Site.test { site async throws in
-            let (admin, path) = (try await site.browser("admin", "secret"), "/console/cluster/api-keys")
+            let admin = try await site.browser("admin", "secret")
+            let path = "/console/cluster/api-keys"
             let shown = try await admin.send(admin.open(path).form(), ["name": "Ansible", "access": "cluster"])
             let key = TestAPIKey(id: "", secret: String(try require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
             try await expectEqual(site.client.send(.get, "/v1/cluster", key.headers).status, 200)

@@ -20,7 +20,8 @@ import Testing
     @Test func onlyItsUserReadsAPrivateProfile() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
+            let ada = try await client.user("ada")
+            let bob = try await client.user("bob")
             let saved = try await client.send(.put, Self.path, as: ada, body: Self.body).json
             expectEqual(saved["lifeEvents"].array?.map { $0["title"].string }, ["Degree", "Wedding"])
             let read = try await client.send(.get, Self.path, as: ada)
@@ -44,7 +45,8 @@ import Testing
 
     @Test func thePageAddsAndRemovesLifeEvents() async throws {
         try await TestServer().test { client async throws in
-            let (ada, browser) = (try await client.user("ada"), Browser(client.client))
+            let ada = try await client.user("ada")
+            let browser = Browser(client.client)
             _ = try await client.send(.put, Self.path, as: ada, body: Self.body)
             _ = try await browser.send(
                 browser.open("/sign-in").form(),

@@ -18,7 +18,8 @@ import Testing
 
     @Test func aMailedLinkAdmitsOneAccountAsDoorStaff() async throws {
         try await CharityWorld.run { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             let token = try await Self.invite("member", world)
             let mail = try require(try await world.mails("team-invitation", to: "berta").first)
             expectContains(mail.firstText, "/invitation?code=3D\(token)")
@@ -38,7 +39,8 @@ import Testing
 
     @Test func anInvitationEndsWhenReplacedExpiredOrItsInviterIsRemoved() async throws {
         try await CharityWorld.run { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             let replaced = try await Self.invite("owner", world)
             let expired = try await Self.invite("manager", world)
             for token in [replaced, String(expired.dropLast()), "\(expired.dropLast())g", "1-2-3", "x"] {
@@ -72,7 +74,8 @@ import Testing
     @Test(arguments: [true, false])
     func anAdminsInvitationEndsWithTheirRole(isOperator: Bool) async throws {
         try await CharityWorld.run { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             try await world.setRole("admin", of: carl)
             let login = #"{"username": "carl", "password": "\#(carl.password)"}"#
             let session = try await world.client.send(.post, "/v1/sessions", [.authorization: ""], body: login)
@@ -129,7 +132,8 @@ import Testing
 
     @Test func aBusyNightIsSummedUpAtEachManagersPace() async throws {
         try await CharityWorld.run { world in
-            let (donor, manager) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let donor = try await world.client.user("berta")
+            let manager = try await world.client.user("carl")
             try await world.put("/members/\(manager.id)", #"{"role": "manager"}"#)
             try await world.give(1, as: donor)
             try await expectEqual(world.notifications("new-gifts", of: world.owner), [])

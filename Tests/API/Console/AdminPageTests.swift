@@ -47,7 +47,8 @@ import Testing
     @Test func anAdminRemovesALostSecondFactor() async throws {
         let site = try await MailedSite()
         try await site.test { client async throws in
-            let (ada, admin) = (Browser(client.client), Browser(client.client))
+            let ada = Browser(client.client)
+            let admin = Browser(client.client)
             try await ada.signUp("ada")
             let setup = try await ada.send(ada.open("/me/second-factor").form(), ["password": "password of ada"])
             let secret = String(try require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
@@ -117,7 +118,8 @@ import Testing
         let outside = Site.RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             let admin = try await site.browser("admin", "secret")
-            let (form, typed) = (try await admin.open("/console/mail-test").form(), ["address": "tim@example.org"])
+            let form = try await admin.open("/console/mail-test").form()
+            let typed = ["address": "tim@example.org"]
             try await expectEqual(admin.send(form, ["address": "tim"]).status, 422)
             expect(try await admin.send(form, typed).text.contains("accepted the email"))
             expectEqual(outside.accepted.withLockedValue { $0.map(\.recipient) }, ["tim@example.org"])

@@ -136,12 +136,14 @@ import Testing
             let common = #"{"username": "ada", "password": "password123", "name": "A", "email": "a@example.org"}"#
             try await expectEqual(client.send(.post, "/v1/users", [.authorization: ""], body: common).status, 422)
         }
-        let (platform, registry) = (server.platform, server.platform.registry)
+        let platform = server.platform
+        let registry = server.platform.registry
         expect(platform.policy.listsApprovedOnly)
         expectEqual(platform.policy.declinesPerAddress, 4)
         expectEqual(platform.payments.cardTesting.perUser, 3)
         expectEqual(platform.payments.answerTime, .seconds(9))
-        let (mail, tickets) = (registry[NotificationSettings.self], registry[TicketSettings.self])
+        let mail = registry[NotificationSettings.self]
+        let tickets = registry[TicketSettings.self]
         expectEqual(mail.unconfirmedPerDay, 0)
         expectEqual(mail.firstRetrySeconds, 2)
         expectEqual([tickets.holdSeconds, tickets.paymentSeconds, tickets.offerSeconds], [30, 31, 32])
@@ -166,7 +168,8 @@ import Testing
 
     @Test func anErasedAdminLeavesTheValuesButNoNameOrComment() async throws {
         try await PersonalDataWorld.run { world in
-            let (store, client) = (world.server.platform.configuration, world.client)
+            let store = world.server.platform.configuration
+            let client = world.client
             let author = ConfigurationAuthor(world.zeldaID, comment: "Zelda asked")
             _ = try await store.set("log.level", to: "debug", ifTag: .zero, by: author)
             _ = try await store.set("effects", to: "run", ifTag: store.status(of: "effects").tag, by: author)

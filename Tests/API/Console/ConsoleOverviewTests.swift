@@ -90,7 +90,8 @@ import Testing
                 guard isCancelled else { continue }
                 try await expectEqual(site.client.send(.post, "/v1/payouts/\(id)/cancel", as: site.olga).status, 200)
             }
-            let (open, platform) = (OpenPayouts(), site.server.platform)
+            let open = OpenPayouts()
+            let platform = site.server.platform
             for hours in [0, 2, 3] {
                 let now = platform.services.now.advanced(by: .seconds(hours * 3_600))
                 let found = try await open.list(.requested, of: platform.payouts, at: now)
@@ -111,7 +112,8 @@ import Testing
 
     @Test func slowChecksContinueAndRunOnceInFiveMinutes() async throws {
         let now = NIOLockedValueBox(try require(Instant(rfc3339: "2031-09-20T16:00:00Z")))
-        let (runs, gate) = (NIOLockedValueBox(0), AsyncStream.makeStream(of: Int.self))
+        let runs = NIOLockedValueBox(0)
+        let gate = AsyncStream.makeStream(of: Int.self)
         let cache = SetupCheckCache(
             now: { now.withLockedValue { $0 } },
             run: {

@@ -22,7 +22,8 @@ import Testing
     @Test func oneFormMakesTheSiteACharitysWithAListedCause() async throws {
         try await CharityWorld.run { world in
             try await world.client.configure("events.listing", #""approved""#)
-            let (link, berta) = (try await Self.link(world), try await world.client.user("berta"))
+            let link = try await Self.link(world)
+            let berta = try await world.client.user("berta")
             let browser = try await world.browser(berta)
             let form = try await browser.open(link).form()
             for (name, text) in [("currency", "£"), ("color", "red"), ("timeZone", "Mars"), ("cause", "")] {

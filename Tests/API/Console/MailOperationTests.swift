@@ -28,7 +28,8 @@ import Testing
             outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: reply) }
             try await expectEqual(site.give().status, 201)
             try await site.runJobs()
-            let (check, shown) = (try await Self.mailCheck(site.client), "554 5.7.1 [hidden] Relay access denied")
+            let check = try await Self.mailCheck(site.client)
+            let shown = "554 5.7.1 [hidden] Relay access denied"
             expectEqual(check["status"].string, "failed")
             expectEqual(check["detail"].string?.contains(shown), true)
             let metrics = try await site.client.send(.get, "/metrics").text
@@ -89,7 +90,9 @@ import Testing
         let outside = Site.RecordingTransport()
         outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true) }
         try await Site.test(outside: outside) { site async throws in
-            let (client, dora, settings) = (site.client, site.dora, "/v1/users/me/notification-settings")
+            let client = site.client
+            let dora = site.dora
+            let settings = "/v1/users/me/notification-settings"
             try await site.runJobs()
             try await expectEqual(client.send(.get, settings, as: dora).json["emailStatus"].string, "bounced")
             outside.mailResult.withLockedValue { $0 = .done }

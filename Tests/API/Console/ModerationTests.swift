@@ -20,7 +20,8 @@ import Testing
 
     @Test func aHiddenEventIsOnNoRouteListOrPage() async throws {
         try await Site.test { site async throws in
-            let (client, path) = (site.client, "/v1/events/\(site.event)")
+            let client = site.client
+            let path = "/v1/events/\(site.event)"
             let before = try require(try await client.send(.get, path + "/totals").json["at"].string)
             for _ in 0..<2 { try await expectEqual(client.send(.post, path + "/hide").json["hidden"], .bool(true)) }
             let parts = [
@@ -112,7 +113,8 @@ import Testing
 
     @Test func onlyApprovedOrganizersAreListedAndOthersSeeTheReason() async throws {
         try await Site.test(policy: Self.approvedOnly) { site async throws in
-            let (visitor, organizer) = (Browser(site.client.client), try await site.browser(site.olga))
+            let visitor = Browser(site.client.client)
+            let organizer = try await site.browser(site.olga)
             for page in ["/", "/?q=well"] { expect(try await !visitor.open(page).text.contains("Tamale")) }
             expect(try await visitor.open("/causes/\(site.event)").text.contains("Tamale"))
             expect(try await organizer.open("/organize/\(site.event)").text.contains("approved organizers only"))
@@ -139,7 +141,8 @@ import Testing
     /// Grant `sessions` ends with: block.
     @Test func aBlockedUsersSessionsEndAndTheyCannotSignIn() async throws {
         try await Site.test { site async throws in
-            let (client, dora) = (site.client, site.dora)
+            let client = site.client
+            let dora = site.dora
             let browser = try await site.browser(dora)
             for _ in 0..<2 { try await expectEqual(site.admin("/v1/users/\(dora.id)/block"), 204) }
             try await expectEqual(client.send(.get, "/v1/users/me", as: dora).status, 401)

@@ -35,7 +35,8 @@ import Testing
             let server = try await TestServer(sandbox: world)
             try await server.test { client async throws in
                 let admin = try await Browser(client.client, username: "admin", password: "secret")
-                let (organizer, donor) = (try await client.user("olga"), try await client.user("dora"))
+                let organizer = try await client.user("olga")
+                let donor = try await client.user("dora")
                 let body = #"{"name": "A <well>", "currency": "USD"}"#
                 let event = try require(
                     try await client.send(.post, "/v1/events", as: organizer, body: body).json["id"].string
@@ -231,7 +232,8 @@ import Testing
             let path = try require(made.headers[.location]) + "/card"
             try await expectEqual(site.post(path, as: site.donor, "{\(source)}").status, 202)
             let metadata = try require(site.world.sessions().last).parameters.metadata
-            let (reference, ledger) = (try require(metadata["reference"]), try require(metadata["ledger"]))
+            let reference = try require(metadata["reference"])
+            let ledger = try require(metadata["ledger"])
             let setup =
                 #"{"id": "seti_1", "metadata": {"gala_reference": "\#(reference)", "gala_ledger": "\#(ledger)"}}"#
             for number in [1, 2, 3, 4, 5, 6, 7, 8, 9, 9, 1] {
@@ -272,7 +274,8 @@ import Testing
     @Test func anUnmatchedChargeShowsEverywhereUntilItIsAccepted() async throws {
         try await Site.run(.test) { site in
             try await site.give(10_000)
-            let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try require(Currency("USD")))
+            let ledger = try await site.server.platform.payments.ledger.id()
+            let usd = try require(Currency("USD"))
             let intent = site.world.chargeForeign(Money(700, usd), payment: PaymentID(987_654), ledger: ledger)
             let page = try await site.submit("/console/reconciliation", [:])
             expectContains(page.text, intent)
@@ -302,12 +305,14 @@ import Testing
     @Test(arguments: [false, true]) func anAdminAssignsOrRefundsUnmatchedCharges(usesPage: Bool) async throws {
         try await Site.run(.test) { site in
             try await site.give(10_000)
-            let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try require(Currency("USD")))
+            let ledger = try await site.server.platform.payments.ledger.id()
+            let usd = try require(Currency("USD"))
             let kept = site.world.chargeForeign(Money(700, usd), payment: PaymentID(987_654), ledger: ledger)
             let returned = site.world.chargeForeign(Money(900, usd), payment: PaymentID(987_655), ledger: ledger)
             expect(try await site.submit("/console/reconciliation", [:]).html.contains("?charge=\(kept)"))
             if usesPage {
-                let (page, fields) = ("/console/reconciliation?charge=", ["step": "assign", "eventId": site.event])
+                let page = "/console/reconciliation?charge="
+                let fields = ["step": "assign", "eventId": site.event]
                 let option = "<option value=\"\(site.event)\""
                 expect(try await site.admin.open(page + kept).html.contains(option))
                 expect(try await !site.admin.open(page + kept + "&q=nothing").html.contains(option))
@@ -366,7 +371,8 @@ import Testing
     @Test func anAdminApprovesAndPaysAndThenWritesOffTheChargeback() async throws {
         try await Site.run(.test) { site in
             try await site.give(10_000)
-            let (rejected, paid) = (try await site.requestPayout(1_000), try await site.requestPayout(9_000))
+            let rejected = try await site.requestPayout(1_000)
+            let paid = try await site.requestPayout(9_000)
             let queue = try await site.admin.open("/console/payouts")
             expectContains(queue.text, "for A <well> Requested by olga")
             try await expectEqual(site.submit(rejected, ["step": "reject"]).status, 422)

@@ -69,7 +69,8 @@ import Testing
 
     @Test func anOldPageDoesNotReleaseALaterHolder() async throws {
         try await withShop { admin, shop, _, _ in
-            let (name, lease) = (Array(" leader ".utf8), try await shop.grantLease(ttlSeconds: 60).id)
+            let name = Array(" leader ".utf8)
+            let lease = try await shop.grantLease(ttlSeconds: 60).id
             _ = try await shop.lock(name, lease: lease, value: [], wait: .zero)
             let form = try await admin.open(Self.home + "/locks").form()
             expect(try await admin.send(form).text.contains("No lock is held."))
@@ -86,7 +87,8 @@ import Testing
 
     @Test func aSecretIsShownOnceAndWorksUntilItIsRevoked() async throws {
         try await withShop { admin, _, _, client in
-            let (form, typed) = (try await admin.open(Self.home + "/api-keys").form(), ["name": "a", "access": "read"])
+            let form = try await admin.open(Self.home + "/api-keys").form()
+            let typed = ["name": "a", "access": "read"]
             let issued = try await admin.send(form, typed)
             expectEqual(issued.headers[.cacheControl], "no-store")
             let secret = String(try require(issued.html.firstMatch(of: #/id="secret">([^<]*)/#)?.1))

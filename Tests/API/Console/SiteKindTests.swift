@@ -64,7 +64,8 @@ import Testing
 
     @Test func aDeficitInOneFundIsNotCountedAsBanked() async throws {
         let database = try await TestServer().platform.services.database
-        let (event, currency) = (EventID(5), try require(Currency("USD")))
+        let event = EventID(5)
+        let currency = try require(Currency("USD"))
         _ = try await database.transact { txn in
             try txn.add(1_000, to: LedgerKeys.balance(of: .cause(event), currency, in: Home(of: event)).bytes)
             try txn.add(-30, to: LedgerKeys.balance(of: .eventSales(event), currency).bytes)
@@ -77,7 +78,8 @@ import Testing
 
     @Test func anEventCreatedDuringThePreparationStopsTheChange() async throws {
         try await CharityWorld.run { world in
-            let (services, value) = (world.server.platform.services, SettingValue.text(world.organization))
+            let services = world.server.platform.services
+            let value = SettingValue.text(world.organization)
             let hook = try require(Setting.siteOrganization.hook)
             try await hook.prepare(for: value, services)
             _ = try await world.personalCause("Boats", of: world.owner)
@@ -125,7 +127,8 @@ import Testing
     @Test func onlyTheTeamCreatesCausesAndTheyAreTheCharitys() async throws {
         try await CharityWorld.run { world in
             try await world.ownSite()
-            let (berta, body) = (try await world.client.user("berta"), #"{"name": "Boats", "currency": "USD"}"#)
+            let berta = try await world.client.user("berta")
+            let body = #"{"name": "Boats", "currency": "USD"}"#
             try await expectEqual(world.post("/v1/events", body, as: berta).status, 403)
             try await expectEqual(world.browser(berta).open("/organize/new").status, 403)
             try await expectEqual(world.post("/v1/events", body).json["organizationId"].string, world.organization)
@@ -183,7 +186,8 @@ import Testing
 
     @Test func aPlatformShowsItsOperatorsContactAndLegalPages() async throws {
         try await CharityWorld.run { world in
-            let (visitor, admin) = (Browser(world.client.client), Browser(world.client.client))
+            let visitor = Browser(world.client.client)
+            let admin = Browser(world.client.client)
             try await expectEqual(visitor.open("/contact").status, 404)
             try await expectEqual(world.setupCheck("site-owner"), "warning")
             try await world.put(
@@ -235,7 +239,8 @@ import Testing
     }
 
     @Test func aColourIsDarkenedOnlyAsFarAsContrastNeeds() throws {
-        let (passing, failing) = (try require(BrandColor("#767676")), try require(BrandColor("#777777")))
+        let passing = try require(BrandColor("#767676"))
+        let failing = try require(BrandColor("#777777"))
         expectEqual(passing.darkened(), passing)
         expectComparison(failing.darkened(), !=, failing)
         expectEqual(BrandColor("#FFFF00")?.darkened().description, "#7a7a00")

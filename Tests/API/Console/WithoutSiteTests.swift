@@ -35,7 +35,8 @@ import Testing
     }
 
     @Test func everyRouteOfTheStoreStays() async throws {
-        let (full, reduced) = (try await TestServer().service, try await Self.server().service)
+        let full = try await TestServer().service
+        let reduced = try await Self.server().service
         let lost = Set(full.routes.map(\.path)).subtracting(reduced.routes.map(\.path))
         let pattern = #/^/v1/(kv|namespaces|api-keys|cluster|backup|restore|config|sessions|verify)/#
         expectEqual(lost.filter { $0.contains(pattern) }, [])
@@ -66,7 +67,8 @@ import Testing
                 "Failed jobs", "Cluster keys", "API reference",
             ]
             expectEqual(console.entries(of: "Sections"), entries)
-            var (pages, seen) = ([signIn, console], Set(["/docs"]))
+            var pages = [signIn, console]
+            var seen = Set(["/docs"])
             while let page = pages.popLast() {
                 expectEqual(page.status, 200, "\(page.address)")
                 for link in page.html.matches(of: #/<a [^>]*href="(/[^"#?]*)/#) where seen.insert("\(link.1)").inserted

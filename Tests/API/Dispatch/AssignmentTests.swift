@@ -62,7 +62,8 @@ extension DispatchAPI {
     @Test(arguments: ["expiry", "decline", "withdrawal", "revocation", "leaving", "block"])
     func theSearchTakesOverWhenAnAssignmentEnds(cause: String) async throws {
         try await DispatchAPI.run { api in
-            let (request, bea) = (try await api.booking(api.service(), inMinutes: 60), try await api.client.user("bea"))
+            let request = try await api.booking(api.service(), inMinutes: 60)
+            let bea = try await api.client.user("bea")
             try await api.assign(request, to: api.alan)
             if cause != "expiry", cause != "decline" { try await api.confirm(request) }
             switch cause {
@@ -88,7 +89,8 @@ extension DispatchAPI {
             let service = try await api.service()
             let order = try await api.order(service).order
             try await api.start(order)
-            let (older, request) = (try await api.request(service), try await api.request(service))
+            let older = try await api.request(service)
+            let request = try await api.request(service)
             try await api.assign(request, to: api.alan)
             try await expectEqual(api.confirm(request).json["orderId"], .null)
             if finishes {
@@ -117,9 +119,8 @@ extension DispatchAPI {
     @Test func bookingsThatAnOutageHasMissedSendNobody() async throws {
         try await DispatchAPI.run { api in
             let service = try await api.service()
-            let (plain, assigned) = (
-                try await api.booking(service, inMinutes: 60), try await api.booking(service, inMinutes: 60)
-            )
+            let plain = try await api.booking(service, inMinutes: 60)
+            let assigned = try await api.booking(service, inMinutes: 60)
             try await api.assign(assigned, to: api.alan)
             try await api.confirm(assigned)
             try await api.pass(seconds: 3 * 3_600)
@@ -150,7 +151,8 @@ extension DispatchAPI {
             try await expectEqual(api.client.send(.post, "/v1/dispatch/promo-codes", body: promo).status, 201)
             try await api.shift(api.alan, online: false)
             let request = try await api.request(service, #", "promoCode": "HELLO""#)
-            let (unwanted, forgotten) = (try await api.request(service), try await api.request(service))
+            let unwanted = try await api.request(service)
+            let forgotten = try await api.request(service)
             try await api.pass(seconds: 601)
             func order(of request: String) async throws -> String {
                 try await expectEqual(api.status(of: request), "no-associate")
@@ -174,7 +176,8 @@ extension DispatchAPI {
     @Test func onlyAQualifiedAssociateWhoHasConsentedCanBeChosen() async throws {
         try await DispatchAPI.run { api in
             let request = try await api.booking(api.service(), inMinutes: 60, #", "skills": ["piano"]"#)
-            let (bea, skills) = (try await api.client.user("bea"), #"{"skills": ["Piano"]}"#)
+            let bea = try await api.client.user("bea")
+            let skills = #"{"skills": ["Piano"]}"#
             _ = try await api.client.send(.put, "\(api.organization)/associates/\(bea.id)", as: api.mia, body: skills)
             try await api.engage(api.rita, skills)
             for user in [api.alan, bea, api.rita, api.mia] {

@@ -95,7 +95,8 @@ import Testing
 
     @Test func aPromoCodeCanBeLimitedToOneOrganizationAndEnded() async throws {
         try await DispatchAPI.run { api in
-            let (service, own) = (try await api.service(), api.organization.dropFirst("/v1/organizations/".count))
+            let service = try await api.service()
+            let own = api.organization.dropFirst("/v1/organizations/".count)
             for (code, organization, status) in [("A", api.rita.id, 422), ("B", String(own), 201)] {
                 let body = #"{"code": "\#(code)", "currency": "USD", "amountOff": 1, "budget": 9, "#
                 _ = try await api.client.send(
@@ -160,7 +161,8 @@ import Testing
     @Test func aManagerDecidesOnDisputedCashAndTheAssociateRepays() async throws {
         try await DispatchAPI.run { api in
             let order = try await Self.unpaid(api)
-            let (yes, no) = (#"{"received": true}"#, #"{"received": false}"#)
+            let yes = #"{"received": true}"#
+            let no = #"{"received": false}"#
             try await expectEqual(api.post(order + "/payment", as: api.rita, Self.cash).status, 202)
             expect(try await api.notices(of: api.alan).contains("order-cash"))
             try await expectEqual(api.post(order + "/cash", as: api.rita, yes).status, 403)
@@ -181,7 +183,8 @@ import Testing
 
             let erased = try await api.client.send(.delete, "/v1/users/\(api.alan.id)")
             expectEqual(erased.code, "debt-remains")
-            let (path, all) = ("/v1/associates/me/repayments", #"{"amount": 347, "currency": "USD"}"#)
+            let path = "/v1/associates/me/repayments"
+            let all = #"{"amount": 347, "currency": "USD"}"#
             try await expectEqual(api.post(path, as: api.alan, all).code, "insufficient-funds")
             try await expectEqual(api.post(path, as: api.rita, all).status, 404)
             try await Self.topUp(api, api.alan)

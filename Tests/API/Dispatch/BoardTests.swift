@@ -40,7 +40,8 @@ import Testing
     @Test func aManagerEntersABookingAndOffersItFromTheBoard() async throws {
         try await DispatchAPI.run { api in
             let service = try await api.service()
-            let (mia, alan) = (try await api.browser("mia"), try await api.browser("alan"))
+            let mia = try await api.browser("mia")
+            let alan = try await api.browser("alan")
             let form = try await mia.open(api.scene + "/requests/new").form()
             let start = api.server.platform.services.now.advanced(by: .seconds(86_400)).description.prefix(16)
             var typed = ["serviceId": service, "callerName": "Edna", "when": "later", "startsAt": String(start)]
@@ -120,7 +121,8 @@ import Testing
 
     @Test func aPausedServiceTakesNoRequestsAndFinishesItsWork() async throws {
         try await DispatchAPI.run { api in
-            let (service, mia) = (try await api.service(), try await api.browser("mia"))
+            let service = try await api.service()
+            let mia = try await api.browser("mia")
             try await api.request(service)
             try await mia.take("pause", on: api.scene + "/board").shows("Paused")
             try await mia.send(mia.open("\(api.scene)/services/\(service)").form(), ["name": "Joy"]).shows(

@@ -25,7 +25,8 @@ extension DispatchAPI {
 @Suite struct BookingTests {
     @Test(arguments: [10, 180]) func theSearchSkipsAnAssociateWhoseBookingWouldOverlap(minutes: Int) async throws {
         try await DispatchAPI.run { api in
-            let (service, bea) = (try await api.service(), try await api.client.user("bea"))
+            let service = try await api.service()
+            let bea = try await api.client.user("bea")
             try await api.confirmedBooking(service, inMinutes: 45)
             try await api.engage(bea, at: 3_000)
             let fits = minutes == 10
@@ -38,7 +39,8 @@ extension DispatchAPI {
 
     @Test func aBookingExcludesAnOpenOfferAndAReassignmentButNoAssignment() async throws {
         try await DispatchAPI.run { api in
-            let (service, bea) = (try await api.service(), try await api.client.user("bea"))
+            let service = try await api.service()
+            let bea = try await api.client.user("bea")
             let request = try await api.request(service, #", "minutes": 180"#)
             let offer = try await api.offer(to: api.alan)
             try await api.confirmedBooking(service, inMinutes: 45)

@@ -55,7 +55,8 @@ private struct Proofreader {
     @Test(arguments: [Language.german, .spanish, .french])
     func noEnglishRemainsFromTheSearchToTheBill(language: Language) async throws {
         try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
-            let (reader, rita) = (Proofreader(language), try await api.browser("rita"))
+            let reader = Proofreader(language)
+            let rita = try await api.browser("rita")
             _ = try await api.service(DispatchAPI.prices + #", "taxBasisPoints": 810"#)
             let found = reader.read(try await rita.open("/helpers?place=47,8&lang=\(language.rawValue)"))
             let form = try reader.read(await rita.follow("Cheer", on: found)).form()
@@ -84,7 +85,8 @@ private struct Proofreader {
 
     @Test func noEnglishRemainsWhenThingsGoWrong() async throws {
         try await DispatchAPI.run { api in
-            let (reader, rita) = (Proofreader(.german), try await api.browser("rita"))
+            let reader = Proofreader(.german)
+            let rita = try await api.browser("rita")
             let service = try await api.service()
             reader.read(try await rita.open("/helpers/services/\(service)?place=0,0&lang=de"))
             let form = try await rita.open("/helpers/services/\(service)?place=47,8").form()
@@ -111,9 +113,9 @@ private struct Proofreader {
 
     @Test func aManagerKeepsEnglishAndTheStaffMenu() async throws {
         try await DispatchAPI.run { api in
-            let (service, mia, rita) = (
-                try await api.service(), try await api.browser("mia"), try await api.browser("rita")
-            )
+            let service = try await api.service()
+            let mia = try await api.browser("mia")
+            let rita = try await api.browser("rita")
             let page = String(try await api.closedOrder(service).dropFirst("/v1".count))
             let invoice = try await mia.follow("-000001", on: mia.open(page + "?lang=de")).address
             let request = try await api.request(service).replacing("/v1/dispatch", with: "/helpers")

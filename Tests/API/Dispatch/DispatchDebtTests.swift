@@ -76,7 +76,8 @@ import Testing
         let server = try await TestServer()
         server.backend.level = .realMoney
         try await server.test { client async throws in
-            let (api, database) = (try await DispatchAPI(server, client), server.platform.services.database)
+            let api = try await DispatchAPI(server, client)
+            let database = server.platform.services.database
             try await api.post(api.finishedOrder(api.service()) + "/cash", as: api.alan, Self.received)
             try await expectEqual(Self.debts(api), [:])
             try await expectEqual(api.list("consent", api.organization + "/associates", as: api.mia), ["invited"])

@@ -37,14 +37,14 @@ import Testing
     @Test func refundsAndChargebacksOfACardReachTheAssociateAndTheManagers() async throws {
         let sandbox = SandboxWorld()
         try await DispatchAPI.run(sandbox: sandbox) { api in
-            let (max, order) = (try await api.secondManager(), try await api.finishedOrder(api.service()))
+            let max = try await api.secondManager()
+            let order = try await api.finishedOrder(api.service())
             try await api.post(order + "/payment", as: api.rita, Self.card)
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 500}"#)
             try await api.expectLatest("order-refunded", of: api.alan, has: "5.00 USD was refunded", "by -4.25 USD")
 
-            let (now, disputes) = (
-                Int64(api.server.backend.estimatedNow.milliseconds), api.server.platform.registry[Disputes.self]
-            )
+            let now = Int64(api.server.backend.estimatedNow.milliseconds)
+            let disputes = api.server.platform.registry[Disputes.self]
             let charge = try require(sandbox.charges(at: now).first)
             let dispute = try require(sandbox.dispute(charge.id, amount: 1_000, at: now))
             try await disputes.heard(ofDispute: dispute)
@@ -204,7 +204,8 @@ import Testing
 
     @Test(arguments: [false, true]) func levelSixQueuesOnlyReleasedJobsWhichRunOnce(isFinalized: Bool) async throws {
         try await Self.atLevelSix { api in
-            let (max, service) = (try await api.secondManager(), try await api.service())
+            let max = try await api.secondManager()
+            let service = try await api.service()
             let closed = try await api.closedOrder(service)
             try await api.post(closed + "/refunds", as: api.mia)
             try await api.post(closed + "/feedback", as: api.rita, #"{"rating": 1}"#)

@@ -12,7 +12,8 @@ import Testing
     @Test func anOrderGoesFromTheSearchToTheRating() async throws {
         try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
             _ = try await api.service()
-            let (rita, alan) = (try await api.browser("rita"), try await api.browser("alan"))
+            let rita = try await api.browser("rita")
+            let alan = try await api.browser("alan")
             try await expectEqual(rita.open("/helpers?place=Mill+Lane").status, 422)
             try await rita.open("/helpers?place=0,0").shows("No service is offered")
             let found = try await rita.open("/helpers?place=47N+8E&minutes=30")
@@ -84,7 +85,8 @@ import Testing
 
     @Test func aLaterRequestWaitsAndAnUnservedOneCanBeRepeated() async throws {
         try await DispatchAPI.run { api in
-            let (rita, alan) = (try await api.browser("rita"), try await api.browser("alan"))
+            let rita = try await api.browser("rita")
+            let alan = try await api.browser("alan")
             let form = try await rita.open("/helpers/services/\(try await api.service())?place=47,8").form()
             try await rita.send(form, ["when": "later", "startsAt": "1970-01-02T10:00"]).shows("between now and a year")
             let tomorrow = api.server.platform.services.now.advanced(by: .seconds(86_400)).description.prefix(16)
@@ -111,9 +113,9 @@ import Testing
 
     @Test func aCardPaysWithItsTipAndTheHelperIsPaidOut() async throws {
         try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
-            let (page, rita, alan) = (
-                try await api.billPage(), try await api.browser("rita"), try await api.browser("alan")
-            )
+            let page = try await api.billPage()
+            let rita = try await api.browser("rita")
+            let alan = try await api.browser("alan")
             let entry = try await rita.take("pay", on: page, ["source": "card", "tip": "$1"])
             let form = try await rita.open(entry.address + "&card=tok_ok").form()
             for _ in 0..<2 { try await rita.send(form).shows("$16.00 was paid by card") }
@@ -129,7 +131,8 @@ import Testing
 
     @Test func aManagerDecidesOnCashRefundsAndWaives() async throws {
         try await DispatchAPI.run { api in
-            let (page, mia) = (try await api.billPage(), try await api.browser("mia"))
+            let page = try await api.billPage()
+            let mia = try await api.browser("mia")
             _ = try await api.browser("rita").take("pay", on: page, ["source": "cash"])
             try await api.browser("alan").take("cash-missing", on: page).shows("A manager will decide")
             try await mia.open(api.scene + "/orders").shows("Cash disputed")
@@ -148,7 +151,8 @@ import Testing
 
     @Test func aManagerStopsLowersAndReassigns() async throws {
         try await DispatchAPI.run { api in
-            let (service, mia) = (try await api.service(), try await api.browser("mia"))
+            let service = try await api.service()
+            let mia = try await api.browser("mia")
             try await expectEqual(mia.open(api.scene).address, api.scene + "/board")
             let order = try await api.order(service).order
             let page = String(order.dropFirst(3))
@@ -173,7 +177,8 @@ import Testing
 
     @Test func aPriceThatHasChangedIsShownBeforeItBinds() async throws {
         try await DispatchAPI.run { api in
-            let (service, rita) = (try await api.service(), try await api.browser("rita"))
+            let service = try await api.service()
+            let rita = try await api.browser("rita")
             let form = try await rita.open("/helpers/services/\(service)?place=47,8").form()
             let path = "\(api.organization)/services/\(service)"
             let version = try await api.get(path, as: api.mia).headers[.eTag]
@@ -243,7 +248,8 @@ import Testing
 
     @Test func anAdminCreatesPromoCodesAndAttachesPosts() async throws {
         try await DispatchAPI.run { api in
-            let (admin, rita) = (try await api.browser("admin", password: "secret"), try await api.browser("rita"))
+            let admin = try await api.browser("admin", password: "secret")
+            let rita = try await api.browser("rita")
             try await expectEqual(rita.open("/console/dispatch").status, 403)
             let form = try await admin.open("/console/dispatch").form()
             var typed = ["code": "hello", "discount": "10 %", "budget": "100"]

@@ -28,7 +28,8 @@ extension DispatchAPI {
 
     @Test(arguments: [false, true]) func anInvitedAssociateGetsOffersAndStaysUnseen(takesOffer: Bool) async throws {
         try await DispatchAPI.run { api in
-            let (service, bea) = (try await api.service(), try await api.client.user("bea"))
+            let service = try await api.service()
+            let bea = try await api.client.user("bea")
             let list = api.organization + "/associates"
             _ = try await api.client.send(.delete, "\(list)/\(api.alan.id)", as: api.mia)
             _ = try await api.client.send(.put, "/v1/organizations/\(bea.id)/associates/\(bea.id)", as: bea, body: "{}")
@@ -82,11 +83,13 @@ extension DispatchAPI {
     /// Grant `engagement-invitations` ends with: block, hiding.
     @Test(arguments: ["owner", "organization", "service"]) func moderationStopsAService(target: String) async throws {
         try await DispatchAPI.run { api in
-            let (service, bea) = (try await api.service(), try await api.client.user("bea"))
+            let service = try await api.service()
+            let bea = try await api.client.user("bea")
             let (matched, order) = try await api.order(service)
             try await api.engage(bea)
             let offered = try await api.request(service)
-            let (offer, waiting) = (try await api.offer(to: bea), try await api.request(service))
+            let offer = try await api.offer(to: bea)
+            let waiting = try await api.request(service)
             let soon = api.server.platform.services.now.advanced(by: .seconds(1_830))
             let booked = try await api.request(service, #", "startsAt": "\#(soon)""#)
             switch target {
@@ -131,7 +134,8 @@ extension DispatchAPI {
             var users: [TestUser] = []
             for name in ["present", "invited", "removed", "blocked"] {
                 let user = try await api.client.user(name)
-                let (path, body) = ("\(api.organization)/members/\(user.id)", #"{"role": "manager"}"#)
+                let path = "\(api.organization)/members/\(user.id)"
+                let body = #"{"role": "manager"}"#
                 try await requireComparison(api.client.send(.put, path, as: api.mia, body: body).status, <, 300)
                 if name != "invited" {
                     try await api.accept("membership", as: user)

@@ -44,7 +44,8 @@ extension DispatchAPI {
     @Test func anInaccuratePositionIsShownAsUncertain() async throws {
         try await DispatchAPI.run { api in
             let order = try await api.order(api.service()).order
-            let (positions, place) = (api.server.platform.positions, try require(GeoPoint(latitude: 47, longitude: 8)))
+            let positions = api.server.platform.positions
+            let place = try require(GeoPoint(latitude: 47, longitude: 8))
             try positions.report(place, accuracyMeters: 5_000, at: positions.now, of: require(UserID(api.alan.id)))
             for name in ["rita", "alan"] {
                 let html = try await api.visit(order, as: name).page.html

@@ -69,7 +69,8 @@ import Testing
 
     @Test func aRequestIsOfferedDeclinedAcceptedAndSearchedAgain() async throws {
         try await DispatchAPI.run { api in
-            let (service, berta) = (try await api.service(), try await api.client.user("berta"))
+            let service = try await api.service()
+            let berta = try await api.client.user("berta")
             try await api.engage(berta, at: 900)
             let body = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "note": "Zebra"}"#
             let made = try await api.post("/v1/dispatch/requests", as: api.rita, body, key: "once")
@@ -180,7 +181,8 @@ import Testing
 
     @Test func erasureEndsRequestsAndOffersAndRemovesTheirDetails() async throws {
         try await DispatchAPI.run { api in
-            let (service, berta) = (try await api.service(), try await api.client.user("berta"))
+            let service = try await api.service()
+            let berta = try await api.client.user("berta")
             try await api.engage(berta, at: 900)
             let details = #", "address": "Zebra", "recipient": "Zebra", "note": "Zebra""#
             let request = try await api.request(service, details)

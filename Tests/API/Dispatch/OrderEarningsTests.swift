@@ -155,9 +155,8 @@ import Testing
             try await check("partly-refunded", earnings: 7_650)
 
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
-            let (disputes, charge) = (
-                api.server.platform.registry[Disputes.self], try require(sandbox.charges(at: now).first)
-            )
+            let disputes = api.server.platform.registry[Disputes.self]
+            let charge = try require(sandbox.charges(at: now).first)
             let dispute = try require(sandbox.dispute(charge.id, amount: 10_800, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await check("charged-back", earnings: 0)
@@ -248,7 +247,8 @@ extension DispatchAPI {
     }
 
     fileprivate func earnings(of user: TestUser) async throws -> Int {
-        let (id, snapshot) = (try require(UserID(user.id)), try await server.platform.services.database.snapshot())
+        let id = try require(UserID(user.id))
+        let snapshot = try await server.platform.services.database.snapshot()
         return Int(try await snapshot.associateBalances(of: id).first?.amount ?? 0)
     }
 

@@ -37,8 +37,10 @@ import Testing
     @Test func postsAreMatchedOrQuarantinedAndCountOnce() async throws {
         try await DispatchAPI.run { api in
             let service = try await api.service()
-            let (first, second) = (try await api.closedOrder(service), try await api.closedOrder(service))
-            let (id, otherID) = (String(first.dropFirst(11)), String(second.dropFirst(11)))
+            let first = try await api.closedOrder(service)
+            let second = try await api.closedOrder(service)
+            let id = String(first.dropFirst(11))
+            let otherID = String(second.dropFirst(11))
             try await expectEqual(api.socialPost("1", "#gala \(id)", key: [1]).code, "bad-signature")
             try await expectEqual(api.socialPost("1", "A", #", "url": "javascript:alert(1)""#).status, 422)
 
@@ -73,7 +75,8 @@ import Testing
     /// The vector is that of the Standard Webhooks libraries.
     @Test func aSignatureHoldsForItsBodyKeyAndTimeOnly() throws {
         let key = try require(Base64.decodePadded("MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"))
-        let (time, digest) = (Int64(1_614_265_330), "g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")
+        let time = Int64(1_614_265_330)
+        let digest = "g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
         func holds(_ signatures: String, _ body: String = #"{"test": 2432232314}"#, after seconds: Int64 = 0) -> Bool {
             WebhookSignature(id: "msg_p5jXN8AQM9LWM0D4loKWxJek", timestamp: "\(time)", signatures: signatures)
                 .holds(over: Array(body.utf8), keys: [[1], key], at: time + seconds)

@@ -62,7 +62,8 @@ import Testing
     @Test(arguments: [false, true]) func aManagerGivesAnOrderToAnotherAssociate(hasStarted: Bool) async throws {
         try await DispatchAPI.run { api in
             let (request, order) = try await api.order(api.service())
-            let (near, far) = (try await api.client.user("near"), try await api.client.user("far"))
+            let near = try await api.client.user("near")
+            let far = try await api.client.user("far")
             try await api.engage(near)
             try await api.engage(far, at: 3_000)
             if hasStarted { try await api.start(order) }

@@ -34,8 +34,10 @@ extension Browser {
 
     @Test func openPagesFollowALatePaymentAndRefundsWithNetFigures() async throws {
         try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
-            let (rita, alan) = (try await api.browser("rita"), try await api.browser("alan"))
-            let (page, all) = (try await api.billPage(), [rita, alan, try await api.browser("mia")])
+            let rita = try await api.browser("rita")
+            let alan = try await api.browser("alan")
+            let page = try await api.billPage()
+            let all = [rita, alan, try await api.browser("mia")]
             try await expectReload(of: page, in: [alan]) { try await api.pass(seconds: 301) }
             try await expectReload(of: page, in: all) {
                 _ = try await rita.send(rita.open(page + "/card?card=tok_ok").form())
@@ -55,7 +57,8 @@ extension Browser {
 
     @Test func aRefundThatWaitsForTheGatewayReadsAsOwed() async throws {
         try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
-            let (page, rita) = (try await api.billPage(), try await api.browser("rita"))
+            let page = try await api.billPage()
+            let rita = try await api.browser("rita")
             let payment = #"{"source": {"type": "card", "token": "tok_refund_late"}}"#
             try await api.post("/v1\(page)/payment", as: api.rita, payment)
             try await api.post("/v1\(page)/refunds", as: api.mia, "{}")
@@ -66,7 +69,8 @@ extension Browser {
 
     @Test func aCashRefundSaysWhoReturnsTheMoney() async throws {
         try await DispatchAPI.run { api in
-            let (page, alan) = (try await api.billPage(), try await api.browser("alan"))
+            let page = try await api.billPage()
+            let alan = try await api.browser("alan")
             try await alan.take("cash-received", on: page).shows("A rating of 1 or 2 goes to the managers")
             try await api.post("/v1\(page)/refunds", as: api.mia, #"{"amount": 500}"#)
             try await alan.open(page).shows("A refund of $5.00 was granted. You return it in cash.")
@@ -76,9 +80,9 @@ extension Browser {
 
     @Test func theClientCanBeCalledOnlyWhileTheOrderRuns() async throws {
         try await DispatchAPI.run { api in
-            let (rita, alan, mia) = (
-                try await api.browser("rita"), try await api.browser("alan"), try await api.browser("mia")
-            )
+            let rita = try await api.browser("rita")
+            let alan = try await api.browser("alan")
+            let mia = try await api.browser("mia")
             _ = try await rita.send(rita.open("/me/settings").form(), ["phone": "+49 30 901820"])
             let form = try await rita.open("/helpers/services/\(try await api.service())?place=47,8").form()
             let request = try await rita.send(form).address
@@ -93,7 +97,8 @@ extension Browser {
 
     @Test func anUnservedRequestFollowsItsAssignment() async throws {
         try await DispatchAPI.run { api in
-            let (rita, request) = (try await api.browser("rita"), try await api.request(api.service()))
+            let rita = try await api.browser("rita")
+            let request = try await api.request(api.service())
             let page = request.replacing("/v1/dispatch", with: "/helpers")
             try await api.post(api.offer(to: api.alan) + "/decline", as: api.alan)
             try await api.pass(seconds: 601)
@@ -107,7 +112,8 @@ extension Browser {
 
     @Test func aFormThatWasOpenSaysThatTheServiceIsPaused() async throws {
         try await DispatchAPI.run { api in
-            let (service, rita) = (try await api.service(), try await api.browser("rita"))
+            let service = try await api.service()
+            let rita = try await api.browser("rita")
             let form = try await rita.open("/helpers/services/\(service)?place=47,8").form()
             let path = "\(api.organization)/services/\(service)"
             let version = try await api.get(path, as: api.mia).headers[.eTag]

@@ -22,7 +22,11 @@ private struct Sent {
     init(_ api: DispatchAPI, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
         let first = try await api.post(path, as: user, body, key: "once")
         try requireComparison(first.status, <, 300, "\(first.text)")
-        (self.api, self.path, self.user, self.body, response) = (api, path, user, body, first.text)
+        self.api = api
+        self.path = path
+        self.user = user
+        self.body = body
+        response = first.text
         key = RequestKey(caller: try require(UserID(user.id)), route: "POST " + path, key: "once", fingerprint: [])
         for text in try await replays() { expectContains(text, first.text, "\(path)") }
         let outcome = try await api.server.platform.requests.outcome(caller: key.caller, route: key.route, key: "once")
@@ -78,7 +82,8 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
 
     @Test func aReplayShowsAFormerManagerNothingOfTheClient() async throws {
         try await DispatchAPI.run { api in
-            let (max, service) = (try await api.client.user("max"), try await api.service())
+            let max = try await api.client.user("max")
+            let service = try await api.service()
             let member = "\(api.organization)/members/\(max.id)"
             _ = try await api.client.send(.put, member, as: api.mia, body: #"{"role": "manager"}"#)
             let (request, order) = try await api.order(service, Self.details)

@@ -69,7 +69,8 @@ extension String {
     @Test func aManagerRaisesABillAndNobodyPaysItUnseen() async throws {
         try await DispatchAPI.run { api in
             let order = try await api.visitWithoutSignal(api.service())
-            let (rita, alan) = (try await api.browser("rita"), try await api.browser("alan"))
+            let rita = try await api.browser("rita")
+            let alan = try await api.browser("alan")
             let payment = try await rita.open(order.asPage).form(order.asPage + "?pay-bill")
             let cash = try await alan.open(order.asPage).form(order.asPage + "?cash")
             try await api.post(order + "/payment", as: api.rita, #"{"source": {"type": "cash"}, "tip": 100}"#)

@@ -29,7 +29,8 @@ import Testing
         try await CharityWorld.run { world in
             try await world.put("/profile", Self.profile)
             let berta = try await world.client.user("berta")
-            let (gift, browser) = (try await world.give(500, as: berta), try await world.browser(berta))
+            let gift = try await world.give(500, as: berta)
+            let browser = try await world.browser(berta)
             for address in ["/causes/\(world.event)", "/causes/\(world.event)/screen", "/me/gifts/\(gift)"] {
                 let page = try await browser.open(address)
                 expectContains(page.html, "brand-ffff00.css", "\(address)")

@@ -162,9 +162,9 @@ import Testing
     }
 
     @Test func moneyIsFormattedForDisplay() throws {
-        let (dollar, yen, franc) = (
-            try require(Currency("USD")), try require(Currency("JPY")), try require(Currency("CHF"))
-        )
+        let dollar = try require(Currency("USD"))
+        let yen = try require(Currency("JPY"))
+        let franc = try require(Currency("CHF"))
         expectEqual(MoneyText.short(Money(1_248_000, dollar)), "$12,480")
         expectEqual(MoneyText.short(Money(1_248_005, dollar)), "$12,480.05")
         expectEqual(MoneyText.exact(Money(-500, dollar)), "−$5.00")

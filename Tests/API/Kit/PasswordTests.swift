@@ -83,7 +83,8 @@ import Testing
 
     @Test func hashingRunsAtThePriorityOfOtherRequests() async throws {
         let niceness: @Sendable () -> Int32? = { getpriority(Int32(PRIO_PROCESS.rawValue), 0) }
-        let (usual, checks) = (niceness(), PasswordChecks(concurrent: 1, cost: TestServer.cost))
+        let usual = niceness()
+        let checks = PasswordChecks(concurrent: 1, cost: TestServer.cost)
         let found: Int32 = try await checks.work(niceness)
         expectEqual(found, usual)
         try await checks.shutDown()

@@ -23,11 +23,15 @@ import Testing
 
     /// Returns nil unless the input is one complete gzip stream with a correct checksum.
     private static func gunzip(_ compressed: [UInt8]) -> [UInt8]? {
-        var (input, output, stream) = (compressed, [UInt8](repeating: 0, count: 4 << 20), z_stream())
+        var input = compressed
+        var output = [UInt8](repeating: 0, count: 4 << 20)
+        var stream = z_stream()
         let status = input.withUnsafeMutableBufferPointer { source in
             output.withUnsafeMutableBufferPointer { target in
-                (stream.next_in, stream.avail_in) = (source.baseAddress, uInt(source.count))
-                (stream.next_out, stream.avail_out) = (target.baseAddress, uInt(target.count))
+                stream.next_in = source.baseAddress
+                stream.avail_in = uInt(source.count)
+                stream.next_out = target.baseAddress
+                stream.avail_out = uInt(target.count)
                 return withUnsafeMutablePointer(to: &stream) { stream in
                     _ = gala_gunzip_init(stream)
                     defer { inflateEnd(stream) }

@@ -30,14 +30,16 @@ import Testing
 
     @Test(arguments: [TransactionError.stopping, .diskFull, .snapshotTooOld])
     func anUnknownOutcomeSurvivesLaterRejections(last: TransactionError) async {
-        let (unknown, noLeader) = (TransactionError.unknown, TransactionError.noLeader)
+        let unknown = TransactionError.unknown
+        let noLeader = TransactionError.noLeader
         await expectEqual(outcome([unknown, last]) as? TransactionError, unknown)
         await expectEqual(outcome([unknown, noLeader, last]) as? TransactionError, unknown)
         await expectEqual(outcome([noLeader, last]) as? TransactionError, last)
     }
 
     @Test func aTimeoutDistinguishesUnknownFromRejected() async {
-        let (unknown, noLeader) = (TransactionError.unknown, TransactionError.noLeader)
+        let unknown = TransactionError.unknown
+        let noLeader = TransactionError.noLeader
         let short = Duration.milliseconds(20)
         await expectEqual(outcome([unknown, noLeader], timeout: short) as? TransactionError, unknown)
         await expectEqual(outcome([noLeader], timeout: short) as? TransactionError, noLeader)

@@ -176,7 +176,8 @@ import Testing
     @Test func aRevokedSessionCannotDonate() async throws {
         let server = try await TestServer()
         try await server.test(.live) { client async throws in
-            let (donor, organizer) = (try await client.user("ada"), try await client.user("grace"))
+            let donor = try await client.user("ada")
+            let organizer = try await client.user("grace")
             let draft = #"{"name": "A", "currency": "USD"}"#
             let event = try await client.send(.post, "/v1/events", as: organizer, body: draft)
             let body = Self.body(try require(event.json["id"].string), 1)

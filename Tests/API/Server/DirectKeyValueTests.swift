@@ -200,7 +200,8 @@ import Testing
         var options = HTTPOptions(host: "127.0.0.1", port: 0)
         options.usesFastPath = isDirect
         // On a stalled host, the client would be disconnected as a slow reader.
-        (options.transferSeconds, options.shutdownSeconds) = (600, 600)
+        options.transferSeconds = 600
+        options.shutdownSeconds = 600
         let server = try await TestServer(options) { port.yield($0) }
         server.store.set([97], Self.large)
         let head = " HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer \(try await server.adminToken())\r\n\r\n"

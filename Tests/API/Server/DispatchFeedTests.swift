@@ -42,7 +42,8 @@ extension RawConnection.Conversation {
     @Test func aReleasedAssociatesPageFollowsOffersAndTheOrderInItsLanguage() async throws {
         try await DispatchAPI.run(.live) { api in
             let service = try await api.service()
-            let (order, alan) = (try await api.closedOrder(service), Browser(api.client.client))
+            let order = try await api.closedOrder(service)
+            let alan = Browser(api.client.client)
             _ = try await alan.send(alan.open("/sign-in").form(), ["username": "alan", "password": "password of alan"])
             let page = try await alan.open(String(order.dropFirst("/v1".count)))
             let feed = try require(page.html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1)
@@ -85,7 +86,8 @@ extension RawConnection.Conversation {
     @Test func aPositionIsDisclosedOnlyAfterAnOfferIsTaken() async throws {
         try await ConsentScene.run(.live) { scene in
             try await scene.invite(.engagement)
-            let (api, zelda) = (scene.api, scene.zelda)
+            let api = scene.api
+            let zelda = scene.zelda
             func isReachable() async throws -> Bool? {
                 let items = try await api.get(api.organization + "/associates", as: api.mia).json["items"].array
                 return items?.first { $0["userId"].string == zelda.id }?["reachable"].isJSONTrue

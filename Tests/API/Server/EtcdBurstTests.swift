@@ -108,7 +108,8 @@ import Testing
     }
 
     @Test func aCancelledTransactionDoesNotWaitForItsTurn() async throws {
-        let (turns, namespace) = (KeyTurns(), NamespaceID(1))
+        let turns = KeyTurns()
+        let namespace = NamespaceID(1)
         try await turns.take([1], of: namespace) {
             let waiter = Task { try await turns.take([1], of: namespace) {} }
             await Task.yield()

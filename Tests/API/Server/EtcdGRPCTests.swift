@@ -68,7 +68,8 @@ import Testing
         try await EtcdScene.run(namespace: "etcd") { scene, etcd in
             try await EtcdScene.serve(etcd, scene) { port, group in
                 try await GRPCTestClient.with(port: port) { client in
-                    let (watch, put) = (client.start("Watch/Watch", .watch(.key("a"))), client.open("KV/Put"))
+                    let watch = client.start("Watch/Watch", .watch(.key("a")))
+                    let put = client.open("KV/Put")
                     try await client.ping()
                     await group.triggerGracefulShutdown()
                     try await expectEqual(client.goAway(), put)
@@ -266,7 +267,8 @@ import Testing
                     try await expectEqual(client.end(of: client.open("Watch/Watch")), .noUser)
                     client.token = try await client.call("Auth/Authenticate", .key("name", key.secret)).text(2)
                     try await expectEqual(client.end(of: client.start("KV/Compact", Answer())), .permissionDenied)
-                    let (reset, kept) = (client.open("Watch/Watch"), client.open("Watch/Watch"))
+                    let reset = client.open("Watch/Watch")
+                    let kept = client.open("Watch/Watch")
                     for stream in [reset, kept] {
                         for name in ["b", "a/1"] { client.send(.watch(.key(name)), on: stream) }
                         expect(try await client.next(on: stream).text(6).hasSuffix("etcdserver: permission denied"))

@@ -16,14 +16,14 @@ import Testing
 /// What Gala adds to etcd's protocol, or leaves out. The trial `etcd-answers` compares the rest with etcd itself.
 @Suite(.timeLimit(.minutes(2))) struct EtcdGatewayTests {
     /// `a/1`, and `b`.
-    private static let (inside, outside) = (#"{"key": "YS8x"}"#, #"{"key": "Yg=="}"#)
+    private static let inside = #"{"key": "YS8x"}"#
+    private static let outside = #"{"key": "Yg=="}"#
     private static let everything = #"{"key": "AA==", "range_end": "AA=="}"#
 
     @Test func aLoginIsAnAPIKeyWithItsScopesAndPrefix() async throws {
         try await EtcdScene.run { scene, etcd in
-            let (key, reader) = (
-                try await scene.key("read", "write", prefix: "a/", of: "etcd"), try await scene.key("read", of: "etcd")
-            )
+            let key = try await scene.key("read", "write", prefix: "a/", of: "etcd")
+            let reader = try await scene.key("read", of: "etcd")
             let writer = try await scene.key("write", of: "etcd")
             let login = await etcd.send(.authenticate, #"{"name": "a", "password": "\#(key.secret)"}"#)
             expectEqual(login.json["token"].string, key.secret)
@@ -92,7 +92,8 @@ import Testing
 
     @Test func aWatchHasAChunkForEachMessageAndEndsWithItsKey() async throws {
         try await EtcdScene.run { scene, etcd in
-            let (key, writer) = (try await scene.key("read", of: "etcd"), try await scene.key("write", of: "etcd"))
+            let key = try await scene.key("read", of: "etcd")
+            let writer = try await scene.key("write", of: "etcd")
             let request = Self.post(
                 "/v3alpha/watch",
                 #"{"create_request": \#(Self.everything)}"#,
@@ -146,7 +147,8 @@ extension EtcdAPI {
         as token: String? = nil
     ) async -> (json: ReadJSON, error: EtcdError?) {
         let call = EtcdAPI.Call(endpoint: endpoint, token: token, isFromBrowser: false, peer: Peer(nil, budget: budget))
-        var (last, failure) = (JSON.null, EtcdError?.none)
+        var last = JSON.null
+        var failure = EtcdError?.none
         do {
             if endpoint == .watch {
                 try await JSONWatch(self, call, .json(ByteBuffer(string: body))).run { last = $0 }

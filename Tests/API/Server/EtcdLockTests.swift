@@ -11,7 +11,8 @@ import Testing
 @Suite(.timeLimit(.minutes(2))) struct EtcdLockTests {
     @Test func contendersGetTheLockInTheOrderOfTheirKeys() async throws {
         try await Self.run { client, etcd, _ in
-            let (second, first) = (try await client.grant(), try await client.grant())
+            let second = try await client.grant()
+            let first = try await client.grant()
             try await client.call("KV/Put", .key("job/mutex"))
             let firstCall = client.lock(first)
             try await client.awaitWaiters(1, of: etcd)
@@ -45,7 +46,8 @@ import Testing
 
     @Test func aCancelledCallSparesTheKeyOfItsRepetition() async throws {
         try await Self.run { client, etcd, _ in
-            let (held, lease) = (try await client.next(on: client.lock(0)), try await client.grant())
+            let held = try await client.next(on: client.lock(0))
+            let lease = try await client.grant()
             let cancelled = client.lock(lease)
             try await client.awaitWaiters(1, of: etcd)
             let repeated = client.lock(lease)
@@ -60,7 +62,8 @@ import Testing
 
     @Test func aContenderWhoseLeaseHasEndedGetsNoLock() async throws {
         try await Self.run { client, etcd, _ in
-            let (held, lease) = (try await client.next(on: client.lock(0)), try await client.grant())
+            let held = try await client.next(on: client.lock(0))
+            let lease = try await client.grant()
             let call = client.lock(lease)
             try await client.awaitWaiters(1, of: etcd)
             try await client.revoke(lease)

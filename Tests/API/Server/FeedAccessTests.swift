@@ -17,7 +17,8 @@ import Testing
     /// Grant `dashboard-feeds` ends with: removal.
     @Test func theFeedSendsChangesUntilTheCallerIsNoOrganizer() async throws {
         try await TestServer().test(.live) { client async throws in
-            let (olga, max) = (try await client.user("olga"), try await client.user("max"))
+            let olga = try await client.user("olga")
+            let max = try await client.user("max")
             let made = try await client.send(.post, "/v1/organizations", as: olga, body: #"{"name": "Water"}"#)
             let id = try require(made.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(max.id)"
@@ -47,7 +48,8 @@ import Testing
     @Test(arguments: [false, true])
     func anEventsLiveDashboardEndsWithTheEffectiveRole(isRemoved: Bool) async throws {
         try await TestServer().test(.live) { client async throws in
-            let (max, browser) = (try await client.user("max"), Browser(client.client))
+            let max = try await client.user("max")
+            let browser = Browser(client.client)
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "max", "password": max.password])
             let made = try await client.send(.post, "/v1/organizations", body: #"{"name": "Water"}"#)
             let id = try require(made.json["id"].string)
@@ -95,7 +97,8 @@ import Testing
     func aFeedEndsWithItsSession(pattern: String) async throws {
         let server = try await TestServer()
         try await server.test(.live) { client async throws in
-            let (olga, browser) = (try await client.user("olga"), Browser(client.client))
+            let olga = try await client.user("olga")
+            let browser = Browser(client.client)
             _ = try await browser.send(
                 browser.open("/sign-in").form(),
                 ["username": "olga", "password": olga.password]
@@ -116,7 +119,8 @@ import Testing
 
     @Test func theFeedResumesFollowsAMergeAndHidesInternalMessages() async throws {
         try await SupportScene.run(.live) { scene in
-            let (source, target) = (try await scene.raise("A"), try await scene.raise("B"))
+            let source = try await scene.raise("A")
+            let target = try await scene.raise("B")
             let start = try await scene.server.platform.services.database.snapshot().timestamp.rawValue
             try await scene.say("one", in: source, as: scene.gil)
             try await scene.note("secret", in: source, as: scene.gil)

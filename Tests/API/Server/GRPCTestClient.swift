@@ -21,7 +21,8 @@ final class GRPCTestClient {
     var token: String?
 
     private init(_ channel: any Channel, _ frames: NIOAsyncChannelInboundStream<HTTP2Frame>) {
-        (self.channel, self.frames) = (channel, frames.makeAsyncIterator())
+        self.channel = channel
+        self.frames = frames.makeAsyncIterator()
     }
 
     /// - Parameter windowBytes: What the server may send on a stream before the test gives it more.

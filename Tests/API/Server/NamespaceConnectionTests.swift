@@ -17,7 +17,8 @@ import Testing
         try await NamespaceScene.run(.live) { scene in
             let backend = scene.server.backend
             let key = try await scene.key("read", "write", prefix: "a/")
-            let (reader, writer) = (try await scene.key("read"), try await scene.key("write"))
+            let reader = try await scene.key("read")
+            let writer = try await scene.key("write")
             let other = try await scene.key("read", "write", of: "other")
             // A key's first request goes through the router.
             for key in [key, reader, writer, other] { try await scene.send("GET ", as: key) }
@@ -162,7 +163,8 @@ import Testing
 
     /// Follows a watch by long polls, and returns the timestamps of its commits.
     private static func commits(after cursor: String, count: Int, _ scene: NamespaceScene) async throws -> [String] {
-        var (cursor, found) = (cursor, [String]())
+        var cursor = cursor
+        var found = [String]()
         while found.count < count {
             let page = try await scene.send("GET /watch?cursor=\(cursor)").json
             found += page["items"].array?.compactMap { $0["timestamp"].string } ?? []

@@ -15,7 +15,8 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct ServerCertificateTests {
     @Test func newConnectionsGetTheReplacedCertificate() async throws {
         try await Files.with { files in
-            let (first, second) = (try files.issue(1), try files.issue(2))
+            let first = try files.issue(1)
+            let second = try files.issue(2)
             try files.put(first)
             try await withServer(files.tls) { port in
                 try await expectEqual(shown(port), first.node)
@@ -29,7 +30,8 @@ import Testing
 
     @Test func invalidFilesKeepTheLastValidCertificate() async throws {
         try await Files.with { files in
-            let (first, second) = (try files.issue(1), try files.issue(2))
+            let first = try files.issue(1)
+            let second = try files.issue(2)
             try files.put(first)
             let certificate = try ServerCertificate(files.tls, logger: Self.logger)
             let good = certificate.current()
@@ -49,7 +51,8 @@ import Testing
 
     @Test func invalidFilesPreventStartup() async throws {
         try await Files.with { files in
-            let (first, second) = (try files.issue(1), try files.issue(2))
+            let first = try files.issue(1)
+            let second = try files.issue(2)
             expectThrows((any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }
             try files.put(second.certificate, first.key)
             expectThrows((any Error).self) { try ServerCertificate(files.tls, logger: Self.logger) }

@@ -69,7 +69,8 @@ import Testing
 
     @Test func nothingIsStoredWhileTheLastReleaseMayRun() async throws {
         server.backend.level = 6
-        let (before, comparison) = (server.backend.contents, node())
+        let before = server.backend.contents
+        let comparison = node()
         // A cancelled service still makes its first attempt.
         let service = Task { await comparison.run() }
         service.cancel()

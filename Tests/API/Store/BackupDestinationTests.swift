@@ -182,7 +182,8 @@ import Testing
 
     @Test func aRecoveredClusterMissesItsContinuousBackupOnceEffectsRun() async throws {
         try await Scene.run { scene async throws in
-            let (backend, platform) = (scene.server.backend, scene.server.platform)
+            let backend = scene.server.backend
+            let platform = scene.server.platform
             try await scene.report("")
             backend.recoveredAt = try await platform.services.database.snapshot().timestamp
             try await expectEqual(scene.status()["holdsEffects"], .bool(true))
@@ -232,7 +233,8 @@ import Testing
 
     @Test func aRequestForAFullBackupOutlivesTheContinuousBackupsReports() async throws {
         try await Scene.run { scene async throws in
-            let (path, body) = ("/v1/backup/full-requests", #"{"id": "b"}"#)
+            let path = "/v1/backup/full-requests"
+            let body = #"{"id": "b"}"#
             try await expectEqual(scene.client.send(.post, path, body: body).code, "no-destination")
             for id in ["a", "b"] { try await scene.report(id) }
             let requested = try require(try await scene.client.send(.post, path, body: body).json["timestamp"].string)

@@ -60,7 +60,8 @@ import Testing
     @Test func aContinuousBackupAdvancesOnlyFromTheRecordedCheckpoint() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let (first, second) = (try await Self.timestamp(client), try await Self.timestamp(client))
+            let first = try await Self.timestamp(client)
+            let second = try await Self.timestamp(client)
             for _ in 0..<2 { try await expectEqual(Self.record(first, "", client).status, 204) }
             try await expectEqual(Self.record(second, by: "b", "", client).code, "follower-replaced")
             try await expectEqual(server.platform.effects.setting().record.mode, .run)

@@ -42,7 +42,8 @@ import Testing
             let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
             return FindingMonitor(server.platform, gracePeriod: .zero, webhook: "https://chat.example", logger: logger)
             {
-                let (found, isComplete) = (checks.withLockedValue { $0[node] }, isAvailable.withLockedValue { $0 })
+                let found = checks.withLockedValue { $0[node] }
+                let isComplete = isAvailable.withLockedValue { $0 }
                 return Findings(node: node, isFirstNode: node == 1, isComplete: isComplete, checks: found ?? [])
             }
         }

@@ -83,7 +83,8 @@ import Testing
 
     @Test func anUnavailableHomeBlocksNoOthers() async throws {
         let server = try await MoneyServer()
-        let (donor, stranger) = (MoneyServer.Person.donor, MoneyServer.Person.stranger)
+        let donor = MoneyServer.Person.donor
+        let stranger = MoneyServer.Person.stranger
         expectComparison(Home(of: donor.id), <, Home(of: stranger.id))
         try await server.test { client async throws in
             for person in [donor, stranger] {

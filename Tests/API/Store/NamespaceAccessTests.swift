@@ -30,7 +30,8 @@ import Testing
         let token = try await scene.text("token", lock)
         try await scene.send(#"POST /transactions {"id": "t", "reads": ["a/secret"]}"#)
         func transaction(_ members: String) -> String { "POST /transactions {\(members)}" }
-        let (read, write): (Set, Set) = (["read"], ["write"])
+        let read: Set = ["read"]
+        let write: Set = ["write"]
         let rows: [(String, Set<String>?, Int)] = [
             ("GET ", [], 200), ("PATCH  {}", nil, 403), ("POST /resumption", nil, 403), ("DELETE ", nil, 403),
             ("GET /kv/a/secret", read, 403), ("HEAD /kv/a/secret", read, 403), ("GET /kv?prefix=a/", read, 200),
@@ -93,7 +94,8 @@ import Testing
 
     @Test func aKeyNeitherSeesNorChangesAnythingOutsideItsPrefix() async throws {
         try await NamespaceScene.run { scene in
-            let (key, cases) = (try await scene.key("read", "write", prefix: "b/"), try await Self.cases(scene))
+            let key = try await scene.key("read", "write", prefix: "b/")
+            let cases = try await Self.cases(scene)
             let lease = try await scene.send("GET /leases").json["items"][0]["id"].string ?? ""
             // Its own lease changes the count.
             let before = scene.server.backend.contents.filter { $0.entry.content != .counter(1) }
@@ -109,7 +111,8 @@ import Testing
 
     @Test func foreignRevokedAndExpiredKeysAreRefusedEverywhere() async throws {
         try await NamespaceScene.run { scene in
-            let (client, server) = (scene.client, scene.server)
+            let client = scene.client
+            let server = scene.server
             let former = try await scene.key("read", "write")
             try await scene.send("DELETE ")
             _ = try await client.send(.post, "/v1/namespaces", body: #"{"name": "shop"}"#)
@@ -121,9 +124,8 @@ import Testing
             // Keys expire by the node's clock, which is ahead of the store's here.
             let end = Instant(milliseconds: UInt64(server.now + 5) * 1_000)
             let expired = try await scene.key("read", "write", more: #", "expiresAt": "\#(end)""#)
-            let (revoked, other) = (
-                try await scene.key("read", "write"), try await scene.key("read", "write", of: "other")
-            )
+            let revoked = try await scene.key("read", "write")
+            let other = try await scene.key("read", "write", of: "other")
             for key in [revoked, expired] { try await expectEqual(scene.send("GET /kv", as: key).status, 200) }
             server.advance(seconds: 6)
             try await scene.revoke(revoked)

@@ -84,7 +84,8 @@ import Testing
     func aWaitForALockEndsWithItsKeyAndNeverGetsTheToken(isReleased: Bool) async throws {
         try await NamespaceScene.run { scene in
             let key = try await scene.key("write")
-            let (first, second) = (try await scene.lease(), try await scene.lease(as: key))
+            let first = try await scene.lease()
+            let second = try await scene.lease(as: key)
             let token = try await scene.text("token", #"POST /locks/a {"lease": "\#(first)"}"#)
             func waiters() async throws -> Int64 {
                 try Task.checkCancellation()
@@ -105,7 +106,8 @@ import Testing
 
     @Test func aWatchFollowsAListAndSeesTheEndOfALease() async throws {
         try await NamespaceScene.run { scene in
-            let (cursor, lease) = (try await scene.text("watchCursor", "GET /kv"), try await scene.lease())
+            let cursor = try await scene.text("watchCursor", "GET /kv")
+            let lease = try await scene.lease()
             try await scene.send("PUT /kv/a?lease=\(lease) 1")
             try await expectEqual(scene.send("GET /leases/\(lease)").json["keys"][0].string, "a")
             try await expectEqual(scene.send("DELETE /leases/\(lease)").status, 204)
@@ -122,7 +124,8 @@ import Testing
 
     @Test func aLockFencesWritesAndAWaiterCanKeepItsPlace() async throws {
         try await NamespaceScene.run { scene in
-            let (first, second) = (try await scene.lease(), try await scene.lease())
+            let first = try await scene.lease()
+            let second = try await scene.lease()
             let token = try await scene.text("token", #"POST /locks/a/b {"lease": "\#(first)", "value": "MQ=="}"#)
             let fenced = #"POST /transactions {"checks": [{"lock": "a/b", "token": "\#(token)"}]}"#
             try await expectEqual(scene.send(fenced).status, 200)
@@ -141,7 +144,8 @@ import Testing
 
     @Test func afterARecoveryOldCursorsAndLeasesAreRefusedUntilTheWaitEnds() async throws {
         try await NamespaceScene.run { scene in
-            let (cursor, lease) = (try await scene.text("watchCursor", "GET /kv"), try await scene.lease())
+            let cursor = try await scene.text("watchCursor", "GET /kv")
+            let lease = try await scene.lease()
             scene.server.backend.recoveredAt = try await scene.server.backend.timestamp(patience: .zero)
             try await expectEqual(scene.send("GET /watch?cursor=\(cursor)").status, 410)
             try await expectEqual(scene.send("POST /leases/\(lease)/renewals").status, 404)
@@ -203,7 +207,8 @@ import Testing
 
     @Test func badInputNamesItsField() async throws {
         try await NamespaceScene.run { scene in
-            let (long, future) = (String(repeating: "a", count: 4_097), "\(UInt64.max)")
+            let long = String(repeating: "a", count: 4_097)
+            let future = "\(UInt64.max)"
             let cases = [
                 ("GET /kv?start=b&end=a", "end"), ("GET /kv?limit=0", "limit"), ("GET /kv?cursor=x", "cursor"),
                 ("GET /kv?reverse=maybe", "reverse"), ("GET /kv?prefix=\(long)", "prefix"), ("GET /kv/\(long)", "key"),

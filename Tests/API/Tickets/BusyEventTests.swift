@@ -87,7 +87,8 @@ import Testing
     /// Both guests type the same address, which proves nothing.
     @Test func eachGuestSeesOnlyTheirOwnHold() async throws {
         try await Crowd.run { crowd in
-            let (first, second) = (Browser(crowd.pages.client), Browser(crowd.pages.client))
+            let first = Browser(crowd.pages.client)
+            let second = Browser(crowd.pages.client)
             let holds = [try await crowd.hold(2, in: first), try await crowd.hold(3, in: second)]
             let expected = ["Two tickets held for you", "Three tickets held for you"]
             for (index, browser) in [first, second].enumerated() {

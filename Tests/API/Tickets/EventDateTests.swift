@@ -50,7 +50,8 @@ import Testing
             details.timeZone = "Europe/London"
             return details
         }
-        let (planned, now) = (try concert("03-10T19:00", until: "03-10T22:00"), try at("02-01T12:00"))
+        let planned = try concert("03-10T19:00", until: "03-10T22:00")
+        let now = try at("02-01T12:00")
         for row in cases {
             let shift = try require(EventShift(from: planned, to: try concert(row.start)))
             try expectEqual(shift.opening(at(row.date), at: now), at(row.opening), "\(row)")

@@ -6,7 +6,8 @@ import Testing
 @Suite struct EventWaitlistPageTests {
     @Test func organizersSeeWhoWaitsAndCanReleaseAnOffer() async throws {
         try await CharityWorld.run { world in
-            let (uri, path) = ("/v1/events/\(world.event)", "/organize/\(world.event)")
+            let uri = "/v1/events/\(world.event)"
+            let path = "/organize/\(world.event)"
             let type = try await world.create(uri + "/ticket-types", #"{"name": "Box", "price": 100, "quantity": 2}"#)
             let browser = try await world.browser(world.owner)
             expect(try await browser.open(path).html.contains(path + "/waitlist"))

@@ -34,9 +34,8 @@ import Testing
     }
 
     @Test func promoCodesKeepTheirFingerprints() async throws {
-        let (few, all) = (
-            ["code": "A", "percent": "5"], ["code": " B ", "percent": "9", "limit": "3", "budget": "7.5"]
-        )
+        let few = ["code": "A", "percent": "5"]
+        let all = ["code": " B ", "percent": "9", "limit": "3", "budget": "7.5"]
         let changes = ["percent": "20", "limit": "", "endsAt": "2031-09-20T18:00"]
         let cases = [
             (few, "codes", #"["A","5","",""]"#, "promo-codes"),

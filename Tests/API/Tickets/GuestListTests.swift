@@ -60,9 +60,11 @@ import Testing
 
     @Test func erasureRemovesABuyerFromTheIndexOfTicketsThatWerePassedOn() async throws {
         try await Self.run { evening in
-            let (world, platform) = (evening.world, evening.world.server.platform)
+            let world = evening.world
+            let platform = evening.world.server.platform
             try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
-            let (ticket, _) = (try await evening.ticket(), try await evening.ticket())
+            let ticket = try await evening.ticket()
+            _ = try await evening.ticket()
             let body = #"{"username": "\#(world.owner.username)"}"#
             try await expectEqual(world.post("/v1/tickets/\(ticket.id)/transfer", body, as: evening.ada).status, 200)
             try await world.runJobs()
@@ -169,7 +171,8 @@ import Testing
 
     @Test func aRemovedQuestionKeepsItsAnswersInTheExport() async throws {
         try await Self.run { evening in
-            let (uri, ticket) = ("/v1/events/\(evening.event)", try await evening.ticket().0)
+            let uri = "/v1/events/\(evening.event)"
+            let ticket = try await evening.ticket().0
             _ = try await evening.send(.put, uri + "/ticket-questions", #"{"questions": [{"label": "Meal"}]}"#)
             let answers = #"{"answers": [{"questionId": 1, "answer": "Fish"}]}"#
             try await expectComparison(evening.send(.put, "/v1/tickets/\(ticket)/attendee", answers).status, <, 300)
@@ -252,7 +255,8 @@ import Testing
 
     @Test func aCancellationNotifiesWaitlistedUsersAndHolders() async throws {
         try await Self.run { evening in
-            let (world, uri) = (evening.world, "/v1/events/\(evening.event)")
+            let world = evening.world
+            let uri = "/v1/events/\(evening.event)"
             let type = try await world.create(uri + "/ticket-types", #"{"name": "Box", "price": 100, "quantity": 1}"#)
             let place = #"{"ticketTypeId": "\#(type)", "quantity": 1}"#
             try await world.create(

@@ -50,7 +50,8 @@ import Testing
         }
 
         func person(_ name: String) async throws -> Person {
-            let (browser, address) = (Browser(scene.client.client), "\(name)@example.org")
+            let browser = Browser(scene.client.client)
+            let address = "\(name)@example.org"
             if identity == .account { try await browser.signUp(name, name: name) }
             let details = identity == .guest ? ["name": name, "email": address] : [:]
             return Person(browser: browser, address: address, details: details)
@@ -214,7 +215,8 @@ import Testing
 
     /// The seats that a changed hold keeps are not offered, although they would suit the first in the queue.
     private func takeAnOffer(_ concert: Concert, _ vera: Person) async throws {
-        let (holder, first) = (try await concert.person("hanna"), try await concert.person("frida"))
+        let holder = try await concert.person("hanna")
+        let first = try await concert.person("frida")
         try await concert.take(4)
         _ = try await concert.hold(4, for: holder)
         _ = try await concert.wait(for: 4, first)
@@ -230,7 +232,8 @@ import Testing
     }
 
     private func leaveAnOffer(_ concert: Concert, _ vera: Person) async throws {
-        let (holder, next) = (try await concert.person("hanna"), try await concert.person("nelly"))
+        let holder = try await concert.person("hanna")
+        let next = try await concert.person("nelly")
         try await concert.take(6)
         let held = try await concert.hold(2, for: holder)
         let waiting = try await concert.wait(for: 2, vera)
@@ -253,7 +256,8 @@ import Testing
     @Test func typingAGuestsAddressNeitherOpensNorBlocksTheirEntry() async throws {
         try await GuestScene.run { scene in
             let concert = try await Concert(scene, .guest)
-            let (vera, stranger) = (try await concert.person("vera"), try await concert.person("vera"))
+            let vera = try await concert.person("vera")
+            let stranger = try await concert.person("vera")
             let taken = try await concert.take(2)
             _ = try await concert.pay(concert.hold(6, for: stranger), stranger)
             try await expectContains(concert.wait(for: 3, stranger).text, "You are on the waitlist For three tickets")

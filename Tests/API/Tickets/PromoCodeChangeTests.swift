@@ -61,7 +61,8 @@ import Testing
             try await expectEqual(sale.price("VIP"), "900")
             try await expectEqual(sale.price("VIP"), "promo-exhausted")
 
-            let (end, code) = (sale.uri + "/end", #"{"code": "vip"}"#)
+            let end = sale.uri + "/end"
+            let code = #"{"code": "vip"}"#
             try await expectEqual(world.post(end, code, as: world.client.user("berta")).status, 404)
             try await expectEqual(world.post(end, #"{"code": "other"}"#).status, 404)
             let ended = try require(try await world.post(end, code).json["endsAt"].string)
@@ -77,7 +78,8 @@ import Testing
     @Test func thePageCapsACodesTotalDiscount() async throws {
         try await CharityWorld.run { world in
             let sale = try await Sale(world, code: #"{"code": "OTHER", "percentOff": 5}"#)
-            let (browser, path) = (try await world.browser(world.owner), "/organize/\(world.event)/codes")
+            let browser = try await world.browser(world.owner)
+            let path = "/organize/\(world.event)/codes"
             let typed = ["code": "HALF", "percent": "50", "budget": "plenty"]
             let wrong = try await browser.send(browser.open(path).form(), typed)
             expectEqual(wrong.status, 422)
@@ -93,7 +95,8 @@ import Testing
     func thePageChangesEndsAndRevivesACode(field: String, value: String) async throws {
         try await CharityWorld.run { world in
             let sale = try await Sale(world, code: #"{"code": "A/B&C", "\#(field)Off": 50, "budget": 9000}"#)
-            let (browser, path) = (try await world.browser(world.owner), "/organize/\(world.event)/codes")
+            let browser = try await world.browser(world.owner)
+            let path = "/organize/\(world.event)/codes"
             let address = path + "/edit?code=A%2FB%26C"
             expect(try await browser.open(path).html.contains(address))
             try await expectEqual(browser.send(browser.open(address).form(), [field: ""]).status, 422)

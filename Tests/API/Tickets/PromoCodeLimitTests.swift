@@ -14,7 +14,8 @@ import Testing
 
         init(_ scene: TicketScene) async throws {
             self.scene = scene
-            let (client, event) = (scene.client, "/v1/events/\(scene.event)")
+            let client = scene.client
+            let event = "/v1/events/\(scene.event)"
             let code = #"{"code": "SPRING", "percentOff": 10}"#
             let made = try await client.send(.post, event + "/promo-codes", as: scene.organizer, body: code)
             try requireComparison(made.status, ==, 201)
@@ -49,7 +50,8 @@ import Testing
     @Test func wrongCodesAreLimitedOnlyForTheUserWhoTriedThem() async throws {
         try await TicketScene.browse { scene, _ in
             let sale = try await Sale(scene)
-            let (eva, ada) = (try await scene.client.user("eva"), try await scene.client.user("ada"))
+            let eva = try await scene.client.user("eva")
+            let ada = try await scene.client.user("ada")
             let statuses = try await sale.statuses(of: (0..<150).map { "WRONG\($0)" }, as: eva)
             expectEqual(statuses, [422: 10, 429: 140])
             for code in ["WRONG", "SPRING"] {

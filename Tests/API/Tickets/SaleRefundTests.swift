@@ -247,7 +247,8 @@ import Testing
 
     @Test func theEditorSaysThatDatesMoveOnlyFromLevel8() async throws {
         try await GuestScene.run { scene in
-            let (browser, path) = (try await scene.browser(scene.organizer), "/organize/\(scene.event)/edit")
+            let browser = try await scene.browser(scene.organizer)
+            let path = "/organize/\(scene.event)/edit"
             scene.server.backend.level = 7
             try await expectNotContains(browser.open(path).text, "If you move the event")
             scene.server.backend.level = 8

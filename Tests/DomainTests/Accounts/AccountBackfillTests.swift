@@ -39,7 +39,8 @@ import Testing
 
     @Test(arguments: [FeatureLevel.realMoney, .declaredTables], [false, true])
     func olderUsersAreFoundBeforeAndAfterTheBackfill(level: FeatureLevel, isComplete: Bool) async throws {
-        let (agent, donor) = (try await signUp("gil", as: .agent), try await signUp("ada"))
+        let agent = try await signUp("gil", as: .agent)
+        let donor = try await signUp("ada")
         jobs.model.level = level
         let admin = try await signUp("root", as: .admin)
         if isComplete { try await backfill() }

@@ -31,14 +31,16 @@ private struct Client {
                 let other = try await again { try await fixture.session(name) }
                 _ = try await again { try await accounts.endSession(other.session, of: user) }
             case 2:
-                let (token, epoch) = (grant.refreshToken, grant.epoch)
+                let token = grant.refreshToken
+                let epoch = grant.epoch
                 let admin = Actor(user: UserID(1), roles: .admin)
                 _ = try await again { try await accounts.endSessions(of: user, admin) }
                 await expectThrows(DomainError.self) { try await again { try await accounts.refresh(token) } }
                 grant = try await again { try await fixture.session(name) }
                 expectComparison(grant.epoch, >, epoch)
             default:
-                let (token, epoch) = (grant.refreshToken, grant.epoch)
+                let token = grant.refreshToken
+                let epoch = grant.epoch
                 grant = try await again { try await accounts.refresh(token) }
                 expectComparison(grant.refreshToken, !=, token)
                 expectComparison(grant.epoch, >=, epoch)

@@ -9,7 +9,8 @@ import Testing
     @Test func countsAmountsForADayFromTheFirstUse() async throws {
         let key = Allowance.keys(of: UserID(1))
         let allowance = Allowance(key: key, limit: 10)
-        let (start, end) = (Instant(milliseconds: 5), Instant(milliseconds: 86_400_005))
+        let start = Instant(milliseconds: 5)
+        let end = Instant(milliseconds: 86_400_005)
         _ = try await Fixture().services.database.transact { txn async throws in
             expect(try await allowance.take(7, at: start, txn))
             expect(try await !allowance.take(4, at: start, txn))

@@ -30,7 +30,8 @@ import Testing
 
     @Test func refundsAreDeductedOnTheirDayAndPayoutsNever() async throws {
         let cards = CardPlatform()
-        let (platform, services) = (cards.money, cards.services)
+        let platform = cards.money
+        let services = cards.services
         let event = try await platform.cause()
         try await platform.take(1_000, key: "t")
         for _ in 0..<2 { try await platform.give([(event, 300)], key: "retried") }
@@ -53,7 +54,8 @@ import Testing
 
     @Test func aLateCommitIsFoundBehindManyCountedEntries() async throws {
         let platform = TestPlatform()
-        let (event, services) = (try await platform.cause(), platform.services)
+        let event = try await platform.cause()
+        let services = platform.services
         try await platform.take(1_000, key: "t")
         let gift = Gift(
             donor: TestPlatform.donor,
@@ -74,7 +76,8 @@ import Testing
 
     @Test func aQuietAccountCostsOneEntryAndALateCommitIsStillFound() async throws {
         let platform = TestPlatform()
-        let (event, services) = (try await platform.cause(), platform.services)
+        let event = try await platform.cause()
+        let services = platform.services
         try await platform.take(1_000, key: "t")
         let gift = Gift(
             donor: TestPlatform.donor,
@@ -104,7 +107,8 @@ import Testing
 
     @Test func daysFollowTheEventsTimeZone() async throws {
         let platform = TestPlatform()
-        let (event, services) = (try await platform.cause(), platform.services)
+        let event = try await platform.cause()
+        let services = platform.services
         try await platform.take(1_000, key: "t")
         // Midnight in Kathmandu is at 18:15 UTC.
         let now = try await services.database.snapshot().timestamp.instant.milliseconds
@@ -125,7 +129,8 @@ import Testing
 
     @Test func theBackfillOfLevel2DataChangesNoResult() async throws {
         let platform = TicketPlatform()
-        let (services, model) = (platform.services, platform.model)
+        let services = platform.services
+        let model = platform.model
         let analytics = analytics(services)
         model.level = .jobs
         let event = try await platform.event(capacity: 10)

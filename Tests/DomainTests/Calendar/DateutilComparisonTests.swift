@@ -19,7 +19,8 @@ import Testing
         expectComparison(lines.count, >=, 1_000)
         for line in lines {
             let fields = line.split(separator: " ").map(String.init)
-            let (start, zone) = (try require(LocalDateTime(fields[0])), try require(NamedTimeZone(fields[1])))
+            let start = try require(LocalDateTime(fields[0]))
+            let zone = try require(NamedTimeZone(fields[1]))
             let rule = try RecurrenceRule(parsing: fields[2])
             try expectEqual(RecurrenceRule(parsing: rule.description), rule, "\(line)")
             let series = try require(try? OccurrenceSeries(start: start, zone: zone, rule: rule), "\(line)")
@@ -29,7 +30,8 @@ import Testing
             expectEqual(["\(found.count)", "\(digest)", last], Array(fields[3...]), "\(line)")
 
             guard found.count > 1 else { continue }
-            let (earlier, later) = (found[found.count / 2 - 1], found[found.count / 2])
+            let earlier = found[found.count / 2 - 1]
+            let later = found[found.count / 2]
             expectEqual(series.first(after: earlier.instant), later, "\(line)")
             expectEqual(series.last(before: later.instant), earlier, "\(line)")
             let nextDay = earlier.local.adding(days: 1)

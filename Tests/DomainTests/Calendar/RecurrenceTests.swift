@@ -5,7 +5,8 @@ import Testing
 
 @Suite struct RecurrenceTests {
     private static func series(_ start: String, _ rule: String) throws -> OccurrenceSeries {
-        let (start, zone) = (try require(LocalDateTime(start)), try require(NamedTimeZone("Europe/Berlin")))
+        let start = try require(LocalDateTime(start))
+        let zone = try require(NamedTimeZone("Europe/Berlin"))
         return try OccurrenceSeries(start: start, zone: zone, rule: RecurrenceRule(parsing: rule))
     }
 
@@ -120,7 +121,8 @@ import Testing
     /// Tests every day against the rule's definition.
     private static func counted(_ rule: RecurrenceRule, from start: LocalDateTime) -> [LocalDateTime] {
         var found: [LocalDateTime] = []
-        var (time, period) = (start, 0)
+        var time = start
+        var period = 0
         while rule.end != .count(found.count) {
             let isSelected =
                 switch rule.frequency {

@@ -34,7 +34,8 @@ import Testing
     @Test func everyZoneEqualsPythonsZoneinfoOnTheSameFiles() throws {
         let database = try require(ZoneDatabase(read: Self.read))
         expectEqual(database.malformed, [])
-        let (python, pipe) = (Process(), Pipe())
+        let python = Process()
+        let pipe = Pipe()
         python.executableURL = URL(fileURLWithPath: "/usr/bin/env")
         python.arguments = ["python3", "-c", Self.reference, Self.folder] + TimeZoneNames.all
         python.standardOutput = pipe

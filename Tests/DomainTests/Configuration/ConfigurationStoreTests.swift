@@ -51,7 +51,8 @@ import Testing
 
     @Test func aStoredValueWinsOverTheNodesOwnUntilItIsRemoved() async throws {
         let backend = ModelBackend()
-        let (first, second) = (Node(backend), Node(backend))
+        let first = Node(backend)
+        let second = Node(backend)
         second.settings.setLocalValues(["log.level": "warning"])
         try await first.set("log.level", "debug")
         expectEqual(first.settings[.logLevel], "debug")

@@ -177,7 +177,8 @@ struct BillingWorld: Sendable {
     }
 
     func invoices() async throws -> [Invoice] {
-        let (actor, page) = (OrderMaker.actor(maker.manager), PageRequest(limit: 1_000))
+        let actor = OrderMaker.actor(maker.manager)
+        let page = PageRequest(limit: 1_000)
         let found = try await maker.registry[Invoices.self].list(
             of: .personal(maker.manager),
             year: nil,

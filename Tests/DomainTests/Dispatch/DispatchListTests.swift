@@ -9,7 +9,8 @@ import Testing
 @Suite struct DispatchListTests {
     @Test func associateSeesAllEngagementsAndRefusals() async throws {
         try await DispatchWorld.run { world in
-            let (associates, rita) = (world.associates, world.rita)
+            let associates = world.associates
+            let rita = world.rita
             var organizations: [OrganizationID] = []
             for number in 0...PageRequest.usualLimit {
                 let manager = try await world.user("manager\(number)")
@@ -40,7 +41,8 @@ import Testing
 
     @Test func managerOfAThousandOrganizationsSeesTheRequestsOfTheLast() async throws {
         let world = try await DispatchWorld()
-        let (organizations, mia) = (Organizations(world.registry.services), Actor(user: world.mia, roles: .donor))
+        let organizations = Organizations(world.registry.services)
+        let mia = Actor(user: world.mia, roles: .donor)
         var last = world.organization
         for _ in 0...PageRequest.limits.upperBound {
             let made: Organization = try await world.result { respond in

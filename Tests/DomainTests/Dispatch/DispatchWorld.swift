@@ -120,7 +120,9 @@ struct DispatchWorld: Sendable {
     /// Creates a service for 10.00 USD and 0.50 a minute in the zone "City", which has a radius of 20 km.
     func service(_ change: (inout DispatchService.Details) -> Void = { _ in }) async throws -> DispatchServiceID {
         var terms = ServiceTerms(currency: try require(Currency("USD")))
-        (terms.baseFee, terms.minuteFee, terms.cancelFee) = (1_000, 50, 500)
+        terms.baseFee = 1_000
+        terms.minuteFee = 50
+        terms.cancelFee = 500
         let zone = ServiceZone(name: "City", center: try Self.point(), radiusMeters: 20_000)
         var details = DispatchService.Details(name: "Cheer", zones: [zone], terms: terms)
         change(&details)

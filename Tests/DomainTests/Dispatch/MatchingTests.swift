@@ -58,7 +58,10 @@ import Testing
 
     @Test func onlyFreeAndQualifiedAssociatesAreAsked() async throws {
         try await DispatchWorld.run { world in
-            let service = try await world.service { ($0.skills, $0.terms.searchMeters) = (["Singing"], 1_000) }
+            let service = try await world.service {
+                $0.skills = ["Singing"]
+                $0.terms.searchMeters = 1_000
+            }
             let all = ["singing", "piano"]
             _ = try await world.associate("unreachable", skills: all)
             try await world.pass(seconds: 121)
@@ -78,7 +81,8 @@ import Testing
 
     @Test func aDebtAboveTheLimitStopsOffers() async throws {
         try await DispatchWorld.run { world in
-            let (service, alan) = (try await world.service(), try await world.associate("alan"))
+            let service = try await world.service()
+            let alan = try await world.associate("alan")
             let balance = LedgerKeys.balance(of: .associate(alan), try require(Currency("EUR"))).bytes
             world.model.damage(balance, .counter(-10_001))
             let request = try await world.request(service)
@@ -133,7 +137,8 @@ import Testing
         try await DispatchWorld.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan", at: 15_000)
-            let (first, second) = (try await world.request(service), try await world.request(service))
+            let first = try await world.request(service)
+            let second = try await world.request(service)
             // The third request is made before any pass has seen Alan move closer.
             try world.move(alan, to: 100)
             let third = try await world.request(service)
@@ -148,7 +153,8 @@ import Testing
 
     @Test func anAssociateOfTwoOrganizationsHasOneOfferOrOrder() async throws {
         try await DispatchWorld.run { world in
-            let (service, alan) = (try await world.service(), try await world.associate("alan"))
+            let service = try await world.service()
+            let alan = try await world.associate("alan")
             let olga = try await world.user("olga")
             _ = try await world.associates.engage(alan, in: .personal(olga), skills: [], zones: nil, by: olga)
             let details = try await world.services.service(service, in: world.organization).record.details
@@ -198,7 +204,8 @@ import Testing
     @Test func threeExpiriesInARowEndTheShift() async throws {
         try await DispatchWorld.run { world in
             let service = try await world.service { $0.terms.offerSeconds = 5 }
-            let (alan, berta) = (try await world.associate("alan"), try await world.associate("berta", at: 900))
+            let alan = try await world.associate("alan")
+            let berta = try await world.associate("berta", at: 900)
             for (round, answers) in [false, false, true, false, false, false].enumerated() {
                 expect(try await world.associates.status(of: alan).isOnline, "round \(round)")
                 let request = try await world.request(service)
@@ -215,7 +222,8 @@ import Testing
         try await DispatchWorld.run { world in
             world.model.level = level
             let service = try await world.service { $0.terms.offerSeconds = 5 }
-            let (alan, berta) = (try await world.associate("alan"), try await world.associate("berta", at: 900))
+            let alan = try await world.associate("alan")
+            let berta = try await world.associate("berta", at: 900)
             let carl = try await world.associate("carl", at: 2_000)
             let request = try await world.request(service)
             var asked: [UserID] = []
@@ -230,7 +238,8 @@ import Testing
     @Test func aSearchEndsOnlyWithoutAnOpenOfferAndThenNothingRuns() async throws {
         try await DispatchWorld.run { world in
             let service = try await world.service { $0.terms.searchSeconds = 10 }
-            let (alan, _) = (try await world.associate("alan"), try await world.associate("berta", at: 900))
+            let alan = try await world.associate("alan")
+            _ = try await world.associate("berta", at: 900)
             let unserved = try await world.request(service) { $0.skills = ["juggling"] }
             let late = try await world.request(service)
             for _ in 0..<3 { try await world.pass(seconds: 1) }
@@ -248,7 +257,8 @@ import Testing
 
     @Test func aScheduledRequestSearchesThirtyMinutesBeforeItsStart() async throws {
         try await DispatchWorld.run { world in
-            let (service, alan) = (try await world.service(), try await world.associate("alan"))
+            let service = try await world.service()
+            let alan = try await world.associate("alan")
             let request = try await world.request(service) { $0.startsAt = world.now.advanced(by: .seconds(7_200)) }
             // This moves the start of the queue's scans forward.
             try await world.pass(seconds: 5_390)
@@ -267,7 +277,8 @@ import Testing
     @Test(arguments: ["expiry", "cancel", "offline", "dismissal", "decline"])
     func anOfferThatHasEndedCannotBeAccepted(end: String) async throws {
         try await DispatchWorld.run { world in
-            let (service, alan) = (try await world.service(), try await world.associate("alan"))
+            let service = try await world.service()
+            let alan = try await world.associate("alan")
             let request = try await world.request(service)
             let offer = try await world.offer(to: alan)
             switch end {
@@ -287,7 +298,8 @@ import Testing
 
     @Test func anAcceptanceThatIsRepeatedReturnsItsOrderAndACancellationEndsIt() async throws {
         try await DispatchWorld.run { world in
-            let (service, alan) = (try await world.service(), try await world.associate("alan"))
+            let service = try await world.service()
+            let alan = try await world.associate("alan")
             let request = try await world.request(service)
             let offer = try await world.offer(to: alan)
             let order = try await world.accept(alan)
@@ -306,7 +318,8 @@ import Testing
     @Test func aNewSearchIncludesAssociatesAfterADeclineButNotACancellation() async throws {
         try await DispatchWorld.run { world in
             let service = try await world.service()
-            let (alan, berta) = (try await world.associate("alan"), try await world.associate("berta", at: 900))
+            let alan = try await world.associate("alan")
+            let berta = try await world.associate("berta", at: 900)
             let request = try await world.request(service)
             try await world.decline(alan)
             let order = try await world.accept(berta)
@@ -327,7 +340,8 @@ import Testing
 
     @Test func verificationFindsASecondOfferAndALostOrder() async throws {
         let world = try await DispatchWorld()
-        let (service, alan) = (try await world.service(), try await world.associate("alan"))
+        let service = try await world.service()
+        let alan = try await world.associate("alan")
         var free = Associate(alan)
         free.isOnline = true
         let forget = { world.model.damage(MatchingKeys.associate(alan).bytes, .bytes(free.encoded)) }

@@ -67,7 +67,10 @@ struct OrderMaker: Sendable {
         _ change: (inout ServiceTerms) -> Void = { _ in }
     ) async throws -> DispatchServiceID {
         var terms = ServiceTerms(currency: currency)
-        (terms.baseFee, terms.minuteFee, terms.cancelFee, terms.taxBasisPoints) = (1_000, 50, 500, 1_000)
+        terms.baseFee = 1_000
+        terms.minuteFee = 50
+        terms.cancelFee = 500
+        terms.taxBasisPoints = 1_000
         terms.paymentSeconds = 86_400
         change(&terms)
         let zone = ServiceZone(
@@ -98,7 +101,8 @@ struct OrderMaker: Sendable {
         let place = try DispatchWorld.point()
         try registry[Positions.self].report(place, accuracyMeters: 5, at: registry.services.now, of: associate)
         var details = RequestDetails(place: place)
-        (details.promoCode, details.event) = (promo, event)
+        details.promoCode = promo
+        details.event = event
         let _: DispatchRequestView = try await result {
             try await registry[DispatchRequests.self].create(
                 details,
@@ -146,7 +150,8 @@ struct OrderMaker: Sendable {
 
     @discardableResult
     func pay(_ order: Order, _ source: OrderPaymentSource, tip: Int64 = 0) async throws -> Order {
-        let (actor, key) = (Self.actor(order.requester), key(order.requester))
+        let actor = Self.actor(order.requester)
+        let key = key(order.requester)
         let view: OrderView = try await result {
             try await registry[OrderPayments.self].pay(
                 order.id,
@@ -167,7 +172,8 @@ struct OrderMaker: Sendable {
         tip: Int64? = nil,
         by user: UserID? = nil
     ) async throws -> Order {
-        let (actor, key) = (Self.actor(user ?? associate), key(user ?? associate))
+        let actor = Self.actor(user ?? associate)
+        let key = key(user ?? associate)
         let view: OrderView = try await result {
             try await registry[OrderPayments.self].confirmCash(
                 id,
@@ -183,7 +189,8 @@ struct OrderMaker: Sendable {
 
     @discardableResult
     func refund(_ id: OrderID, _ amount: Int64? = nil) async throws -> OrderRefund {
-        let (actor, key) = (Self.actor(manager), key(manager))
+        let actor = Self.actor(manager)
+        let key = key(manager)
         return try await result {
             try await registry[OrderRefunds.self].refund(
                 id,

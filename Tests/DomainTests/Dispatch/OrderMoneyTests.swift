@@ -43,7 +43,8 @@ import Testing
 
     @Test func aCardIsNotChargedForABillThatWasJustLowered() async throws {
         try await BillingWorld.run { world in
-            let (order, maker) = (try await world.unpaid(), world.maker)
+            let order = try await world.unpaid()
+            let maker = world.maker
             world.ids.beforeNextHomedID {
                 try await maker.take(.correct(.init(price: 1_000, reason: "Slow")), on: order.id, by: maker.manager)
             }
@@ -56,7 +57,8 @@ import Testing
 
     @Test func aDeclineLeavesTheOrderToBePaidAnew() async throws {
         try await BillingWorld.run { world in
-            let (order, maker) = (try await world.unpaid(), world.maker)
+            let order = try await world.unpaid()
+            let maker = world.maker
             try await expectEqual(world.refusal { try await maker.pay(order, .wallet) }, "insufficient-funds")
             try await expectEqual(
                 world.refusal { try await maker.pay(order, BillingWorld.card(.declined), tip: 99) },
@@ -92,10 +94,13 @@ import Testing
     func aPaymentWithUnknownCommitsIsBookedOnce(variant: Int) async throws {
         try await BillingWorld.run { world in
             try await world.topUp(5_000)
-            let (order, key) = (try await world.unpaid(), world.maker.key(world.rita))
+            let order = try await world.unpaid()
+            let key = world.maker.key(world.rita)
             let source = variant.isMultiple(of: 2) ? OrderPaymentSource.wallet : BillingWorld.card(.ok)
             var odds = FailureOdds()
-            (odds.unknownWithEffect, odds.unknownWithoutEffect, odds.unknownWithLateEffect) = (100 * variant, 200, 200)
+            odds.unknownWithEffect = 100 * variant
+            odds.unknownWithoutEffect = 200
+            odds.unknownWithLateEffect = 200
             world.model.failures = odds
             for _ in 0..<6 {
                 _ = try? await world.registry[OrderPayments.self].pay(
@@ -119,7 +124,8 @@ import Testing
 
     @Test func announcedCashExcludesOtherPaymentsForAWhile() async throws {
         try await BillingWorld.run { world in
-            let (order, maker) = (try await world.unpaid(), world.maker)
+            let order = try await world.unpaid()
+            let maker = world.maker
             try await maker.pay(order, .cash, tip: 50)
             try await expectEqual(
                 world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) },
@@ -133,7 +139,8 @@ import Testing
 
     @Test func aManagerCannotConfirmTheirOwnCashAndACardPageSettlesNoDebt() async throws {
         try await BillingWorld.run { world in
-            let (maker, mia) = (world.maker, world.manager)
+            let maker = world.maker
+            let mia = world.manager
             let service = try await maker.service { $0.paymentSeconds = 0 }
             let order = try await maker.finished(service, for: mia)
             try await expectEqual(world.refusal { try await maker.confirmCash(order.id, by: mia) }, "forbidden")
@@ -148,7 +155,8 @@ import Testing
     @Test func ofConcurrentPaymentsOneSucceeds() async throws {
         try await BillingWorld.run { world in
             try await world.topUp(5_000)
-            let (order, maker) = (try await world.unpaid(), world.maker)
+            let order = try await world.unpaid()
+            let maker = world.maker
             async let card = world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) }
             async let wallet = world.refusal { try await maker.pay(order, .wallet) }
             async let cash = world.refusal { try await maker.confirmCash(order.id) }
@@ -304,7 +312,8 @@ import Testing
     @Test(arguments: [false, true])
     func aChargebackVoidsThePayoutThatItUncovers(isWon: Bool) async throws {
         try await BillingWorld.run { world in
-            let (maker, actor) = (world.maker, OrderMaker.actor(world.associate))
+            let maker = world.maker
+            let actor = OrderMaker.actor(world.associate)
             let order = try await maker.pay(world.unpaid(), BillingWorld.card(.ok))
             let payout: Payout = try await maker.result {
                 try await world.registry[AssociateMoney.self].requestPayout(
@@ -355,7 +364,8 @@ import Testing
 
     @Test func theChargebackOfATopUpFlagsTheAssociateWhomItPaid() async throws {
         try await BillingWorld.run { world in
-            let (maker, actor) = (world.maker, OrderMaker.actor(world.associate))
+            let maker = world.maker
+            let actor = OrderMaker.actor(world.associate)
             try await world.topUp(1_650)
             try await maker.pay(world.unpaid(), .wallet)
             let payout: Payout = try await maker.result {

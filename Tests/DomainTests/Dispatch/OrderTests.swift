@@ -60,7 +60,8 @@ private struct OrderScene {
 @Suite struct OrderTests {
     @Test func onlyTheNextStepsAreLegalAndTheLastOneCanBeRepeated() async throws {
         try await OrderScene.run { scene async throws in
-            let (code, mia) = (scene.accepted.code, scene.world.mia)
+            let code = scene.accepted.code
+            let mia = scene.world.mia
             let all: [OrderStep] = [
                 .arrive(code: code), .start(code: code), .stop, .cancel, .noShow, .waive(reason: "A"),
                 .reassign(to: nil), .correct(.init(price: 1, reason: "A")),
@@ -109,7 +110,8 @@ private struct OrderScene {
 
     @Test func afterFiveWrongCodesOneTryAMinuteIsAllowed() async throws {
         try await OrderScene.run { scene async throws in
-            let (right, wrong) = (OrderStep.start(code: scene.accepted.code), OrderStep.start(code: "x"))
+            let right = OrderStep.start(code: scene.accepted.code)
+            let wrong = OrderStep.start(code: "x")
             for _ in 0..<2 { try await expectEqual(scene.refusal(.arrive(code: "x")), "wrong-code") }
             try await scene.take(.arrive(code: nil))
             for _ in 0..<3 { try await expectEqual(scene.refusal(wrong), "wrong-code") }
@@ -180,7 +182,8 @@ private struct OrderScene {
 
     @Test func anArrivalAndAFeeNeedAnAccuratePositionAtThePlace() async throws {
         try await OrderScene.run { scene async throws in
-            let (world, place) = (scene.world, try DispatchWorld.point())
+            let world = scene.world
+            let place = try DispatchWorld.point()
             try await world.pass(seconds: 1)
             try world.registry[Positions.self].report(place, accuracyMeters: 5_000, at: world.now, of: scene.alan)
             try await expectEqual(scene.refusal(.arrive(code: nil)), "too-far")
@@ -223,7 +226,10 @@ private struct OrderScene {
     }
 
     @Test func deadlinesThatCoincideAreAllMet() async throws {
-        let terms: (inout ServiceTerms) -> Void = { ($0.maximumMinutes, $0.paymentSeconds) = (1, 0) }
+        let terms: (inout ServiceTerms) -> Void = {
+            $0.maximumMinutes = 1
+            $0.paymentSeconds = 0
+        }
         try await OrderScene.run(terms: terms, level: 7) { scene async throws in
             try await scene.start()
             let order = try await scene.after(61)
@@ -233,7 +239,10 @@ private struct OrderScene {
     }
 
     @Test func aFreeOrderClosesWithItsStopWhichCanBeRepeated() async throws {
-        let terms: (inout ServiceTerms) -> Void = { ($0.baseFee, $0.minuteFee) = (0, 0) }
+        let terms: (inout ServiceTerms) -> Void = {
+            $0.baseFee = 0
+            $0.minuteFee = 0
+        }
         try await OrderScene.run(terms: terms) { scene async throws in
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)

@@ -26,7 +26,8 @@ import Testing
                 self = Sums()
                 return
             }
-            let (weights, whole) = ([net, tax, tip], total)
+            let weights = [net, tax, tip]
+            let whole = total
             var parts = weights.map { $0 * amount / whole }
             var remainders = weights.map { $0 * amount % whole }
             while parts.reduce(0, +) < amount, let largest = remainders.max(),
@@ -37,7 +38,10 @@ import Testing
             }
             let discounted = discount * amount / whole
             if net + discount > 0 { commission -= commission * (parts[0] + discounted) / (net + discount) }
-            (net, tax, tip, discount) = (net - parts[0], tax - parts[1], tip - parts[2], discount - discounted)
+            net = net - parts[0]
+            tax = tax - parts[1]
+            tip = tip - parts[2]
+            discount = discount - discounted
         }
 
         /// The change of each account. The associate holds cash outside the ledger.
@@ -69,13 +73,16 @@ import Testing
 
         init(_ dice: inout Dice, _ currency: Currency, limit: Int64) {
             self.currency = currency
-            (baseFee, minuteFee) = (dice.amount(upTo: limit), dice.amount(upTo: limit))
-            (cancelFee, surcharge) = (dice.amount(upTo: limit), dice.amount(upTo: limit))
+            baseFee = dice.amount(upTo: limit)
+            minuteFee = dice.amount(upTo: limit)
+            cancelFee = dice.amount(upTo: limit)
+            surcharge = dice.amount(upTo: limit)
             tax = [0, 810, 1_900, dice.below(10_001)][Int(dice.below(4))]
             commission = [0, 1_500, 10_000, dice.below(10_001)][Int(dice.below(4))]
             minimum = dice.below(20)
             percentOff = dice.below(2) == 0 ? 1 + dice.below(100) : nil
-            (amountOff, maxDiscount) = (1 + dice.amount(upTo: limit), 1 + dice.amount(upTo: limit))
+            amountOff = 1 + dice.amount(upTo: limit)
+            maxDiscount = 1 + dice.amount(upTo: limit)
         }
 
         /// - Parameter minutes: Nil for a no-show.
@@ -109,7 +116,8 @@ import Testing
     @Test(arguments: 1...10 as ClosedRange<UInt64>)
     func aHundredBillsEqualTheirTransfers(seed: UInt64) async throws {
         try await BillingWorld.run { world in
-            var (dice, expected) = (Dice(generator: SeededGenerator(seed: seed)), Expected())
+            var dice = Dice(generator: SeededGenerator(seed: seed))
+            var expected = Expected()
             let currencies = ["USD", "JPY", "KWD"].compactMap { Currency($0) }
             for currency in currencies { try await world.topUp(Money.greatestAmount, currency) }
             for number in 0..<20 {
@@ -139,10 +147,12 @@ import Testing
             in: prices.currency
         )
         return try await world.maker.service(in: prices.currency, surcharge: prices.surcharge) { terms in
-            (terms.baseFee, terms.minuteFee, terms.cancelFee) = (prices.baseFee, prices.minuteFee, prices.cancelFee)
-            (terms.taxBasisPoints, terms.minimumMinutes, terms.maximumMinutes) = (
-                Int(prices.tax), Int(prices.minimum), 60
-            )
+            terms.baseFee = prices.baseFee
+            terms.minuteFee = prices.minuteFee
+            terms.cancelFee = prices.cancelFee
+            terms.taxBasisPoints = Int(prices.tax)
+            terms.minimumMinutes = Int(prices.minimum)
+            terms.maximumMinutes = 60
             terms.noShowSeconds = 0
         }
     }
@@ -155,7 +165,8 @@ import Testing
         _ expected: inout Expected,
         _ world: BillingWorld
     ) async throws {
-        let (maker, promo) = (world.maker, dice.below(2) == 0 ? code : nil)
+        let maker = world.maker
+        let promo = dice.below(2) == 0 ? code : nil
         let minutes: Int64? = dice.below(8) == 0 ? nil : 1 + dice.below(70)
         var order: Order
         if let minutes {
@@ -183,9 +194,8 @@ import Testing
             try await reverse(order, &sums, step: step, &dice, &expected, world)
         }
         expectEqual(order.status, .closed)
-        (expected.accounts[order.id], expected.currencies[order.id]) = (
-            sums.accounts(paidFrom: source), prices.currency
-        )
+        expected.accounts[order.id] = sums.accounts(paidFrom: source)
+        expected.currencies[order.id] = prices.currency
         expected.orders[order.id.rawValue] = order.id
     }
 
@@ -209,7 +219,8 @@ import Testing
             expected.seen.insert("refund")
         }
         guard let payment = order.billing.payment?.id, sums.total > 0, dice.below(2) == 0 else { return }
-        let (amount, isWon) = (part(of: sums.total), dice.below(3) == 0)
+        let amount = part(of: sums.total)
+        let isWon = dice.below(3) == 0
         try await world.decide(world.chargeBack(order, amount), isWon: isWon)
         if !isWon { sums.reverse(Int128(amount)) }
         expected.orders[payment.rawValue] = order.id

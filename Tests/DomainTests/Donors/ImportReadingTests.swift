@@ -18,7 +18,8 @@ import Testing
 
     /// Returns the gifts and errors, or else the questions. The bytes arrive in pieces of `size`.
     static func read(_ file: some Sequence<UInt8>, size: Int = 7) async throws -> [String] {
-        let (raw, currency) = (Array(file), try require(Currency("EUR")))
+        let raw = Array(file)
+        let currency = try require(Currency("EUR"))
         let now = try require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
         var text = SpreadsheetText()
         var bytes = stride(from: 0, to: raw.count, by: size).flatMap {

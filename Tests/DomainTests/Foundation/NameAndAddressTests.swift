@@ -30,7 +30,8 @@ import Testing
         ("Ben J Birch", "Ben K Birch", false), ("Birch", "Ben Birch", false), ("", "", false),
     ])
     func spellingsOfOneNameMatch(one: String, other: String, isMatch: Bool) {
-        let (a, b) = (PersonName(one), PersonName(other))
+        let a = PersonName(one)
+        let b = PersonName(other)
         expectEqual(a.mayBe(b), isMatch)
         expectEqual(b.mayBe(a), isMatch)
         if isMatch { expect(!Set(PersonName.Comparison(a).keys).isDisjoint(with: PersonName.Comparison(b).keys)) }

@@ -38,7 +38,8 @@ import Testing
         try await old.pay(old.reserve(type, at: event, by: TestPlatform.donor), by: TestPlatform.donor, gift: 5)
         let new = old.boot(backup)
         let snapshot = try await new.services.database.snapshot()
-        var (random, planned) = (SeededGenerator(seed: 1), 0)
+        var random = SeededGenerator(seed: 1)
+        var planned = 0
         for charge in old.world.charges() {
             let original = try require(ChargeMemo(metadata: charge.metadata)).encoded
             for _ in 0..<2_000 {

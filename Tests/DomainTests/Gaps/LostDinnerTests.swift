@@ -22,7 +22,8 @@ import Testing
         let dinner = try await platform.event()
         func details(_ event: Event) -> TicketTypeDetails {
             var details = TicketTypeDetails(name: "Table", price: 50_000)
-            (details.admits, details.quantity) = (10, 1)
+            details.admits = 10
+            details.quantity = 1
             return details
         }
         let made = try await platform.node.tickets.types.make(

@@ -33,7 +33,8 @@ import Testing
         let backup = try await old.backUp()
         var gift = old.gift(5_001, to: event)
         gift.allocations.append(.init(event: other, amount: 300))
-        (gift.isAnonymous, gift.message) = (true, "For Ada")
+        gift.isAnonymous = true
+        gift.message = "For Ada"
         try await old.give(gift)
         try await old.topUp(900)
         let new = try await old.restore(backup)
@@ -45,7 +46,8 @@ import Testing
         expectNotContains(String(decoding: memo, as: UTF8.self), "Ada")
         let rebuilt = try await new.donations()
         try await expectEqual(rebuilt.map(\.id), old.donations().map(\.id))
-        let (legs, lost) = (rebuilt.flatMap(\.legs), try await old.donations().flatMap(\.legs))
+        let legs = rebuilt.flatMap(\.legs)
+        let lost = try await old.donations().flatMap(\.legs)
         expectEqual(legs.map(\.transfer), lost.map(\.transfer))
         expectEqual(legs.map(\.event), [event, other])
         expectEqual(legs.map(\.amount), [5_001, 300])

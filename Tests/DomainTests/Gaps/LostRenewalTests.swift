@@ -114,9 +114,8 @@ import Testing
         try await old.pass(120)
         let new = try await old.restore(backup)
         try await expectEqual(new.reconcile(), [])
-        let (lost, rebuilt) = try await (
-            old.gifts.gift(gift, for: TestPlatform.donor).record, new.gifts.gift(gift, for: TestPlatform.donor).record
-        )
+        let lost = try await old.gifts.gift(gift, for: TestPlatform.donor).record
+        let rebuilt = try await new.gifts.gift(gift, for: TestPlatform.donor).record
         expectEqual(rebuilt.next, lost.next)
         expectEqual(rebuilt.gift.total.amount, 505)
     }

@@ -16,7 +16,8 @@ import Testing
 
     @Test func adminsAreMailedEachErasureSoThatTheyCanRepeatIt() async throws {
         let platform = try await RestorablePlatform.make()
-        let (name, profile) = (try require(Username("root")), Profile(name: "Root", email: "root@example.org"))
+        let name = try require(Username("root"))
+        let profile = Profile(name: "Root", email: "root@example.org")
         let admin = User(
             id: UserID(1),
             username: name,

@@ -39,7 +39,9 @@ final class RestorablePlatform: BooksPlatform {
         _ outside: SimulatedOutbound,
         _ ids: any IdentifierSource
     ) {
-        (self.model, self.world, self.outside) = (model, world, outside)
+        self.model = model
+        self.world = world
+        self.outside = outside
         let gateway = SandboxClient(
             world,
             now: { Int64(model.estimatedNow.milliseconds) },

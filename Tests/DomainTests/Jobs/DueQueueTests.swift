@@ -57,7 +57,8 @@ import Testing
 
     @Test func aJobStaysQueuedUntilRemovedOrReplaced() throws {
         var dueQueue = Self.empty
-        let (first, second) = (try Self.job(1, due: 10), try Self.job(2, due: 10))
+        let first = try Self.job(1, due: 10)
+        let second = try Self.job(2, due: 10)
         dueQueue.add(first)
         dueQueue.add(second)
         dueQueue.remove(first.position)

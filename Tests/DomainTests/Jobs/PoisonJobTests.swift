@@ -159,7 +159,8 @@ import Testing
         _ = try await jobs.services.database.transact { txn in
             var record = JobRecord(Work(5))
             // Its node has crashed twice, for unrelated reasons.
-            (record.isClaimed, record.lostClaims) = (true, 1)
+            record.isClaimed = true
+            record.lostClaims = 1
             try txn.insert(record, at: JobIdentity(of: Work(5)).key(due: jobs.services.now, at: Self.home))
         }
         try await jobs.drain()

@@ -11,7 +11,8 @@ import Testing
     private func lease(_ holder: UInt64) -> MaintenanceLease { MaintenanceLease(Database(model), holder: holder) }
 
     @Test func theHolderKeepsTheLeaseByRenewingIt() async throws {
-        let (one, other) = (lease(1), lease(2))
+        let one = lease(1)
+        let other = lease(2)
         for _ in 0..<20 {
             expect(try await one.hold())
             expect(try await !other.hold())
@@ -20,7 +21,8 @@ import Testing
     }
 
     @Test func anotherNodeTakesOverAnExpiredLease() async throws {
-        let (one, other) = (lease(1), lease(2))
+        let one = lease(1)
+        let other = lease(2)
         expect(try await one.hold())
         model.advance(by: MaintenanceLease.length - .seconds(1))
         expect(try await !other.hold())

@@ -15,7 +15,8 @@ import Testing
     @discardableResult
     private func collect() async throws -> (removed: Int, steps: Int) {
         let collect = RequestGarbageCollector(platform.services.database)
-        var (removed, steps): (Int, Int) = (0, 0)
+        var removed: Int = 0
+        var steps: Int = 0
         var place: RequestGarbageCollector.Place?
         repeat {
             let step = try await collect.step(from: place)

@@ -107,7 +107,8 @@ import Testing
 
     @Test func feedbackRequiresAnAcceptedOccurrenceThatHasBegun() async throws {
         try await World.run { world in
-            let (first, second) = ("2027-03-09T10:00", "2027-03-16T10:00")
+            let first = "2027-03-09T10:00"
+            let second = "2027-03-16T10:00"
             let id = try await world.create(first, "FREQ=WEEKLY")
             try await world.invite(["berta", "carl"], to: id)
             try await world.answer(.accepted, id, as: world.berta)
@@ -172,10 +173,14 @@ import Testing
     @Test func erasureRejectsComingMeetingsAndRemovesTexts() async throws {
         try await World.run { world in
             let past = try await world.create("2027-03-02T10:00")
-            let coming = try await world.create("2027-04-06T10:00") { ($0.capacity, $0.agenda) = (1, "Private agenda") }
+            let coming = try await world.create("2027-04-06T10:00") {
+                $0.capacity = 1
+                $0.agenda = "Private agenda"
+            }
             let series = try await world.create("2027-04-06T10:00", "FREQ=DAILY")
             try await world.change("2027-04-07T10:00", of: series) {
-                ($0.minutes, $0.location) = ("Private minutes", "Private room")
+                $0.minutes = "Private minutes"
+                $0.location = "Private room"
             }
             for id in [past, coming] {
                 try await world.invite(["berta", "carl"], to: id)

@@ -78,7 +78,10 @@ import Testing
             // The second date is under way at the second edit.
             for (now, text) in [("03T00:00", "Draft"), ("09T17:30", "Roof"), ("10T00:00", "Budget")] {
                 try await world.advance(to: "2027-03-" + now)
-                try await world.change(id) { ($0.agenda, $0.location) = (text, text) }
+                try await world.change(id) {
+                    $0.agenda = text
+                    $0.location = text
+                }
             }
             try await world.change(second, of: id) { $0.minutes = "Agreed" }
             try await expectEqual(world.dates(of: id).map(\.agenda), [nil, "Roof", "Budget"])
@@ -93,8 +96,12 @@ import Testing
 
     @Test func notesAndFilesFollowANewWeekdayAndASplit() async throws {
         try await World.run { world in
-            let (id, file) = (try await world.create(first, "FREQ=WEEKLY;COUNT=3"), try await world.upload())
-            try await world.change(third, of: id) { ($0.agenda, $0.attachments) = ("Budget", [file]) }
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
+            let file = try await world.upload()
+            try await world.change(third, of: id) {
+                $0.agenda = "Budget"
+                $0.attachments = [file]
+            }
             try await world.change(id) { $0.start = World.local("2027-03-03T18:00") }
             try await expectEqual(world.dates(of: id).map(\.agenda), [nil, nil, "Budget"])
             let later = try await world.split(id, at: "2027-03-10T18:00") { $0.start = World.local("2027-03-08T18:00") }
@@ -182,7 +189,8 @@ import Testing
     @Test func erasureDeletesTheFilesAndEarlierTextsOfDates() async throws {
         try await World.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=2") {
-                ($0.agenda, $0.location) = ("Will", "Home")
+                $0.agenda = "Will"
+                $0.location = "Home"
             }
             let file = try await world.upload()
             try await world.invite(["berta"], to: id)
@@ -203,8 +211,12 @@ import Testing
     @Test func levelSixStoresNoNewFormatAndLosesNoNotes() async throws {
         try await World.run { world in
             world.model.level = 6
-            let (id, file) = (try await world.create(first, "FREQ=WEEKLY;COUNT=4"), try await world.upload())
-            try await world.change(third, of: id) { ($0.agenda, $0.durationMinutes) = ("Budget", 30) }
+            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=4")
+            let file = try await world.upload()
+            try await world.change(third, of: id) {
+                $0.agenda = "Budget"
+                $0.durationMinutes = 30
+            }
             try await world.advance(to: "2027-03-03T00:00")
             let refusals = [
                 try await world.refusal { try await world.change(third, of: id) { $0.attachments = [file] } },

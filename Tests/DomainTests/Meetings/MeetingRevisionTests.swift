@@ -173,7 +173,10 @@ import Testing
 
     @Test func aMeetingThatNewZoneRulesMakeEarlierEndsOnTime() async throws {
         try await World.run { world in
-            let id = try await world.create("2027-03-09T10:00") { ($0.reminderMinutes, $0.durationMinutes) = (nil, 60) }
+            let id = try await world.create("2027-03-09T10:00") {
+                $0.reminderMinutes = nil
+                $0.durationMinutes = 60
+            }
             var meeting = try await world.view(id).meeting
             meeting.timeZone = "Europe/Athens"
             world.model.damage(MeetingKeys.meeting(id).bytes, .bytes(meeting.encoded))
@@ -191,7 +194,8 @@ import Testing
                 try await world.refusal { try await Self.split(id, at: "2027-03-09T18:00", world) { $0.name = "New" } },
                 try await world.refusal {
                     try await world.change("2027-03-09T18:00", of: id) {
-                        ($0.isCancelled, $0.cancelReason) = (true, "Snow")
+                        $0.isCancelled = true
+                        $0.cancelReason = "Snow"
                     }
                 },
             ]

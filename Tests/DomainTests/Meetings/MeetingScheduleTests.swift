@@ -56,13 +56,18 @@ import Testing
             )
             let sameRule = try RecurrenceRule(parsing: "FREQ=WEEKLY;BYDAY=TU")
             let quiet = try await world.change(id) {
-                ($0.agenda, $0.reminderMinutes, $0.recurrence) = ("Budget", 5, sameRule)
+                $0.agenda = "Budget"
+                $0.reminderMinutes = 5
+                $0.recurrence = sameRule
             }
             expectComparison((quiet.sequence, quiet.changes.count), ==, (0, 1))
             let minutes = MeetingFact.Change.revised(.minutes, occurrence: World.local("2027-03-16T10:00"))
             try await expectEqual(world.facts(), [minutes, minutes, .revised(.agenda, occurrence: nil)])
 
-            let renamed = try await world.change(id) { ($0.name, $0.location) = ("Council", "Hall") }
+            let renamed = try await world.change(id) {
+                $0.name = "Council"
+                $0.location = "Hall"
+            }
             expectComparison((renamed.sequence, renamed.timeSequence), ==, (1, 0))
             let moved = try await world.change(id) { $0.start = World.local("2027-03-09T11:00") }
             expectComparison((moved.sequence, moved.timeSequence, moved.changes.count), ==, (2, 2, 1))
@@ -171,7 +176,13 @@ import Testing
             let cases: [(pointer: String, edit: (inout MeetingDetails) -> Void)] = [
                 ("/timeZone", { $0.timeZone = "Berlin/Europe" }), ("/link", { $0.link = "http://example.org" }),
                 ("/link", { $0.link = "https://bank.example@evil.example" }), ("/link", { $0.link = "https:///x" }),
-                ("/capacity", { ($0.capacity, $0.recurrence) = (5, RecurrenceRule(frequency: .daily)) }),
+                (
+                    "/capacity",
+                    {
+                        $0.capacity = 5
+                        $0.recurrence = RecurrenceRule(frequency: .daily)
+                    }
+                ),
                 ("/recurrence", { $0.recurrence = weekly }),
                 ("/attachmentIds/0", { $0.attachments = [AttachmentID(9)] }),
             ]
@@ -210,7 +221,8 @@ import Testing
             func list(_ edit: (inout MeetingFilter) -> Void = { _ in }) async throws -> [MeetingID] {
                 var filter = MeetingFilter()
                 edit(&filter)
-                var (ids, after): ([MeetingID], [UInt8]?) = ([], nil)
+                var ids: [MeetingID] = []
+                var after: [UInt8]? = nil
                 repeat {
                     let page = try await world.meetings.list(
                         filter,

@@ -66,7 +66,9 @@ struct MeetingWorld: Sendable {
             let entry = try await services.database.snapshot().record(UsernameEntry.self, at: .username(username))
             users.append(try require(entry).record.user)
         }
-        (ada, berta, carl) = (users[0], users[1], users[2])
+        ada = users[0]
+        berta = users[1]
+        carl = users[2]
     }
 
     static func local(_ text: String) -> LocalDateTime { LocalDateTime(text) ?? LocalDateTime(minutesSince1970: 0) }
@@ -186,7 +188,8 @@ struct MeetingWorld: Sendable {
 
     /// Returns the starts of the occurrences in UTC, with an `x` after those that are cancelled.
     func starts(of id: MeetingID, pageSize: Int = 100) async throws -> [String] {
-        var (all, after): ([String], [UInt8]?) = ([], nil)
+        var all: [String] = []
+        var after: [UInt8]? = nil
         repeat {
             let request = PageRequest(limit: pageSize, after: after)
             let page = try await meetings.occurrences(as: .user(ada, of: id), from: nil, to: nil, request)

@@ -45,7 +45,8 @@ import Testing
 
     @Test func cancellingTheFollowingDatesIncludesLaterParts() async throws {
         try await World.run { world in
-            let (ids, date) = (try await parts(in: world), World.local("2027-04-27T18:00"))
+            let ids = try await parts(in: world)
+            let date = World.local("2027-04-27T18:00")
             _ = try await world.meetings.cancel(from: date, of: ids[1], seen: nil, by: world.ada, scope: .series)
             let dates = try await meetings(ids[0], in: world).flatMap { MeetingTimetable($0).occurrences(limit: 10) }
             expectEqual(dates.map(\.isCancelled), [false, false, false, true, true])
@@ -80,7 +81,8 @@ import Testing
             try await world.change("2027-05-04T18:00", of: ids[2]) { $0.agenda = "Budget" }
             let start = World.local("2027-04-06T19:00").adding(days: days)
             _ = try await world.meetings.change(ids[0], seen: nil, by: world.ada, scope: .series) {
-                ($0.name, $0.start) = ("Council", start)
+                $0.name = "Council"
+                $0.start = start
             }
             let series = try await world.meetings.series(as: .user(world.ada, of: ids[0]))
             let dates = series.parts.flatMap { MeetingTimetable($0.meeting).occurrences(limit: 10) }

@@ -102,7 +102,8 @@ import Testing
         let cause = try await oldCause()
         let currency = try require(try await database.snapshot().record(Event.self, at: EventKeys.event(cause)))
             .record.currency
-        let (list, bucket) = (EventKeys.homes(cause), Bucket(of: cause))
+        let list = EventKeys.homes(cause)
+        let bucket = Bucket(of: cause)
         let unused = Home.all.filter { PartitionHomes(around: $0.firstBucket, in: database).home(for: bucket) != $0 }
         _ = try await database.transact { txn in
             var earlier = CauseHomes(of: cause)
@@ -194,7 +195,8 @@ import Testing
     }
 
     @Test func aWaitingFeedSeesANewlyOpenedHome() async throws {
-        let (platform, cause) = (platform, try await oldCause())
+        let platform = platform
+        let cause = try await oldCause()
         let distant = try distantDonor(cause)
         try await fill([distant])
         let cursor = try await platform.causes.totals(of: cause).at
@@ -244,7 +246,8 @@ import Testing
     }
 
     @Test func aConcurrentlyClosedEventGetsNoNewHome() async throws {
-        let (platform, cause) = (platform, try await oldCause())
+        let platform = platform
+        let cause = try await oldCause()
         let distant = try distantDonor(cause)
         try await fill([distant])
         let given = try await give(to: cause, from: distant, before: .causeHomes) {
@@ -256,7 +259,8 @@ import Testing
     }
 
     @Test func aDonationThatRacesWithACloseIsRefused() async throws {
-        let (platform, cause) = (platform, try await platform.cause())
+        let platform = platform
+        let cause = try await platform.cause()
         let distant = try distantDonor(cause)
         try await fill([distant])
         try await platform.give([(cause, 1)], from: distant, key: "g")
@@ -268,7 +272,8 @@ import Testing
     }
 
     @Test func concurrentDonationsThatOpenAnEventAllSucceed() async throws {
-        let (platform, cause) = (platform, try await oldCause())
+        let platform = platform
+        let cause = try await oldCause()
         let distant = try distantDonor(cause)
         try await fill(donors)
         let given = try await give(to: cause, from: distant, before: .causeHomes) { [donors] in

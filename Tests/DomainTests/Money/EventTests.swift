@@ -147,7 +147,8 @@ import Testing
             }
         }
         var filter = Events.Filter()
-        let (same, plain) = ("R\u{DC}HR bridge", "ruhr BRIDG\u{C9}")
+        let same = "R\u{DC}HR bridge"
+        let plain = "ruhr BRIDG\u{C9}"
         for (limit, words) in [(1, same), (3, plain), (8, same), (1_000, plain)] {
             filter.words = words
             var found: [EventID] = []

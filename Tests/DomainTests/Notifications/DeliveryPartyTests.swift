@@ -42,7 +42,8 @@ import Testing
         (.push, #"HTTP 403 ({"reason": "BadJwtToken"})"#, #"HTTP 403 ({"reason": "BadJwtToken"})"#),
     ])
     func aStoredErrorIsShownWithoutTheRecipient(channel: Channel, stored: String, shown: String) {
-        let (now, target) = (Instant(milliseconds: 0), Delivery.Target.user(UserID(1), NotificationID(2), device: nil))
+        let now = Instant(milliseconds: 0)
+        let target = Delivery.Target.user(UserID(1), NotificationID(2), device: nil)
         var delivery = Delivery(id: DeliveryID(3), channel, kind: "donation-receipt", to: target, at: now)
         delivery.note(stored, at: now)
         expectEqual(delivery.redactedTries.map(\.error), [shown])

@@ -16,7 +16,8 @@ import Testing
     private let platform = TestPlatform()
 
     @Test func anyNodeSeesAndResolvesAnIncident() async {
-        let (first, second) = (Incidents(platform.services), Incidents(platform.services))
+        let first = Incidents(platform.services)
+        let second = Incidents(platform.services)
         await first.raise(Self.kind, "It drips")
         await expectEqual(second.open().map(\.text), ["A leak. It drips. Fix it."])
         await second.resolve(Self.kind)
@@ -39,7 +40,8 @@ import Testing
 
     @Test func duringAnUpgradeOnlyItsOwnNodeKnowsAnIncident() async {
         platform.model.level = .realMoney
-        let (incidents, stored) = (Incidents(platform.services), platform.model.contents)
+        let incidents = Incidents(platform.services)
+        let stored = platform.model.contents
         await incidents.raise(Self.kind, "It drips")
         await expectEqual(incidents.open().count, 1)
         expectEqual(platform.model.contents, stored)

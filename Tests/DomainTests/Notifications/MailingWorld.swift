@@ -113,7 +113,8 @@ struct MailingWorld: Sendable {
 
     /// Queues a receipt, and returns the time until the server takes it.
     func sendReceipt(_ number: Int) async throws -> Duration {
-        let (start, address) = (time.elapsed, "receipt-\(number)@example.org")
+        let start = time.elapsed
+        let address = "receipt-\(number)@example.org"
         try await queue(Templates.receipt, number..<number + 1)
         while true {
             if let found = await server.accepted.last(where: { $0.mail.recipient == address }) {

@@ -11,7 +11,8 @@ import Testing
     func theLargestTeamIsNotifiedCompletelyFromLevelFour(level: FeatureLevel, beyondFirstBatch: Int) async throws {
         let jobs = TestJobs()
         jobs.model.level = level
-        let (first, last) = (try await jobs.user("ada").record.id, try await jobs.user("zoe").record.id)
+        let first = try await jobs.user("ada").record.id
+        let last = try await jobs.user("zoe").record.id
         let members = [first] + (2..<Organizations.memberLimit).map { UserID(1 << 40 + UInt64($0)) } + [last]
         let notices = [Notices.ownerAdded, Notices.managerAdded]
         _ = try await jobs.services.database.transact { txn in

@@ -88,7 +88,8 @@ import Testing
     }
 
     @Test func amountsAreFormattedAsOnPages() throws {
-        let (pounds, francs) = (try require(Currency("GBP")), try require(Currency("CHF")))
+        let pounds = try require(Currency("GBP"))
+        let francs = try require(Currency("CHF"))
         expectEqual(Money(110_000, pounds).formatted(in: .english), "£1,100")
         expectEqual(Money(110_005, pounds).formatted(in: .german), "1.100,05\u{A0}£")
         expectEqual(Money(-1_200, francs).formattedExactly(in: .english), "−CHF\u{A0}12.00")

@@ -247,7 +247,8 @@ import Testing
         }
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
         expectEqual(mails.count, 2)
-        let (old, new) = (try Self.token(mails[0]), try Self.token(mails[1]))
+        let old = try Self.token(mails[0])
+        let new = try Self.token(mails[1])
         await expectThrows(Accounts.resetExpired) {
             _ = try await jobs.accounts.completeReset(old, passwordHash: "x")
         }

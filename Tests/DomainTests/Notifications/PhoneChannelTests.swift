@@ -36,7 +36,8 @@ import Testing
             workers = JobWorkers(jobs.services, JobHandlers(sender.handlers), .init(sleep: { _ in }))
             let user = try await jobs.user("ada").record.id
             session = try await jobs.accounts.openSession(jobs.accounts.loginCandidate(user)).session
-            (self.jobs, self.user) = (jobs, user)
+            self.jobs = jobs
+            self.user = user
             try await workers.drain()
         }
 
@@ -72,7 +73,8 @@ import Testing
             var change = PreferencesChange()
             change.phone = phone
             change.topics[.account] = [.email, .sms]
-            let (inbox, user) = (jobs.notifications.inbox, other ?? user)
+            let inbox = jobs.notifications.inbox
+            let user = other ?? user
             _ = try await inbox.change(change, of: user, ifVersion: inbox.preferences(of: user).version)
             try await workers.drain()
         }

@@ -65,10 +65,12 @@ struct QuotaWorld {
         _ cause: MailCause? = nil,
         notice: Notice = Raffles.templates[0]
     ) async throws {
-        let (notifier, snapshot) = (Notifier(settings: jobs.settings), try await database.snapshot())
+        let notifier = Notifier(settings: jobs.settings)
+        let snapshot = try await database.snapshot()
         let group = JobGroup(at: Home(of: rita), jobs.services, now: jobs.services.now, snapshot)
         let subject = NoticeSubject("raffle", number)
-        let (cause, tracking) = (cause ?? .account(sam), MailTracking(sam, part: number))
+        let cause = cause ?? .account(sam)
+        let tracking = MailTracking(sam, part: number)
         let changes: JobChanges
         switch addressee {
         case .address:

@@ -18,7 +18,8 @@ struct AdmissionNode {
 
     /// - Parameter live: The account behind a live gateway, or nil for the built-in gateway.
     init(_ money: TestPlatform, live world: SandboxWorld?, policy: SecurityPolicy = SecurityPolicy()) {
-        let (services, model) = (money.services, money.model)
+        let services = money.services
+        let model = money.model
         let gateway = world.map {
             LiveGateway(base: SandboxClient($0, now: { Int64(model.estimatedNow.milliseconds) }))
         }
@@ -51,10 +52,10 @@ struct AdmissionNode {
     let world = SandboxWorld()
 
     @Test func allNodesAgreeOnOneLedgerID() async throws {
-        let (a, b) = (
-            AdmissionNode(money, live: world).payments.ledger, AdmissionNode(money, live: world).payments.ledger
-        )
-        async let (first, second) = (a.id(), b.id())
+        let a = AdmissionNode(money, live: world).payments.ledger
+        let b = AdmissionNode(money, live: world).payments.ledger
+        async let first = a.id()
+        async let second = b.id()
         let id = try require(try await first)
         try await expectEqual(second, id)
         expect(try await AdmissionNode(money, live: nil).payments.ledger.owns(id))
@@ -74,7 +75,8 @@ struct AdmissionNode {
     }
 
     @Test func theBuiltInGatewayCannotCreateMoneyOnALiveCluster() async throws {
-        let (live, builtIn) = (AdmissionNode(money, live: world), AdmissionNode(money, live: nil))
+        let live = AdmissionNode(money, live: world)
+        let builtIn = AdmissionNode(money, live: nil)
         expect(await builtIn.payments.ledger.isTestMode)
         try await live.topUp(key: "a")
         await expectThrows(GatewayUnavailable.self) { try await builtIn.topUp(key: "b") }
@@ -126,7 +128,8 @@ struct AdmissionNode {
     @Test(arguments: [true, false])
     func anAddressIsLimitedOnlyIfClientAddressesAreKnown(isKnown: Bool) async throws {
         var policy = SecurityPolicy()
-        (policy.declinesPerAddress, policy.knowsClientAddresses) = (3, isKnown)
+        policy.declinesPerAddress = 3
+        policy.knowsClientAddresses = isKnown
         let node = AdmissionNode(money, live: world, policy: policy)
         func pay(_ source: String, by user: UInt64, from network: String) async throws -> Int? {
             try await CardTesting.$clientNetwork.withValue(network) {
@@ -144,10 +147,8 @@ struct AdmissionNode {
     @Test func inTestModeTheLimitsAreOffUnlessSet() {
         var policy = SecurityPolicy()
         policy.knowsClientAddresses = true
-        let (test, live) = (
-            CardTesting(money.services, policy: policy, mode: .test),
-            CardTesting(money.services, policy: policy, mode: .live)
-        )
+        let test = CardTesting(money.services, policy: policy, mode: .test)
+        let live = CardTesting(money.services, policy: policy, mode: .live)
         expectEqual([test.perUser, test.perAddress, live.perUser, live.perAddress], [nil, nil, 10, 50])
         policy.declinesPerUser = 2
         expectEqual(CardTesting(money.services, policy: policy, mode: .test).perUser, 2)

@@ -14,7 +14,8 @@ import Testing
     private let platform = CardPlatform()
 
     @Test func aGiftFromACardReachesItsCausesAndTheirOrganizers() async throws {
-        let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
+        let a = try await platform.money.cause()
+        let b = try await platform.money.cause()
         let given = try await platform.give([(a, 300), (b, 200)], key: "g")
         expectEqual(given.status, 201)
         expect(!given.isReplay)

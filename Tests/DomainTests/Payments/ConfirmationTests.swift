@@ -112,7 +112,8 @@ import Testing
     }
 
     @Test func clientsCannotSpendTheJobsBudgetForPolls() async {
-        let (monitor, now) = (platform.payments.monitor, platform.services.now)
+        let monitor = platform.payments.monitor
+        let now = platform.services.now
         var admitted = 0
         for _ in 0..<500 { if await monitor.admitPoll(by: .client, at: now) { admitted += 1 } }
         for _ in 0..<500 {

@@ -33,7 +33,8 @@ import Testing
     }
 
     @Test func aReturnedPartIsSplitOverTheEvents() async throws {
-        let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
+        let a = try await platform.money.cause()
+        let b = try await platform.money.cause()
         try await platform.give([(a, 667), (b, 333)], key: "g")
         let dispute = try await platform.dispute()
         platform.world.lose(dispute: dispute, returning: 100)
@@ -228,7 +229,8 @@ import Testing
                 for transfer in transfers { try Ledger.post(transfer, in: txn) }
             }
         }
-        let (first, second) = (try await plan(), try await plan())
+        let first = try await plan()
+        let second = try await plan()
         try await commit(first)
         await expectThrows(TransactionError.self) { try await commit(second) }
         try await expectEqual(platform.funds(of: cause), 100)
@@ -287,7 +289,8 @@ import Testing
     }
 
     @Test func flagsReachBeyondTheNewestPageOfAWalletsHistory() async throws {
-        let (old, recent) = (try await platform.money.cause(), try await platform.money.cause())
+        let old = try await platform.money.cause()
+        let recent = try await platform.money.cause()
         try await platform.take(1_000, key: "t")
         try await platform.money.give([(old, 100)], key: "old")
         for number in 0..<200 { try await platform.money.give([(recent, 1)], key: "\(number)") }
@@ -304,15 +307,14 @@ import Testing
     }
 
     @Test func aChargedBackTopUpFlagsTheEventsPaidSince() async throws {
-        let (before, after) = (try await platform.money.cause(), try await platform.money.cause())
+        let before = try await platform.money.cause()
+        let after = try await platform.money.cause()
         try await platform.take(100, key: "s")
         try await platform.money.give([(before, 100)], key: "a")
         try await platform.take(1_000, key: "t")
         try await platform.money.give([(after, 300)], key: "b")
-        let (first, second) = (
-            try await platform.requestPayout(100, of: after, key: "p"),
-            try await platform.requestPayout(100, of: after, key: "q")
-        )
+        let first = try await platform.requestPayout(100, of: after, key: "p")
+        let second = try await platform.requestPayout(100, of: after, key: "q")
         try await platform.decide(first, .approve)
         let dispute = try await platform.chargeBack()
         try await platform.payOut(100, of: before)

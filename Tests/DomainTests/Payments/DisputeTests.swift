@@ -23,7 +23,8 @@ import Testing
 
     @Test(arguments: [("tok_dispute_won", 1_000), ("tok_dispute_lost", 0)])
     func aDisputeDebitsEachEventsShareUntilItIsWon(source: String, raised: Int64) async throws {
-        let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
+        let a = try await platform.money.cause()
+        let b = try await platform.money.cause()
         let given = try await platform.give([(a, 667), (b, 333)], from: source, key: "g")
         platform.model.advance(by: .seconds(3))
         try await callBack()
@@ -112,7 +113,8 @@ import Testing
     @Test func aNodeOfTheOtherModeActsOnNoResponseOfItsGateway() async throws {
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 1_000)], key: "g")
-        let (refund, dispute) = (try await platform.refundInDashboard(100), try await platform.dispute(200))
+        let refund = try await platform.refundInDashboard(100)
+        let dispute = try await platform.dispute(200)
         let intent = try require(try await platform.lastPayment().intent)
         let live = AdmissionNode(platform.money, live: platform.world).payments
         let refunds = Refunds(live.services, payments: live, organizers: TestPlatform.OneOrganizer())

@@ -44,7 +44,8 @@ import Testing
     }
 
     @Test func aDashboardRefundIsSplitByLargestRemainder() async throws {
-        let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
+        let a = try await platform.money.cause()
+        let b = try await platform.money.cause()
         let given = try await platform.give([(a, 667), (b, 333)], key: "g")
         try await platform.hear(platform.refundInDashboard(100))
         let donation = try await platform.donations.donation(
@@ -161,7 +162,8 @@ import Testing
     @Test(arguments: [true, false])
     func aDashboardRefundAndADisputeAddUpInEitherOrder(isDisputeHeardFirst: Bool) async throws {
         let (cause, _) = try await gift()
-        let (refund, dispute) = (try await platform.refundInDashboard(3_000), try await platform.dispute(10_000))
+        let refund = try await platform.refundInDashboard(3_000)
+        let dispute = try await platform.dispute(10_000)
         for id in isDisputeHeardFirst ? [dispute, refund] : [refund, dispute] { try await platform.hear(id) }
         try await expectSettled(cause, at: 0, wallet: -3_000)
     }

@@ -78,7 +78,8 @@ final class FeePlatform: BooksPlatform {
 
     @discardableResult
     func refund(_ id: DonationID, _ part: Gift.Allocation? = nil) async throws -> IdempotentResult {
-        let (user, parts) = (TestPlatform.organizer, part.map { [$0] })
+        let user = TestPlatform.organizer
+        let parts = part.map { [$0] }
         return try await refunds.refund(id, parts, reason: nil, by: user, isPrivileged: false, once: key(user)) {
             Self.answer($0.id)
         }

@@ -146,7 +146,8 @@ import Testing
     }
 
     @Test func aDebtOfFeesBlocksNoRefundAndFlagsNoWallet() async throws {
-        let (event, other) = (try await platform.event(), try await platform.event())
+        let event = try await platform.event()
+        let other = try await platform.event()
         try await platform.topUp(5_000)
         let gifts = [try await platform.give([(event, 10_000)]), try await platform.give([(event, 5_000)], from: nil)]
         try await platform.runJobs()

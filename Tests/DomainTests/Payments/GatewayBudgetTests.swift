@@ -133,7 +133,8 @@ import Testing
     }
 
     @Test func concurrentReadersShareOneCall() async throws {
-        let (payment, reads) = (try await checkout(), node.payments.reads)
+        let payment = try await checkout()
+        let reads = node.payments.reads
         try pay(payment)
         await reads.begin(payment.id)
         async let joined = read(payment, as: .client)
@@ -144,7 +145,8 @@ import Testing
     }
 
     @Test func aCallbackDoesNotJoinAnEarlierRead() async throws {
-        let (payment, reads) = (try await checkout(), node.payments.reads)
+        let payment = try await checkout()
+        let reads = node.payments.reads
         await reads.begin(payment.id)
         let session = try pay(payment)
         async let heard: Void = node.payments.heard(ofSession: session, payment: payment.id)
@@ -191,7 +193,8 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func aRequestReadsAfreshAfterItsOwnCallOrAnothers(joins: Bool) async throws {
-        let (payment, reads) = (try await checkout(), node.payments.reads)
+        let payment = try await checkout()
+        let reads = node.payments.reads
         if joins { await reads.begin(payment.id) }
         async let seen = ReadScope.run(on: node.services.database) { () async throws -> Bool in
             let first = try await node.services.database.snapshot().timestamp
@@ -236,7 +239,8 @@ import Testing
     @Test func theJobTakesATurnThatItsPayerMisses() async throws {
         world.callInterval = .milliseconds(800)
         _ = try await checkout(100)
-        let (waiting, leaving) = (try await checkout(101), try await checkout(102))
+        let waiting = try await checkout(101)
+        let leaving = try await checkout(102)
         try await expectEqual(node.payments.cancel(leaving.id, by: leaving.payer).status, .declined)
         try await node.pass(15)
         expect(try await stored(waiting).nextAction != nil)
@@ -251,7 +255,8 @@ import Testing
 
     @Test(arguments: [0, 8]) func aHallThatPaysMayHaveMoreDeclines(paid: UInt64) async throws {
         var policy = SecurityPolicy()
-        (policy.declinesPerAddress, policy.knowsClientAddresses) = (3, true)
+        policy.declinesPerAddress = 3
+        policy.knowsClientAddresses = true
         var payments = node.payments
         payments.cardTesting = CardTesting(node.services, policy: policy, mode: .test)
         let topUps = TopUps(node.services, gateway: SandboxGateway(), payments: payments)

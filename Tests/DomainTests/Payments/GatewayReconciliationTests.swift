@@ -411,7 +411,8 @@ extension CardPlatform {
         try await expectEqual(live.reconcile().differences, [])
         let ledger = live.payments.ledger
         try await expectEqual(ledger.unreviewedTestMoney(), [Money(5_000, usd)])
-        var (users, after): ([UInt64], [UInt8]?) = ([], nil)
+        var users: [UInt64] = []
+        var after: [UInt8]? = nil
         repeat {
             let page = try await BuiltInTopUps(live.services).list(PageRequest(limit: 2, after: after))
             users += page.items.map(\.user.rawValue)

@@ -24,7 +24,9 @@ import Testing
     }
 
     @Test func aChargebackVoidsAnAssociatesOpenPayoutThatHas50NewerOnes() async throws {
-        let (platform, associate, usd) = (CardPlatform(), UserID(77), TestPlatform.usd)
+        let platform = CardPlatform()
+        let associate = UserID(77)
+        let usd = TestPlatform.usd
         let balance = LedgerKeys.balance(of: .associate(associate), usd).bytes
         func request(_ amount: Int64, key: String) async throws -> IdempotentResult {
             try await platform.payouts.requestEarnings(

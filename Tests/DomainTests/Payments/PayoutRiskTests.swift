@@ -57,7 +57,8 @@ import Testing
 
     /// Sells the buyer a ticket for 1,000, and closes the event.
     private func sell(_ event: EventID, card: String? = nil) async throws {
-        let (type, key) = (try await platform.type(of: event, price: 1_000), try await key())
+        let type = try await platform.type(of: event, price: 1_000)
+        let key = try await key()
         let held = try await platform.reserve([(type, 1)], at: event, key: key)
         let paid =
             if let card { try await platform.pay(held, from: card, key: key) } else {
@@ -138,8 +139,10 @@ import Testing
 
     @Test func theFlagReachesAnAssociateAndFollowsTheirRefund() async throws {
         try await overdraw(event(of: 101))
-        let (ids, earnings) = (try await platform.services.ids.mint(2), LedgerAccount.associate(owner))
-        let (price, half) = (Money(1_000, TestPlatform.usd), Money(500, TestPlatform.usd))
+        let ids = try await platform.services.ids.mint(2)
+        let earnings = LedgerAccount.associate(owner)
+        let price = Money(1_000, TestPlatform.usd)
+        let half = Money(500, TestPlatform.usd)
         for transfer in [
             Transfer(id: TransferID(ids[0]), from: .wallet(buyer), to: earnings, price, .ticketSale, reference: ids[0]),
             Transfer(id: TransferID(ids[1]), from: earnings, to: .wallet(friend), half, .refund, reference: ids[1]),
@@ -156,8 +159,10 @@ import Testing
     }
 
     @Test func aWalletFlagsOnlyWhatItPaysUntilTheRefundIsSpent() async throws {
-        let (before, first) = (try await event(of: 102), try await event(of: 103))
-        let (second, after) = (try await event(of: 104), try await event(of: 105))
+        let before = try await event(of: 102)
+        let first = try await event(of: 103)
+        let second = try await event(of: 104)
+        let after = try await event(of: 105)
         try await platform.fund(buyer, 500)
         try await give(100, to: before, by: buyer)
         try await overdraw(event(of: 101))
@@ -170,7 +175,8 @@ import Testing
     }
 
     @Test func aRefundThatTheEventCoveredFlagsNothing() async throws {
-        let (origin, other) = (try await event(of: 101), try await event(of: 102))
+        let origin = try await event(of: 101)
+        let other = try await event(of: 102)
         try await platform.fund(friend, 100)
         try await refund(give(100, to: origin, by: friend))
         try await overdraw(origin)
@@ -187,7 +193,8 @@ import Testing
 
     @Test(arguments: [DebtSettlement.Kind.repayment, .writeOff])
     func aRepaymentEndsTheFlagButAWriteOffDoesNot(kind: DebtSettlement.Kind) async throws {
-        let (origin, other) = (try await overdraw(event(of: 101)), try await event(of: 101))
+        let origin = try await overdraw(event(of: 101))
+        let other = try await event(of: 101)
         try await give(1_000, to: other, by: buyer)
         try await platform.settle(.event(origin), kind, key: "s")
         try await expectEqual(reasons(other), kind == .repayment ? [] : ["uncovered-refund"])
@@ -218,7 +225,9 @@ import Testing
     }
 
     @Test func theFlagOfAChargebackFollowsRefundsUntilTheDisputeIsWon() async throws {
-        let (sold, relay, last) = (try await event(of: 101), try await event(of: 102), try await event(of: 103))
+        let sold = try await event(of: 101)
+        let relay = try await event(of: 102)
+        let last = try await event(of: 103)
         try await sell(sold, card: "tok_refund_fails")
         try await platform.bring(sold, to: .cancelled)
         try await platform.pass(seconds: 20)
@@ -267,7 +276,8 @@ import Testing
 
     @Test(arguments: [true, false], [true, false])
     func aDateCountsAfterAnEditIfTicketsWereSoldForIt(isSoldFirst: Bool, isRemoved: Bool) async throws {
-        let (event, now) = (try await platform.event(), platform.services.now)
+        let event = try await platform.event()
+        let now = platform.services.now
         func end(at date: Instant?) async throws {
             let version = try await platform.events.event(event).version
             _ = try await platform.events.change(event, seen: version, by: TicketPlatform.organizer) { event in
@@ -288,9 +298,8 @@ import Testing
 
     @Test func salesOfAnEventClosedBeforeItsDateNeedAnOverrideUntilThatDate() async throws {
         let event = try await funded(platform.event())
-        let (version, start) = (
-            try await platform.events.event(event).version, platform.services.now.advanced(by: .seconds(600))
-        )
+        let version = try await platform.events.event(event).version
+        let start = platform.services.now.advanced(by: .seconds(600))
         _ = try await platform.events.change(event, seen: version, by: TicketPlatform.organizer) { event in
             var details = event.details
             details.starts = start

@@ -40,7 +40,8 @@ import Testing
     }
 
     @Test func aWalletDonationIsRefundedToTheWallet() async throws {
-        let (a, b) = (try await platform.money.cause(), try await platform.money.cause())
+        let a = try await platform.money.cause()
+        let b = try await platform.money.cause()
         try await platform.take(1_000, key: "t")
         let given = try await platform.money.give([(a, 600), (b, 400)], key: "g")
         let refunded = try await platform.refund(given.ids[0], [(b, 150)], key: "r")

@@ -14,7 +14,8 @@ import Testing
     @Test func randomQueriesAgreeWithANaiveEvaluation() async throws {
         let world = try await QueryWorld()
         try await world.fill()
-        let (tables, snapshot) = (try await world.tables(), try await world.node.database.snapshot())
+        let tables = try await world.tables()
+        let snapshot = try await world.node.database.snapshot()
         var nonEmpty = 0
         for seed in 0..<300 as Range<UInt64> {
             let query = RandomQuery(seed: seed, samples: tables)

@@ -62,10 +62,13 @@ import Testing
     }
 
     private static func askOracle(_ tables: String, zone: String) throws -> [(query: String, rows: String)] {
-        let (python, input, output) = (Process(), Pipe(), Pipe())
+        let python = Process()
+        let input = Pipe()
+        let output = Pipe()
         python.executableURL = URL(fileURLWithPath: "/usr/bin/env")
         python.arguments = ["python3", oracle.path, zone, String(seeds)]
-        (python.standardInput, python.standardOutput) = (input, output)
+        python.standardInput = input
+        python.standardOutput = output
         try python.run()
         try input.fileHandleForWriting.write(contentsOf: Data(tables.utf8))
         try input.fileHandleForWriting.close()

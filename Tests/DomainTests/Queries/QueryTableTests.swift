@@ -85,7 +85,8 @@ import Testing
     func theDefaultsTieToTheLedger(cachedRefunds: Int) async throws {
         let world = try await QueryWorld()
         let events = try await world.fill()
-        let (well, gala) = (events[0], events[2])
+        let well = events[0]
+        let gala = events[2]
         try await expectComparison(world.node.database.snapshot().homes(of: well).count, >, 1)
         try await expectTiesToLedger(world, events, cachedRefunds: cachedRefunds)
 
@@ -111,7 +112,8 @@ import Testing
 
     @Test func giftsComeEventByEventAndOldestFirst() async throws {
         let world = try await QueryWorld()
-        let (well, tokyo) = (try await world.event("Well"), try await world.event("東京", QueryWorld.yen))
+        let well = try await world.event("Well")
+        let tokyo = try await world.event("東京", QueryWorld.yen)
         try await world.give([(tokyo, 500)], QueryWorld.yen, by: 1)
         try await world.give([(well, 1_250)], message: "Für die Straße")
         world.model.advance(by: .seconds(13 * 3_600))

@@ -24,7 +24,8 @@ struct QueryWorld: Sendable {
 
     /// The clock starts at 2027-03-27 12:00 UTC, a Saturday. Berlin changes to summer time that night.
     init() async throws {
-        let (model, sandbox) = (ModelBackend(startMilliseconds: 1_806_148_800_000), SandboxWorld())
+        let model = ModelBackend(startMilliseconds: 1_806_148_800_000)
+        let sandbox = SandboxWorld()
         let gateway = SandboxClient(sandbox, now: { Int64(model.estimatedNow.milliseconds) })
         let node = PaymentNode(model, CountingIDs(), gateway: gateway, outside: outside) { _ in }
         var users: [UserID] = []
@@ -38,8 +39,12 @@ struct QueryWorld: Sendable {
             let accounts = Accounts(node.registry.services, secrets: SimulatedOutbound(seed: 2))
             users.append(try await accounts.signUp(request).record.id)
         }
-        (self.model, self.sandbox, self.node) = (model, sandbox, node)
-        (owner, stranger, donors) = (users[0], users[1], Array(users[2...]))
+        self.model = model
+        self.sandbox = sandbox
+        self.node = node
+        owner = users[0]
+        stranger = users[1]
+        donors = Array(users[2...])
     }
 
     // MARK: Querying
@@ -184,7 +189,8 @@ struct QueryWorld: Sendable {
         by buyer: Int = 0,
         card: SandboxCard? = .ok
     ) async throws -> VisibleReservation {
-        let (reservations, user) = (node.tickets.reservations, donors[buyer])
+        let reservations = node.tickets.reservations
+        let user = donors[buyer]
         let draft = ReservationDraft(event: event, items: items.map { .init(type: $0.0, quantity: $0.1) })
         let id = ReservationID(
             try await send(as: user) { key, respond in
@@ -224,7 +230,8 @@ struct QueryWorld: Sendable {
         by user: UserID? = nil,
         _ answers: [MeetingAnswer]
     ) async throws -> MeetingID {
-        let (meetings, user) = (node.registry[Meetings.self], user ?? owner)
+        let meetings = node.registry[Meetings.self]
+        let user = user ?? owner
         let details = MeetingDetails(
             name: name,
             start: try require(LocalDateTime("2028-01-01T10:00")),
@@ -249,8 +256,10 @@ struct QueryWorld: Sendable {
     /// Fills all tables of the owner over two weeks, in two currencies, and returns the events.
     @discardableResult
     func fill() async throws -> [EventID] {
-        let (well, tokyo) = (try await event("Well"), try await event("東京", Self.yen))
-        let (gala, empty) = (try await event("Gala"), try await event("Empty"))
+        let well = try await event("Well")
+        let tokyo = try await event("東京", Self.yen)
+        let gala = try await event("Gala")
+        let empty = try await event("Empty")
         let messages = [nil, "Für die Straße", "it's fine", nil, "FÜR dich"]
         for step in 0..<12 {
             let amount = Int64(100 + step % 5 * 51)
@@ -324,7 +333,8 @@ extension QueryLimits {
     /// Limits under which a few rows take many batches.
     static func small(entries: Int, refunds: Int = 100) -> QueryLimits {
         var limits = QueryLimits.report
-        (limits.scanEntries, limits.cachedRefunds) = (entries, refunds)
+        limits.scanEntries = entries
+        limits.cachedRefunds = refunds
         return limits
     }
 }

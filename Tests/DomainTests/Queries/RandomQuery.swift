@@ -98,7 +98,8 @@ struct RandomQuery {
 
     private mutating func scalar() -> Value {
         guard draw(5) == 0 else { return column() }
-        let (time, unit) = (column { $0 == .time }, pick(["day", "week", "month", "year"]))
+        let time = column { $0 == .time }
+        let unit = pick(["day", "week", "month", "year"])
         return Value(text: "\(unit)(\(time.text))", type: .text) { rows in
             guard case .time(let instant) = time.of(rows) else { return .null }
             let local = Self.wallClock(instant)
@@ -128,7 +129,9 @@ struct RandomQuery {
 
     private mutating func test(depth: Int) -> Test {
         guard depth > 0, draw(3) > 0 else { return simpleTest() }
-        let (a, b, c) = (test(depth: depth - 1), test(depth: depth - 1), simpleTest())
+        let a = test(depth: depth - 1)
+        let b = test(depth: depth - 1)
+        let c = simpleTest()
         switch draw(4) {
         case 0: return Test(text: "not \(a.text)") { 2 - a.truth($0) }
         case 1: return Test(text: "(\(a.text) AND \(b.text))") { min(a.truth($0), b.truth($0)) }
@@ -147,7 +150,8 @@ struct RandomQuery {
         func isEqual(_ a: QueryValue, _ b: QueryValue) -> Bool { !Self.precedes(a, b) && !Self.precedes(b, a) }
         switch draw(6) {
         case 0:
-            let (value, isNull) = (column(), draw(2) == 0)
+            let value = column()
+            let isNull = draw(2) == 0
             return Test(text: "\(value.text) is \(isNull ? "" : "not ")null") {
                 (value.of([$0]) == .null) == isNull ? 2 : 0
             }
@@ -158,12 +162,14 @@ struct RandomQuery {
                 literals.contains { isEqual(left, $0.value) }
             }
         case 2:
-            let (value, part) = (column { $0 == .text }, pick(["A", "ür", "e", "1", "Ö"]))
+            let value = column { $0 == .text }
+            let part = pick(["A", "ür", "e", "1", "Ö"])
             return known(value, "contains '\(part)'") { left in
                 if case .text(let text) = left { Self.folded(text).contains(Self.folded(part)) } else { false }
             }
         default:
-            let (value, symbol) = (scalar(), pick(["=", "!=", "<", "<=", ">", ">="]))
+            let value = scalar()
+            let symbol = pick(["=", "!=", "<", "<=", ">", ">="])
             let right = literal(for: value)
             return known(value, "\(symbol) \(right.text)") { left in
                 if isEqual(left, right.value) { return symbol != "!=" && symbol.contains("=") }

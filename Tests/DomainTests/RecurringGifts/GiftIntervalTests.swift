@@ -48,7 +48,10 @@ import Testing
         let now = first.advanced(by: .seconds(days * 86_400 + 5))
         var date = first
         var next = interval.dates(until: date, from: date, day: 31).next
-        while next <= now { (date, next) = (next, interval.dates(until: next, from: next, day: 31).next) }
+        while next <= now {
+            date = next
+            next = interval.dates(until: next, from: next, day: 31).next
+        }
         let found = interval.dates(until: now, from: first, day: 31)
         expectEqual(found.last, date)
         expectEqual(found.next, next)

@@ -20,7 +20,8 @@ import Testing
     // MARK: Creation
 
     @Test func aWalletIsChargedImmediatelyAndThenMonthly() async throws {
-        let (a, b) = (try await cause(), try await cause())
+        let a = try await cause()
+        let b = try await cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(a, 60), (b, 40)])
         expectEqual(made.status, 201)
@@ -184,7 +185,8 @@ import Testing
     @Test(arguments: [Event.Status.closed, .cancelled], [nil, "tok_ok"])
     func closingAnEventPausesItsGiftsImmediately(end: Event.Status, card: String?) async throws {
         try await platform.createDonor()
-        let (a, b) = (try await cause(), try await cause())
+        let a = try await cause()
+        let b = try await cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(a, 60), (b, 40)], from: card)
         try await platform.money.bring(b, to: end)

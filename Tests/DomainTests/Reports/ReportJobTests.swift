@@ -39,7 +39,8 @@ import Testing
     @Test func anotherNodeContinuesAfterTheLastPartAndFencesOffTheFirst() async throws {
         let world = try await QueryWorld()
         let events = try await world.giveToEvents(3)
-        let (expected, id) = (try await world.csv(), try await world.request())
+        let expected = try await world.csv()
+        let id = try await world.request()
         try await world.pass()
         let first = try await world.report(id)
         let stalled = world.stallingNode(before: .reportParts) {
@@ -86,7 +87,8 @@ import Testing
     @Test(arguments: 1...3) func lostAndLateCommitsLeaveOneWholeFile(rounds: Int) async throws {
         let world = try await QueryWorld()
         try await world.giveToEvents(3)
-        let (expected, id) = (try await world.csv(), try await world.request())
+        let expected = try await world.csv()
+        let id = try await world.request()
         world.model.failures = .each(perMille: 15 * rounds)
         // The test's own worker may give up on an unavailable store.
         for _ in 0..<6 { try? await world.pass(.seconds(4)) }
@@ -120,7 +122,8 @@ import Testing
         let world = try await QueryWorld()
         try await world.giveToEvents(3)
         world.settings.set(.reportsRunning, to: 1)
-        let (first, second) = (try await world.request(), try await world.request())
+        let first = try await world.request()
+        let second = try await world.request()
         try await world.pass()
         try await expectEqual(world.report(second).status, .queued)
         world.settings.set(.reportsRunning, to: 2)

@@ -49,7 +49,8 @@ import Testing
                 recurrence: recurrence,
                 period: period
             )
-            (draft.organization, draft.recipients) = (organization, members)
+            draft.organization = organization
+            draft.recipients = members
             return ReportScheduleID(
                 try await world.send(as: manager) { key, respond in
                     try await world.schedules.create(draft, by: manager, once: key) { respond($0.id.rawValue) }
@@ -85,7 +86,8 @@ import Testing
     @Test(arguments: [Table.reportSlots, .notifications])
     func eachSlotHasOneReportAcrossAChangeOfClocksAndAFailover(table: Table) async throws {
         let scene = try await Scene()
-        let (world, id) = (scene.world, try await scene.create())
+        let world = scene.world
+        let id = try await scene.create()
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-03-28T01:30:00Z"))
         let stalled = world.stallingNode(before: table) {
             try await world.pass(.seconds(11))
@@ -215,7 +217,9 @@ import Testing
     /// Grant `report-files` ends with: block, removal.
     @Test(arguments: [true, false]) func aWaitingMailDoesNotReachAFormerRecipient(isBlocked: Bool) async throws {
         let scene = try await Scene()
-        let (world, id, former) = (scene.world, try await scene.create(), scene.members[0])
+        let world = scene.world
+        let id = try await scene.create()
+        let former = scene.members[0]
         try await scene.passDays(1)
         let report = try require(try await scene.reports(id).first).id
         if isBlocked {
@@ -232,7 +236,9 @@ import Testing
     /// Grant `report-schedules` ends with: removal.
     @Test func eachRunChecksTheOwnerAndTheRecipients() async throws {
         let scene = try await Scene()
-        let (world, id, leaver) = (scene.world, try await scene.create(), scene.members[0])
+        let world = scene.world
+        let id = try await scene.create()
+        let leaver = scene.members[0]
         try await scene.passDays(1)
         let first = try require(try await scene.reports(id).first).id
         try await expectEqual(world.reports.report(first, for: leaver).isOrganizer, false)
@@ -260,7 +266,9 @@ import Testing
 
     @Test func aLeaversSchedulesWaitForAnOwner() async throws {
         let scene = try await Scene()
-        let (world, ids, other) = (scene.world, try await [scene.create(), scene.create()], scene.members[0])
+        let world = scene.world
+        let ids = try await [scene.create(), scene.create()]
+        let other = scene.members[0]
         _ = try await scene.organizations.setRole(.manager, of: other, in: scene.organization, scene.founder)
         try await scene.organizations.remove(scene.manager, from: scene.organization, scene.founder)
         try await world.node.workers.drain()

@@ -11,7 +11,8 @@ import Testing
 @Suite struct FormerAgentTests {
     @Test func theUpgradeReturnsTheCasesOfAgentsWhoLeftBefore() async throws {
         let world = try await SupportWorld(isIndexed: false)
-        let (services, admin) = (world.registry.services, Actor(user: UserID(1 << 40), roles: .admin))
+        let services = world.registry.services
+        let admin = Actor(user: UserID(1 << 40), roles: .admin)
         world.model.level = 6
         for number in 0..<30 { try await world.take(.claim, in: world.open("Case \(number)")) }
         _ = try await Accounts(services, secrets: SimulatedOutbound(seed: 1)).block(world.gil.user, admin)

@@ -5,7 +5,8 @@ import Testing
 
 @Suite struct SupportHoursTests {
     private static func due(_ hours: SettingValue, from start: String, minutes: UInt64) throws -> String {
-        let (hours, start) = (try require(SupportHours(hours)), try require(Instant(rfc3339: start)))
+        let hours = try require(SupportHours(hours))
+        let start = try require(Instant(rfc3339: start))
         let due = hours.instant(after: minutes * 60_000, from: start)
         expectEqual(hours.workingTime(from: start, to: due), minutes * 60_000)
         return String(due.description.prefix(16))

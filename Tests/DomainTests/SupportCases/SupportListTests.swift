@@ -20,9 +20,27 @@ import Testing
         let unassigned = (2..<120).filter { $0 != 60 }.map { "\($0)" }
         for _ in 0..<2 {
             try await expectEqual(world.list { $0.order = .deadline }, ["60"] + unassigned + ["0"])
-            try await expectEqual(world.list { ($0.order, $0.assignee) = (.deadline, .some(nil)) }, unassigned)
-            try await expectEqual(world.list { ($0.order, $0.assignee) = (.deadline, world.gil.user) }, ["60", "0"])
-            try await expectEqual(world.list { ($0.order, $0.priority) = (.deadline, .low) }, ["0"])
+            try await expectEqual(
+                world.list {
+                    $0.order = .deadline
+                    $0.assignee = .some(nil)
+                },
+                unassigned
+            )
+            try await expectEqual(
+                world.list {
+                    $0.order = .deadline
+                    $0.assignee = world.gil.user
+                },
+                ["60", "0"]
+            )
+            try await expectEqual(
+                world.list {
+                    $0.order = .deadline
+                    $0.priority = .low
+                },
+                ["0"]
+            )
             try await world.backfill()
         }
         try await expectEqual(world.list(as: world.jo) { $0.order = .deadline }, ["60"] + unassigned + ["0"])
@@ -38,7 +56,12 @@ import Testing
         for added in [139, 1_260] {
             for _ in 0..<added { try await world.open("Q", "receipt", by: sender) }
             var cost = [try await world.cost(results: 20) { $0.order = .deadline }]
-            cost.append(try await world.cost(results: 1) { ($0.order, $0.assignee) = (.deadline, world.gil.user) })
+            cost.append(
+                try await world.cost(results: 1) {
+                    $0.order = .deadline
+                    $0.assignee = world.gil.user
+                }
+            )
             for (words, results) in [("zyxwick", 1), ("receipt", 20), ("receipt zyxwick", 1), ("nowhere", 0)] {
                 cost.append(try await world.cost(results: results) { $0.words = words })
             }
@@ -50,7 +73,8 @@ import Testing
     @Test func allOrganizationsOfAUserCount() async throws {
         let world = try await SupportWorld()
         for number in 1...1_001 as ClosedRange<UInt64> {
-            let (id, role) = (OrganizationID(1_000_000 + number), number > 1_000 ? OrganizationRole.manager : .member)
+            let id = OrganizationID(1_000_000 + number)
+            let role = number > 1_000 ? OrganizationRole.manager : .member
             let membership = Membership(organization: id, user: world.jo.user, role: role, since: .latest)
             world.model.damage(DomainKey.memberships(world.jo.user).appending(id).bytes, .bytes(membership.encoded))
         }

@@ -20,7 +20,10 @@ import Testing
             for words in ["konzert", "CAFE", "refund", "anna", "fraud", "joanna rece café benefiz fraud"] {
                 try await expectEqual(world.search(words), ["Benefizkonzert"], "\(words)")
             }
-            let inside = try await world.list(as: nil) { ($0.words, $0.matchesSubstrings) = ("raud rt", true) }
+            let inside = try await world.list(as: nil) {
+                $0.words = "raud rt"
+                $0.matchesSubstrings = true
+            }
             expectEqual(inside, ["Benefizkonzert"])
             try await expectEqual(world.search("receipt"), ["Other", "Benefizkonzert"])
             try await expectEqual(world.search("zoe@example.org"), ["Other"])
@@ -50,7 +53,9 @@ import Testing
 
     @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isIndexed: Bool) async throws {
         let world = try await SupportWorld(isIndexed: isIndexed)
-        let (a, b, c) = try await (world.open("A"), world.open("B", "banana"), world.open("C", "cherry"))
+        let a = try await world.open("A")
+        let b = try await world.open("B", "banana")
+        let c = try await world.open("C", "cherry")
         for _ in 0..<SupportIndexer.pageSize { try await world.say("Well?", in: a) }
         try await world.say("apple", in: a)
         try await world.merge(a, into: b)
@@ -80,7 +85,8 @@ import Testing
 
     @Test(arguments: [false, true]) func erasureLeavesNoWord(isMergeIndexed: Bool) async throws {
         let world = try await SupportWorld()
-        let (a, b) = try await (world.open("insolvency", "diagnosis"), world.open("B"))
+        let a = try await world.open("insolvency", "diagnosis")
+        let b = try await world.open("B")
         try await world.note("gambling", in: a)
         try await world.merge(a, into: b)
         if isMergeIndexed { try await world.runJobs() }

@@ -71,7 +71,8 @@ final class RowDump {
 
     /// Returns nil unless the bytes are the fields of a record.
     private static func text(ofFields bytes: ArraySlice<UInt8>) -> String? {
-        var (rest, last): (ArraySlice<UInt8>, UInt64) = (bytes, 1)
+        var rest: ArraySlice<UInt8> = bytes
+        var last: UInt64 = 1
         var fields: [String] = []
         while !rest.isEmpty {
             guard let tag = varint(&rest), tag >> 1 >= last, let number = varint(&rest) else { return nil }
@@ -102,9 +103,11 @@ final class RowDump {
 
     private static func text(ofBytes bytes: ArraySlice<UInt8>) -> String {
         if bytes.allSatisfy(isPrintable) { return String(decoding: bytes, as: UTF8.self).debugDescription }
-        var (rest, result) = (bytes, "")
+        var rest = bytes
+        var result = ""
         while let first = rest.first {
-            let (word, run) = (rest.prefix(while: isPrintable), rest.prefix { $0 == first })
+            let word = rest.prefix(while: isPrintable)
+            let run = rest.prefix { $0 == first }
             if word.count >= 4 {
                 result += " \(String(decoding: word, as: UTF8.self).debugDescription) "
                 rest = rest.dropFirst(word.count)

@@ -19,7 +19,8 @@ import Testing
 
     @Test func supportCases() async throws {
         let world = try await DispatchWorld()
-        let (rows, cases) = (RowDump(world.model), world.registry[SupportCases.self])
+        let rows = RowDump(world.model)
+        let cases = world.registry[SupportCases.self]
         let agent = Actor(user: world.mia, roles: [.donor, .agent])
         let requester = Actor(user: world.rita, roles: .donor)
         let ids = [SupportCaseID(9_001), SupportCaseID(9_002), SupportCaseID(9_003)]
@@ -47,7 +48,8 @@ import Testing
 
     @Test func accountsAndOrganizations() async throws {
         let fixture = Fixture()
-        let (rows, organizations) = (RowDump(fixture.backend), fixture.organizations)
+        let rows = RowDump(fixture.backend)
+        let organizations = fixture.organizations
         let owner = try await rows.step { try await fixture.user("olga").actor }
         let member = try await rows.step { try await fixture.user("mona").actor.user }
         let made = try await rows.step { try await fixture.organization("Water", owner) }

@@ -8,7 +8,8 @@ import Testing
 
 @Suite struct PromoCodeLookupTests {
     @Test func storedCodesThatFoldAlikeKeepTheirOwnTerms() async throws {
-        let (database, event) = (Database(ModelBackend()), EventID(5))
+        let database = Database(ModelBackend())
+        let event = EventID(5)
         let stored = ["Maße", "MASSE", "café", "cafè", "cafés", "ΦΙΛΟΣ", "ΦΙΛΟΙ"]
         _ = try await database.transact { txn in
             for text in stored {

@@ -30,7 +30,10 @@ import Testing
     @Test func aPlaceThatGoesOnSaleLaterIsKeptForTheWaitlist() async throws {
         let (event, type) = try await soldOut()
         let starts = platform.services.now.advanced(by: .seconds(60))
-        try await platform.change(type, of: event) { ($0.quantity, $0.saleStarts) = (3, starts) }
+        try await platform.change(type, of: event) {
+            $0.quantity = 3
+            $0.saleStarts = starts
+        }
         try await platform.workers.drain()
         try await expectEqual(statuses(), [.waiting])
         platform.model.advance(by: .seconds(61))

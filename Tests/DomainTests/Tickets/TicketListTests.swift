@@ -32,8 +32,10 @@ import Testing
 
     @Test(arguments: [false, true]) func comingTicketsAreFirstAndEarlierOnesFollow(isIndexed: Bool) async throws {
         if isIndexed { try await platform.completeListings() }
-        let (ada, bob) = try await (platform.signUp("ada", name: "Ada"), platform.signUp("bob", name: "Bob"))
-        var (events, sold) = ([EventID](), [TicketID]())
+        let ada = try await platform.signUp("ada", name: "Ada")
+        let bob = try await platform.signUp("bob", name: "Bob")
+        var events = [EventID]()
+        var sold = [TicketID]()
         for hours: Int64 in [50, -100, 10, -50, -1] {
             let event = try await platform.event()
             sold += try await platform.register(
@@ -61,7 +63,9 @@ import Testing
     }
 
     @Test func aHolderOfOverAThousandTicketsIsListedOnceWithAllOfAnEvent() async throws {
-        let (event, other, user) = try await (platform.event(), platform.event(), TicketPlatform.buyer)
+        let event = try await platform.event()
+        let other = try await platform.event()
+        let user = TicketPlatform.buyer
         func register(_ count: Int64, at event: EventID) async throws -> [TicketID] {
             try await platform.register(user, count, of: platform.type(of: event) { $0.placesPerUser = 100 }, at: event)
         }

@@ -242,7 +242,10 @@ import Testing
 
     @Test func soldTicketsKeepTheirTerms() async throws {
         let sale = try await sale()
-        try await platform.change(sale.type, of: sale.event) { ($0.refundableUntil, $0.isTransferable) = (nil, false) }
+        try await platform.change(sale.type, of: sale.event) {
+            $0.refundableUntil = nil
+            $0.isTransferable = false
+        }
         let later = try await buy(sale.type, at: sale.event, key: "later")
         let type = try await platform.tickets.types.type(sale.type, of: sale.event).record
         let tickets = try await platform.tickets.holders.list(of: buyer, PageRequest()).items

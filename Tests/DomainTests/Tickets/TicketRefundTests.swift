@@ -79,7 +79,8 @@ import Testing
             let draft = RefundDraft(tickets: [tickets[number]])
             async let refunded = refund(bought, draft, by: buyer, key: "\(number)").refusal == nil
             async let scanned = platform.scan(code, nonce: "a").brief == "valid"
-            let (isRefunded, isIn) = try await (refunded, scanned)
+            let isRefunded = try await refunded
+            let isIn = try await scanned
             expectComparison(isRefunded, !=, isIn)
         }
         try await expectEqual(platform.breaches(), [])
@@ -115,7 +116,8 @@ import Testing
     /// More reservations than a job handles in one commit.
     @Test func cancellingAnEventRefundsEveryBuyerOnce() async throws {
         let event = try await platform.event()
-        let (paid, free) = (try await platform.type(of: event, price: 10), try await platform.type(of: event))
+        let paid = try await platform.type(of: event, price: 10)
+        let free = try await platform.type(of: event)
         for number in 1...130 as ClosedRange<UInt64> {
             let user = UserID(1_000 + number)
             try await platform.fund(user, 25)

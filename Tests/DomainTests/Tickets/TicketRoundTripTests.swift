@@ -74,7 +74,8 @@ import Testing
             (second, try await platform.type(of: second) { $0.name = "Runner" }),
         ]
         let accounts = Accounts(platform.services, secrets: SeededSecrets())
-        let (name, profile) = (try require(Username("ada")), Profile(name: "Ada", email: "ada@example.org"))
+        let name = try require(Username("ada"))
+        let profile = Profile(name: "Ada", email: "ada@example.org")
         let user = try await accounts.signUp(.init(username: name, passwordHash: "", profile: profile)).record.id
         var counts: [Int] = []
         for purchases in [2, 6] {

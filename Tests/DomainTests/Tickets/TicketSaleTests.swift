@@ -14,10 +14,8 @@ import Testing
 
     @Test func aPaidReservationHasItsTicketsAndItsMoney() async throws {
         let event = try await platform.event(capacity: 10)
-        let (adult, child) = (
-            try await platform.type(of: event, price: 1_200),
-            try await platform.type(of: event, price: 500, quantity: 4)
-        )
+        let adult = try await platform.type(of: event, price: 1_200)
+        let child = try await platform.type(of: event, price: 500, quantity: 4)
         try await platform.fund()
         let reserved = try await platform.reserve([(adult, 2), (child, 1)], at: event, key: "a")
         try await expectEqual(platform.status(of: reserved), .held)
@@ -64,7 +62,8 @@ import Testing
 
     @Test func allItemsAreHeldOrNone() async throws {
         let event = try await platform.event()
-        let (many, few) = (try await platform.type(of: event), try await platform.type(of: event, quantity: 1))
+        let many = try await platform.type(of: event)
+        let few = try await platform.type(of: event, quantity: 1)
         try await expectEqual(platform.reserve([(many, 2), (few, 2)], at: event, key: "a").refusal, "sold-out")
         let left = try await platform.tickets.types.availability(of: event)
         expectEqual(left.types.map(\.places.available), [nil, 1])

@@ -16,7 +16,9 @@ import Testing
     init() async throws {
         event = try await platform.event()
         lawn = try await platform.type(of: event) {
-            ($0.name, $0.placesPerUser, $0.isTransferable) = ("Lawn", 100, true)
+            $0.name = "Lawn"
+            $0.placesPerUser = 100
+            $0.isTransferable = true
         }
     }
 

@@ -40,7 +40,8 @@ import Testing
     /// - Parameter card: Nil for the wallet.
     @discardableResult
     private func pay(_ card: String? = "tok_ok") async throws -> IdempotentResult {
-        let (key, answer) = (try await platform.key(), FeePlatform.answer(id))
+        let key = try await platform.key()
+        let answer = FeePlatform.answer(id)
         guard let card else { return try await reservations.pay(id, fromWallet: true, once: key) { _ in answer } }
         return try await reservations.pay(id, fromCard: card, once: key) { _ in answer }
     }
@@ -162,7 +163,8 @@ import Testing
         try await platform.payOut(4_950, of: event)
         let dispute = try await platform.chargeBack(8_000)
         try await expectEqual(both(\.disputed), [6_000, 2_000])
-        let (snapshot, gift) = (try await platform.services.database.snapshot(), try await gift())
+        let snapshot = try await platform.services.database.snapshot()
+        let gift = try await gift()
         let part = try await snapshot.money(of: [gift])[gift.legs[0].transfer]
         expectEqual(part?.chargedBack, 2_000)
         expectEqual(part?.fee, 425)

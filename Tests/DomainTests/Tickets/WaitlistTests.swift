@@ -41,7 +41,9 @@ import Testing
 
     @Test func releasedPlacesAreOfferedInWaitlistOrder() async throws {
         let (event, type, held) = try await soldOut()
-        let (first, second, third) = (UserID(11), UserID(12), UserID(13))
+        let first = UserID(11)
+        let second = UserID(12)
+        let third = UserID(13)
         for user in [first, second, third] {
             try await expectEqual(join(event, type, user == first ? 3 : 1, by: user).status, 201)
         }

@@ -117,7 +117,8 @@ import Testing
         options.transactions.collection.waitTicks = 50
         options.transactions.collection.retention = .seconds(2)
         let started = try StartedCluster(options: options)
-        let (start, range) = (try started.timestamp(), KeyRange(Self.a, Self.a + [0]))
+        let start = try started.timestamp()
+        let range = KeyRange(Self.a, Self.a + [0])
         for value in 0..<2 as Range<UInt8> { _ = try started.committed([.init(key: Self.a, .put([value]))]) }
         try expectEqual(history(started, after: start, in: range).entries.count, 2)
         started.cluster.run(milliseconds: 15_000)
@@ -131,7 +132,8 @@ import Testing
         var limit = ScanLimit()
         var changes = ChangesRequest(range: range, after: 7, through: 9, limit: limit)
         let plain: [PartitionRequest] = [.changes(changes), .scan(range, at: 8, limit: limit)]
-        (changes.includesEveryWrite, limit.isReversed) = (true, true)
+        changes.includesEveryWrite = true
+        limit.isReversed = true
         for (old, new) in zip(plain, [PartitionRequest.changes(changes), .scan(range, at: 8, limit: limit)]) {
             try expectEqual(PartitionRequest(encoded: new.encoded()), new)
             let differences = try zip(old.encoded(), new.encoded()).filter { $0 != $1 }

@@ -41,7 +41,8 @@ import Testing
         let rows = try fill(fixture.engine)
         try fixture.reopen()
         let engine = try require(fixture.engine as? RocksEngine)
-        let (cacheOnly, tables) = (CacheOnlyScope(engine), try engine.tables())
+        let cacheOnly = CacheOnlyScope(engine)
+        let tables = try engine.tables()
         var random = SeededGenerator(seed: 1)
         var misses = 0
         for round in 0..<600 {

@@ -14,7 +14,8 @@ struct RocksReclaimTests {
         let engine = try RocksEngine(RocksOptions(directory: "\(try TemporaryDirectory.make())/data"))
         var random = SplitMix(seed: 1)
         let value = (0..<2_500).flatMap { _ in withUnsafeBytes(of: random.next()) { Array($0) } }
-        var (puts, deletes) = (WriteBatch(), WriteBatch())
+        var puts = WriteBatch()
+        var deletes = WriteBatch()
         puts.put([2, 1], [9])
         for number in UInt8(0)..<100 {
             puts.put([1, number], value)

@@ -29,7 +29,8 @@ import Testing
 
     @Test func theLogWritesFewZerosBetweenLargeBatches() throws {
         let directory = SimulatedDisk(seed: 1).directory("log")
-        let (file, manifest) = (try directory.create("segment"), try directory.create("manifest"))
+        let file = try directory.create("segment")
+        let manifest = try directory.create("manifest")
         var head = Head(number: 1, file: file, manifest: manifest, identity: 1, capacitySectors: 1 << 16)
         for bytes in [300_000, 10, 300_000, 10] {
             try head.write([UInt8](repeating: 1, count: bytes), sequence: 1, zeroAheadBytes: 1 << 20)

@@ -73,7 +73,8 @@ import Testing
     }
 
     @Test func thePartsOfATransactionCountTogether() throws {
-        let (first, second) = (try fill(12), try fill(12, in: 1))
+        let first = try fill(12)
+        let second = try fill(12, in: 1)
         leave(kibibytes: 1_000)
         try expectEqual(nodes.commit(first + second), .diskFull)
         try expectNil(nodes.commit(first + second.prefix(4)))
@@ -97,7 +98,8 @@ import Testing
     }
 
     @Test func aFollowerThatCannotRecoverRefusesLargeDeletionsButNotBatchesOrTheDomains() throws {
-        let (deletes, domain) = (try fill(24), try fill(24, in: 1))
+        let deletes = try fill(24)
+        let domain = try fill(24, in: 1)
         try require(nodes.cluster.node(3).failing).fileBytes = 900 << 10
         leave(kibibytes: 1_000, on: [3])
         try expectEqual(nodes.commit(deletes), .diskFull)
@@ -108,7 +110,8 @@ import Testing
     }
 
     @Test func deletesWaitForAFollowerThatIsLateWithItsCompaction() throws {
-        let (deletes, domain) = (try fill(3), try fill(1, in: 1))
+        let deletes = try fill(3)
+        let domain = try fill(1, in: 1)
         let engine = try require(nodes.cluster.node(3).failing)
         // The follower has no allowance left, but its compaction fits above the floor of 704 KiB.
         engine.fileBytes = 900 << 10
@@ -157,7 +160,8 @@ import Testing
 
     @Test func aShortFollowerThatMissesAPollStillCounts() throws {
         leave(kibibytes: 1_000, on: [3])
-        let (loop, follower) = (nodes.loops[0], nodes.loops[2].node)
+        let loop = nodes.loops[0]
+        let follower = nodes.loops[2].node
         let allowedBytes = try require(loop.copySpace(of: follower)).allowedBytes
         loop.placement.note(nil, of: follower, at: loop.ticks)
         expectEqual(loop.copySpace(of: follower)?.allowedBytes, allowedBytes)

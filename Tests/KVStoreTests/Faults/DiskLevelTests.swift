@@ -115,7 +115,8 @@ import Testing
     @Test func aNodeThatIsFarBehindStillServesWrites() throws {
         let nodes = try clusterWithFirstDiskSpent()
         let loop = nodes.loops[0]
-        var (finished, committed) = (0, 0)
+        var finished = 0
+        var committed = 0
         while finished <= CommandLimits.rememberedCommands + 256 {
             let goal = finished + 256
             for _ in 0..<256 {

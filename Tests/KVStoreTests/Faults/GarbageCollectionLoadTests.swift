@@ -42,7 +42,9 @@ import Testing
         let options = GarbageCollectionOptions()
         let perTick = 4_000 * 6 / 100 / 4
         var schedule = GarbageCollectionSchedule(options, at: 0)
-        var (left, waiting, longest) = (0, 0, 0)
+        var left = 0
+        var waiting = 0
+        var longest = 0
         var batch: (rows: Int, endTick: Int)?
         for tick in 0..<720_000 {
             schedule.wrote(perTick, options)
@@ -54,7 +56,10 @@ import Testing
             }
             if schedule.isDue(at: tick) {
                 // A pass also visits the minute of versions that are retained.
-                if left == 0 { (left, waiting) = (2 * waiting + 6_000 * perTick, 0) }
+                if left == 0 {
+                    left = 2 * waiting + 6_000 * perTick
+                    waiting = 0
+                }
                 batch = (schedule.takeRows(options), tick + 3)
             }
             longest = max(longest, waiting)

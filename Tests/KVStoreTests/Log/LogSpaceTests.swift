@@ -145,7 +145,8 @@ import Testing
         var random = SeededGenerator(seed: 1)
         try harness.start()
         try harness.append(.create(PartitionID(1)))
-        let (usedBytes, freeBytes) = (harness.disk.usedBytes, 2 * harness.options.segmentBytes)
+        let usedBytes = harness.disk.usedBytes
+        let freeBytes = 2 * harness.options.segmentBytes
         harness.disk.capacityBytes = usedBytes + freeBytes
         var index = UInt64(0)
         while harness.log?.segmentCount == 1 {

@@ -71,7 +71,8 @@ import Testing
         let entries = try entries([once(at: 20, Self.deletes)])
         engine.onWrite = { [unowned engine] _ in engine.failure = .noSpace("full") }
         expectThrows(StateMachineError.self) { try machine.apply(entries) }
-        (engine.onWrite, engine.failure) = (nil, nil)
+        engine.onWrite = nil
+        engine.failure = nil
         let restarted = try open(engine)
         try expectValues(at: 30, restarted)
         let (other, _) = try filled()
@@ -86,7 +87,8 @@ import Testing
         try machine.step(once(at: 20, Self.deletes))
         func nextKey(_ timeline: Timeline) throws -> [UInt8]? {
             var facts = machine.facts
-            (facts.safePoint, facts.timeline) = (Timestamp(safePoint), timeline)
+            facts.safePoint = Timestamp(safePoint)
+            facts.timeline = timeline
             var collector = try GarbageCollector(machine.keys, facts, in: engine, limit: 64)
             return try collector.run(from: GarbageCollectionCursor(key: [], scope: .versions))?.key
         }

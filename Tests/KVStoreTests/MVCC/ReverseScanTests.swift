@@ -13,11 +13,13 @@ import Testing
     ) rethrows -> [EntryPage.Entry] {
         var limit = ScanLimit(entries: entries)
         limit.isReversed = true
-        var (found, end): ([EntryPage.Entry], [UInt8]?) = ([], range.upper)
+        var found: [EntryPage.Entry] = []
+        var end: [UInt8]? = range.upper
         while let upper = end {
             let page = try scan(KeyRange(range.lower, upper), limit)
             expectComparison(page.entries.count, <=, entries)
-            (found, end) = (found + page.entries, page.next)
+            found = found + page.entries
+            end = page.next
         }
         return found
     }

@@ -64,9 +64,11 @@ struct PlannedCluster {
 
     /// Runs until nothing changes, and resets the counters before.
     mutating func settle(stepSeconds: Int = 10, sourceLocation: SourceLocation = #_sourceLocation) {
-        (seconds, copiedBytes) = (0, 0)
+        seconds = 0
+        copiedBytes = 0
         for _ in 0..<20_000 {
-            let (before, copied) = (topology, copiedBytes)
+            let before = topology
+            let copied = copiedBytes
             step(seconds: stepSeconds)
             if topology == before, copiedBytes == copied { return }
         }
@@ -85,7 +87,8 @@ struct PlannedCluster {
                 Issue.record("partition \(group.partition) has lost its majority")
                 continue
             }
-            let (leader, size) = (voters[index % voters.count], sizes[group.partition] ?? 0)
+            let leader = voters[index % voters.count]
+            let size = sizes[group.partition] ?? 0
             var members = group.members.filter { $0.goal != .absent }
             for (position, member) in members.enumerated() {
                 if member.role == .absent {

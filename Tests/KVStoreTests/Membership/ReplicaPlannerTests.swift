@@ -157,7 +157,8 @@ import Testing
         let moved = try require(
             cluster.dataGroups.dropFirst().first { $0.member(on: large.members[0].id.node) == nil }
         )
-        let (source, target) = (moved.members[0].id.node, large.members[0].id.node)
+        let source = moved.members[0].id.node
+        let target = large.members[0].id.node
         for _ in 0..<2 {
             try cluster.order(.move(moved.partition, from: source, to: target))
             cluster.settle()

@@ -68,7 +68,8 @@ import Testing
                 let middle = old.range.lower + [UInt8.random(in: 1...200, using: &random)]
                 guard old.range.contains(middle) else { continue }
                 lastID += 1
-                let (lower, upper) = (KeyRange(old.range.lower, middle), KeyRange(middle, old.range.upper))
+                let lower = KeyRange(old.range.lower, middle)
+                let upper = KeyRange(middle, old.range.upper)
                 let left = PartitionDescriptor(id: old.id, range: lower, epoch: old.epoch + 1)
                 let right = PartitionDescriptor(id: PartitionID(lastID), range: upper, epoch: old.epoch + 1)
                 current.replaceSubrange(place...place, with: [left, right])

@@ -14,7 +14,8 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
 /// The change of a namespace's sizes between two timestamps.
 @Suite struct SizeChangeTests {
     private func makeMachine(journalBytes: Int, isIndexed: Bool) throws -> StateMachine {
-        let (engine, journal) = (try EngineFixture(.memory).engine, ChangeJournal(limitBytes: journalBytes))
+        let engine = try EngineFixture(.memory).engine
+        let journal = ChangeJournal(limitBytes: journalBytes)
         let versions = try open(engine).versions
         let machine = try StateMachine(
             partition,

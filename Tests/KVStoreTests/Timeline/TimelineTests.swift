@@ -55,16 +55,17 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
 
     @Test(arguments: [12, 40] as [UInt64])
     func itFollowsASplitASnapshotAndAMerge(safePoint: UInt64) throws {
-        let (engine, other) = (try EngineFixture(.memory).engine, try EngineFixture(.memory).engine)
-        let (parent, replica) = (try indexed(engine), try open(other))
+        let engine = try EngineFixture(.memory).engine
+        let other = try EngineFixture(.memory).engine
+        let parent = try indexed(engine)
+        let replica = try open(other)
         let right = PartitionDescriptor(id: PartitionID(7), range: KeyRange(bytes(key("m")), bytes("z")), epoch: 1)
         for time: UInt64 in 10..<42 {
             try parent.step(once(at: time, draft(.put(key(time % 2 == 0 ? "a" : "x"), "1"))))
         }
         // One node copies before the garbage collection and the split, and the other after both.
-        let (early, changes) = (
-            try ChildCopy(of: right, from: parent.keys, in: engine), ChangedRows(in: right.range, of: parent.keys)
-        )
+        let early = try ChildCopy(of: right, from: parent.keys, in: engine)
+        let changes = ChangedRows(in: right.range, of: parent.keys)
         parent.changedRows = changes
         try parent.step(collect(safePoint))
         try parent.step(once(at: 50, draft(.put(key("b"), "1"), .put(key("y"), "1"))))
@@ -145,7 +146,8 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
         var steps = times.map { prepare(UInt128($0), primary: "~", draft(.add(key("n"), Int64($0)))) }
         steps += times.map { resolve(UInt128($0), anchor: key("n"), committed: $0) }
         steps.insert(collect(15), at: 30)
-        let (single, batched) = (try indexed(EngineFixture(.memory).engine), try indexed(EngineFixture(.memory).engine))
+        let single = try indexed(EngineFixture(.memory).engine)
+        let batched = try indexed(EngineFixture(.memory).engine)
         let first = single.state.position.index.next.rawValue
         for step in steps { try single.step(step) }
         _ = try batched.apply(steps.enumerated().map { try Entry(first + UInt64($0), $1) })
@@ -158,7 +160,8 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
     @Test func theFirstRequestStartsItOnEveryReplica() throws {
         let started = try StartedCluster(partitions: 2)
         func lastCommit(at node: UInt64) throws -> Timestamp {
-            let (loop, now) = (started.cluster.loop(node), try started.timestamp())
+            let loop = started.cluster.loop(node)
+            let now = try started.timestamp()
             var request = ChangesRequest(range: watched, after: now, through: now, limit: ScanLimit())
             request.findsBounds = true
             var response: Result<CommitBounds, TransactionError>?
@@ -222,7 +225,10 @@ private final class MoveCounter: EngineSnapshot, @unchecked Sendable {
         private let rows: any EngineIterator
         private let counter: MoveCounter
 
-        init(_ rows: any EngineIterator, _ counter: MoveCounter) { (self.rows, self.counter) = (rows, counter) }
+        init(_ rows: any EngineIterator, _ counter: MoveCounter) {
+            self.rows = rows
+            self.counter = counter
+        }
 
         private var moving: any EngineIterator {
             counter.moves += 1

@@ -69,7 +69,8 @@ import Testing
 
     @Test func concurrentTransactionsShareTheirCleanup() throws {
         let started = try started()
-        let (loop, before) = (started.cluster.loop(1), try entries(started))
+        let loop = started.cluster.loop(1)
+        let before = try entries(started)
         for number: UInt8 in 1...100 {
             let draft = TransactionDraft(changes: [
                 .init(key: Self.primary + [number], .put([1])), .init(key: Self.other, .add(.init(1))),

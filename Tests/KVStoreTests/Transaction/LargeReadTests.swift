@@ -87,7 +87,9 @@ import Testing
         let before = try started.timestamp()
         try write(Self.value)
         let moment = try started.timestamp()
-        let (cluster, key, count) = (started.cluster, Self.keys[1], 40)
+        let cluster = started.cluster
+        let key = Self.keys[1]
+        let count = 40
         let loop = cluster.loop(try caller())
         var arrivals: [UInt64] = []
         let receive = { (content: StoredEntry.Content?) in
@@ -124,7 +126,8 @@ import Testing
 
     @Test func onlySmallValuesAreReadOnALoopThatHasSpentItsBudget() throws {
         try write { $0 == 0 ? [7] : Self.value($0) }
-        let (cluster, moment) = (started.cluster, try started.timestamp())
+        let cluster = started.cluster
+        let moment = try started.timestamp()
         let home = try require(cluster.loop(1).routing.partition(of: Self.keys[0]))
         let leader = cluster.loop(try require(cluster.loop(1).store.leader(of: home)).rawValue)
         let contents = try require(leader.transactions.contents(of: home))

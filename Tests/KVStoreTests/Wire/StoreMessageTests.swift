@@ -110,7 +110,8 @@ import Testing
 
     @Test func aTraceIdThatCannotBeEncodedIsOmitted() {
         func trace(_ content: ForwardedMessage.Content, _ trace: String) -> String? {
-            let (from, to) = (NodeID(1), NodeID(2))
+            let from = NodeID(1)
+            let to = NodeID(2)
             return ForwardedMessage(from: from, to: to, incarnation: 1, number: 1, content: content, trace: trace).trace
         }
         expectEqual(trace(.request(PartitionID(1), []), "a"), "a")

@@ -122,7 +122,8 @@ import Testing
         follower.take()
         follower.receive(.append(after: at(1, 1), [entry(2, 2), entry(2, 3)]), from: 3, term: 2)
         follower.take()
-        let (first, second) = (follower.writes[0].id, follower.writes[1].id)
+        let first = follower.writes[0].id
+        let second = follower.writes[1].id
         follower.core.persisted(through: first)
         expectEqual(follower.core.durableIndex, LogIndex(1), "only the common prefix of both writes")
         let late = follower.takeSent()
@@ -138,7 +139,8 @@ import Testing
         follower.take()
         follower.receive(.append(after: at(1, 1), [entry(1, 2)]), from: 1, term: 1)
         follower.take()
-        let (first, second) = (follower.writes[0].id, follower.writes[1].id)
+        let first = follower.writes[0].id
+        let second = follower.writes[1].id
         follower.core.persisted(through: second)
         follower.core.persisted(through: first)
         follower.core.persisted(through: second)

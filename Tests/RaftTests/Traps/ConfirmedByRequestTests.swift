@@ -46,7 +46,8 @@ import Testing
     private static var leader: Replica {
         var options = RaftOptions.test
         options.sendsReadRoundsToQuorum = true
-        (options.heartbeatTicks, options.electionTicks) = (10, 40)
+        options.heartbeatTicks = 10
+        options.electionTicks = 40
         var leader = Replica(1, options: options)
         leader.lead(votes: [2])
         leader.acknowledge(2, 3)

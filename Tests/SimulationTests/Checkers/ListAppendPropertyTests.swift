@@ -151,7 +151,8 @@ private struct SimulatedLists {
             now += 2
         }
         for (key, list) in lists.enumerated() {
-            let (one, two) = (Int64(1_000_000 + 2 * key), Int64(1_000_001 + 2 * key))
+            let one = Int64(1_000_000 + 2 * key)
+            let two = Int64(1_000_001 + 2 * key)
             let name = "k\(key)"
             add([.append(key: name, element: one)])
             add([.append(key: name, element: two)])

@@ -161,7 +161,8 @@ import Testing
     @Test func aLockedValueThatWasNotKeptIsReadAgain() throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)
-        let (key, value) = (Self.domain[1], [UInt8](repeating: 7, count: 20_000))
+        let key = Self.domain[1]
+        let value = [UInt8](repeating: 7, count: 20_000)
         try cluster.run {
             _ = try await database.transact { $0.put(value, at: key) }
             let locked = try await Self.contended(database, on: Self.domain[0]) { transaction in

@@ -115,7 +115,9 @@ final class CostScene: @unchecked Sendable {
     @discardableResult
     func measure<Value>(_ name: String, _ operation: () async throws -> Value) async throws -> Value {
         await settle()
-        let (rows, bytes, trips) = (cluster.rowsRead, cluster.responseBytes, cluster.trips)
+        let rows = cluster.rowsRead
+        let bytes = cluster.responseBytes
+        let trips = cluster.trips
         var memory = 0
         cluster.onTrip = { memory = max(memory, self.reservedBytes) }
         defer { cluster.onTrip = {} }

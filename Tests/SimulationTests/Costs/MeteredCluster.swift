@@ -33,7 +33,9 @@ final class MeteredCluster: @unchecked Sendable {
         placement.partitions = 2
         placement.calmTicks = 100_000
         var options = StoreLoopOptions()
-        (options.reservedDiskBytes, options.criticalDiskBytes, options.resumeDiskBytes) = (0, 0, 0)
+        options.reservedDiskBytes = 0
+        options.criticalDiskBytes = 0
+        options.resumeDiskBytes = 0
         options.placement = placement
         options.store.raft.announcesCommits = true
         configure(&options)

@@ -64,7 +64,8 @@ import Testing
     func aTransactionConflictsOnWhatItHasReadInPart(isCount: Bool) throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)
-        let (key, own) = ([KeySpace.namespaces, 1], [KeySpace.namespaces, 2])
+        let key = [KeySpace.namespaces, 1]
+        let own = [KeySpace.namespaces, 2]
         try cluster.run {
             _ = try await database.transact { for each in [key, own] { $0.put([1, 2], at: each) } }
             var sizes: [Int] = []

@@ -53,7 +53,8 @@ import Testing
 
 extension CostScene {
     fileprivate func runOperations() async throws {
-        let (shop, etcd) = (try await service.open("shop"), try await service.open("etcd"))
+        let shop = try await service.open("shop")
+        let etcd = try await service.open("etcd")
         try await read(shop)
         try await write(shop)
         try await transact(shop)
@@ -79,7 +80,8 @@ extension CostScene {
 
     /// Small values replace large ones, because the node of a watch receives every new value of its namespace.
     private func write(_ shop: NamespaceView) async throws {
-        let (keys, own) = (shop.keys, key("own"))
+        let keys = shop.keys
+        let own = key("own")
         try await keys.put(large, at: own)
         try await measure("put") { try await keys.put([1], at: own) }
         let version = try await keys.put(large, at: own)

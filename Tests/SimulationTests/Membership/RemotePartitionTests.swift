@@ -24,9 +24,8 @@ import Testing
 
     @Test func aNodeWithoutAReplicaCommitsAfterThePartitionHasForgottenItsFirstCommands() throws {
         let cluster = grown { $0.loop.placement?.stateTicks = 190 }
-        let (node, range) = (
-            try outsider(cluster), try cluster.loop(1).routing.descriptor(ofPartition: cluster.partition)
-        )
+        let node = try outsider(cluster)
+        let range = try cluster.loop(1).routing.descriptor(ofPartition: cluster.partition)
         try expectNil(cluster.loop(node).store.replicaID(of: cluster.partition))
         let leader = try require(cluster.world.leader(of: cluster.partition)?.0.loop)
         var applied = 0
@@ -70,7 +69,8 @@ import Testing
     @Test func aLeadersReplicaMovesByOrderAndItsNodeDestroysIt() throws {
         let cluster = grown()
         expect(try cluster.write(7, at: 1))
-        let (source, target) = (try require(cluster.world.leader(of: cluster.partition)).0.node, try outsider(cluster))
+        let source = try require(cluster.world.leader(of: cluster.partition)).0.node
+        let target = try outsider(cluster)
         let before = try require(try cluster.loop(source.rawValue).store.replicaID(of: cluster.partition))
         expectEqual(cluster.order(.move(cluster.partition, from: source, to: NodeID(target))), .success(NodeID(target)))
         cluster.run { cluster[source.rawValue].process?.loop?.store.replicaID(of: cluster.partition) != before }
@@ -92,7 +92,8 @@ import Testing
     }
 
     @Test func snapshotsAreSentNoFasterThanTheLimit() throws {
-        let (rate, bytes) = (1 << 10, 300 << 10)
+        let rate = 1 << 10
+        let bytes = 300 << 10
         let cluster = ScriptedCluster(nodes: 1) {
             $0.loop.store.snapshotBytesPerTick = rate
             $0.loop.store.snapshotChunkBytes = 4 << 10

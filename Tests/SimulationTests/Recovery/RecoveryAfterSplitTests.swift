@@ -93,13 +93,16 @@ import Testing
 
     @Test(arguments: [false, true])
     func aRecoveryReliesOnAnUnappliedFenceOnlyIfNoLockCanMakeItVoid(isLocked: Bool) throws {
-        let (child, key) = (ScriptedCluster.child, ScriptedCluster.rightKey)
+        let child = ScriptedCluster.child
+        let key = ScriptedCluster.rightKey
         let cluster = ScriptedCluster.withoutClients(nodes: 3)
         try cluster.split()
         cluster.settle()
         cluster.concentrateLeaders(at: 2)
         cluster.run(seconds: 1)
-        let (ranges, survivor, leader) = (try cluster.ranges, try cluster.loop(1), try cluster.loop(2))
+        let ranges = try cluster.ranges
+        let survivor = try cluster.loop(1)
+        let leader = try cluster.loop(2)
         var topology = try cluster.topology
         let change = try topology.order(merging: ranges[1], ranges[2])
         try requireComparison(change.right.id, ==, child)

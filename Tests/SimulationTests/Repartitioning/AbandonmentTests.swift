@@ -96,7 +96,9 @@ extension ScriptedCluster {
     @Test func aRecoveryIsRefusedIfOnlyTheRowsOfAMergeSurvive() throws {
         let cluster = try splitCluster()
         cluster.concentrateLeaders(at: 1)
-        let (ranges, topology, unfenced) = (try cluster.ranges, try cluster.topology, try cluster.survey(1))
+        let ranges = try cluster.ranges
+        let topology = try cluster.topology
+        let unfenced = try cluster.survey(1)
         try cluster.beginMerge()
         let merging = try cluster.survey(1)
         try RecoveryPlan.checkRanges(ranges, cluster.topology, [merging])

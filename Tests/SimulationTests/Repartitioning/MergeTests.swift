@@ -78,7 +78,8 @@ extension ScriptedCluster {
     @Test func aCommitWhoseResponseWasLostIsReportedAfterAMerge() throws {
         let cluster = try ScriptedCluster.withKeys { $0.loop.placement?.calmTicks = 100_000 }
         for partition in cluster.world.systemPartitions { cluster.lead(partition, at: 1) }
-        let (coordinator, counter) = (try cluster.loop(3), right + [0])
+        let coordinator = try cluster.loop(3)
+        let counter = right + [0]
         for node: UInt64 in [1, 2] { cluster.world.network.cut(NodeID(node), NodeID(3)) }
         var result: Result<Timestamp, TransactionError>?
         let draft = ScriptedCluster.addition(to: counter)
@@ -133,7 +134,8 @@ extension ScriptedCluster {
 
     @Test func locksAreReleasedWhenTheRecordOfTheirRollbackArrivesInTheirPartition() throws {
         let cluster = try ScriptedCluster.withKeys()
-        let (attempt, key) = (try cluster.loop(1).transactionAttempt(age: nil), ScriptedCluster.operatorKey)
+        let attempt = try cluster.loop(1).transactionAttempt(age: nil)
+        let key = ScriptedCluster.operatorKey
         try cluster.prepare([key], of: attempt, primary: right)
         try expectEqual(
             cluster.send(.decide(attempt.id, primary: right, mustEnd: true), to: parent),

@@ -23,7 +23,8 @@ import Testing
 
     @Test func theParentDoesNotReadKeysThatItHasGivenUp() throws {
         let cluster = try afterSplit()
-        let (now, range) = (try cluster.timestamp(), KeySpace.domainKeys)
+        let now = try cluster.timestamp()
+        let range = KeySpace.domainKeys
         let requests: [PartitionRequest] = [
             .read(keys: [right], at: nil, attempt: nil),
             .read(keys: [ScriptedCluster.leftKey, right], at: now, attempt: nil),

@@ -21,7 +21,8 @@ package struct ExpectedText {
         }
         let expected = String(decoding: (try? Data(contentsOf: file)) ?? Data(), as: UTF8.self)
         if expected == text { return nil }
-        let (old, new) = (Self.lines(of: expected), Self.lines(of: text))
+        let old = Self.lines(of: expected)
+        let new = Self.lines(of: text)
         var report = ["Tests/Expected/\(name) differs (-expected, +actual):"]
         var heading = ""
         let changes = new.difference(from: old).map { change in

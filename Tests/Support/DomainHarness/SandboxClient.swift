@@ -75,7 +75,8 @@ package struct SandboxClient: ExtendedGateway {
     /// Works on a copy of the book, so that it leaves no session behind.
     package func probe(ledger: String?, timeout: Duration) async -> GatewayResponse<GatewayProbe> {
         await read(timeout) { [mode = world.mode] book, now in
-            var (probe, copy) = (GatewayProbe(mode: mode), book)
+            var probe = GatewayProbe(mode: mode)
+            var copy = book
             probe.missing = book.conditions.denied.compactMap(GatewayPermission.init(rawValue:))
             let session = SandboxSession.Parameters(amount: 100, currency: "USD", successURL: "", expiresAt: now)
             if case .refused(_, let message) = copy.perform(.createSession(session), at: now) {
@@ -189,7 +190,8 @@ package struct SandboxClient: ExtendedGateway {
         return await read(timeout) { book, now in
             book.allIntents(at: now).filter { $0.customer == id }.suffix(100).reversed().map { listed in
                 var intent = PaymentIntent(listed, mode)
-                (intent.fee, intent.settled) = (nil, nil)
+                intent.fee = nil
+                intent.settled = nil
                 return intent
             }
         }
@@ -230,7 +232,9 @@ package struct SandboxClient: ExtendedGateway {
         )
         switch request.mode {
         case .payment(let payment, let money, let item):
-            (parameters.amount, parameters.currency, parameters.item) = (money.amount, money.currency.code, item)
+            parameters.amount = money.amount
+            parameters.currency = money.currency.code
+            parameters.item = item
             parameters.metadata["payment"] = payment.description
             parameters.submitType = request.submitType.rawValue
             parameters.keepsCard = request.keepsCard
@@ -241,8 +245,10 @@ package struct SandboxClient: ExtendedGateway {
         }
         parameters.metadata["ledger"] = request.ledger
         parameters.intentMetadata = parameters.metadata.adding(request.memo)
-        (parameters.cancelURL, parameters.description) = (request.cancelURL, request.description)
-        (parameters.locale, parameters.customer) = (request.locale, request.customer)
+        parameters.cancelURL = request.cancelURL
+        parameters.description = request.description
+        parameters.locale = request.locale
+        parameters.customer = request.customer
         parameters.customerEmail = request.customer == nil ? request.customerEmail : nil
         parameters.createsCustomer = request.keepsCard || parameters.amount == nil
         return await requestSession(.createSession(parameters), attempt, timeout)

@@ -124,20 +124,29 @@ extension BalanceTransaction {
         var amount: Int64?
         switch transaction.source {
         case .charge(let id):
-            (source, intent, charge, amount) = (.charge, id, "ch_\(id)", book.intent(id, at: 0)?.amount)
+            source = .charge
+            intent = id
+            charge = "ch_\(id)"
+            amount = book.intent(id, at: 0)?.amount
         case .refund(let id):
             guard let refund = book.refund(id, at: 0) else { break }
-            (source, intent, amount) = (.refund(GatewayRefund(refund)), refund.intent, -refund.amount)
+            source = .refund(GatewayRefund(refund))
+            intent = refund.intent
+            amount = -refund.amount
         case .refundFailure(let id):
             guard let refund = book.refund(id, at: 0) else { break }
-            (source, intent, amount) = (.refundFailure(GatewayRefund(refund)), refund.intent, refund.amount)
+            source = .refundFailure(GatewayRefund(refund))
+            intent = refund.intent
+            amount = refund.amount
         case .dispute(let id):
             guard let dispute = book.dispute(id, at: 0).map({ GatewayDispute($0) }) else { break }
-            (source, intent) = (.dispute(dispute), dispute.intent)
+            source = .dispute(dispute)
+            intent = dispute.intent
             amount = dispute.movements.first { $0.id == transaction.id }?.amount
         case .payout(let id): source = .payout(id: id)
         case .payoutFailure(let id):
-            (source, payoutFailure) = (.payout(id: id), book.payout(id, at: 0)?.failure?.message)
+            source = .payout(id: id)
+            payoutFailure = book.payout(id, at: 0)?.failure?.message
         case .reserve: source = .other(type: "reserved_funds")
         case .advance: source = .other(type: transaction.amount < 0 ? "advance_funding" : "advance")
         case .fee: source = .fee

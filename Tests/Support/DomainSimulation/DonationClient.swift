@@ -121,7 +121,8 @@ final class DonationClient: Sendable {
 
     /// Checks the wallet, and that every acknowledged donation is listed.
     private func checkWallet() async throws {
-        let (user, gifts) = (plan.user, memory.withLockedValue { $0.gifts })
+        let user = plan.user
+        let gifts = memory.withLockedValue { $0.gifts }
         let callOutcome = try? await cluster.call(chosenNode(), timeout: timeout()) { node in
             await CallOutcome { try await node.checkWallet(of: user, acknowledged: gifts) ?? "" }
         }

@@ -140,7 +140,8 @@ extension DonationWorkload {
     }
 
     private func audit(_ cluster: SimulatedCluster<MoneyNode>, _ events: [EventID]) async throws {
-        let (journal, users) = (journal, users)
+        let journal = journal
+        let users = users
         try await checkWithRetries(cluster, "the audit") { node in
             do {
                 try await MoneyAudit(node, journal, of: users).run(events)

@@ -123,7 +123,8 @@ struct TicketBuyer: Sendable {
 
     /// The gift may equal the tickets' price, which makes a return of that amount ambiguous.
     private func addGift(to id: ReservationID) async throws {
-        let (user, amount) = (user, cluster.draw(3) == 0 ? 2 * TicketWorkload.price : 5)
+        let user = user
+        let amount = cluster.draw(3) == 0 ? 2 * TicketWorkload.price : 5
         _ = try await client.call("the gift with \(id)") { node in
             let gifts = node.registry[AddedGifts.self]
             // The hold may have ended, or the upgrade may be unfinished.
@@ -186,7 +187,9 @@ struct TicketBuyer: Sendable {
     // MARK: Waitlist
 
     private func wait(for type: TicketTypeID, _ name: String) async throws {
-        let (user, event, quantity) = (user, sale.event, Int64(1 + cluster.draw(2)))
+        let user = user
+        let event = sale.event
+        let quantity = Int64(1 + cluster.draw(2))
         let key = RequestKey(caller: user, route: "POST /waitlist", key: name, fingerprint: [4])
         _ = try await count("entries of the waitlist") {
             try await client.sendUntilKnown("\(name) waits") { node in

@@ -79,7 +79,8 @@ struct TicketChanges: Sendable {
 
     private func actAtGateway(on payment: Payment) {
         guard let intent = payment.intent else { return }
-        let (charged, gift) = (payment.money.amount, payment.giftPart?.amount ?? 0)
+        let charged = payment.money.amount
+        let gift = payment.giftPart?.amount ?? 0
         let amounts = [TicketWorkload.price, charged - gift, gift, Int64(1 + cluster.draw(Int(charged))), charged]
         let amount = pick(amounts.filter { $0 > 0 })
         switch cluster.draw(5) {
@@ -137,7 +138,8 @@ struct TicketChanges: Sendable {
 
     /// Moves the event to a day that no jump of the calendar reaches.
     private func move(_ id: EventID) async throws {
-        let (organizer, days) = (organizer, 4_000 + cluster.draw(100))
+        let organizer = organizer
+        let days = 4_000 + cluster.draw(100)
         let isMoved = try await client.call("the move of the event") { node in
             let starts = node.database.estimatedNow.instant.advanced(by: .seconds(days * 86_400))
             do {

@@ -21,7 +21,8 @@ struct TicketStaff: Sendable {
 
     /// Runs until the fault phase ends, and returns the orders.
     func run() async throws -> [Order] {
-        var (orders, number): ([Order], Int) = ([], 0)
+        var orders: [Order] = []
+        var number: Int = 0
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
             number += 1
@@ -53,7 +54,9 @@ struct TicketStaff: Sendable {
     }
 
     private func change(_ order: inout Order, _ name: String) async throws {
-        let (id, event, organizer) = (order.id, sale.event, organizer)
+        let id = order.id
+        let event = sale.event
+        let organizer = organizer
         guard let seen = try await read(id) else { return }
         switch cluster.draw(4) {
         case 0 where seen.reservation.acceptsCard:

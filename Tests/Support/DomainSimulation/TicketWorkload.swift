@@ -270,7 +270,9 @@ package final class TicketWorkload: ServiceWorkload {
         _ banks: () async throws -> Void
     ) async throws {
         let cluster = client.cluster
-        let (began, users, isCancelled) = (cluster.elapsed, users + [lastUser, TicketChanges.patron], isCancelled)
+        let began = cluster.elapsed
+        let users = users + [lastUser, TicketChanges.patron]
+        let isCancelled = isCancelled
         while true {
             try await banks()
             try await cards.deliver(cluster)

@@ -26,7 +26,8 @@ struct NamespaceAudit {
     private var leases: [LeaseID: Life]
 
     init(_ history: NamespaceHistory) {
-        (violations, leases) = (history.violations, history.leases)
+        violations = history.violations
+        leases = history.leases
         let commits = history.commits.sorted { $0.timestamp < $1.timestamp }
         for commit in commits { apply(commit) }
         for observation in history.observations { check(observation) }
@@ -38,7 +39,8 @@ struct NamespaceAudit {
     // MARK: Keys
 
     private mutating func apply(_ commit: NamespaceHistory.Commit) {
-        let (timestamp, request) = (commit.timestamp, commit.request)
+        let timestamp = commit.timestamp
+        let request = commit.request
         if timestamp <= commit.sentAfter { violations.append("the commit \(timestamp) is older than its request") }
         let deleted = request.rangeDeletions.flatMap { keys.filter($0.contains) }
             .filter { key in versions[key]?.last?.entry != nil && !request.writes.contains { $0.key == key } }
@@ -104,7 +106,8 @@ struct NamespaceAudit {
     /// watch or the model has.
     private mutating func check(_ stream: NamespaceHistory.Stream) {
         check(stream.start)
-        let (selection, source) = (stream.start.keys, "a watch from \(stream.start.at)")
+        let selection = stream.start.keys
+        let source = "a watch from \(stream.start.at)"
         var copy = Dictionary(stream.start.items.map { ($0.key, $0.entry) }) { first, _ in first }
         var delivered = stream.commits[...]
         var expected = written[written.partitionPoint { $0.timestamp > stream.start.at }...]
@@ -197,7 +200,8 @@ struct NamespaceAudit {
 extension Array {
     /// Returns the first index whose element satisfies a condition that holds for all later ones too.
     fileprivate func partitionPoint(where isPast: (Element) -> Bool) -> Int {
-        var (low, high) = (0, count)
+        var low = 0
+        var high = count
         while low < high {
             let middle = (low + high) / 2
             if isPast(self[middle]) { high = middle } else { low = middle + 1 }

@@ -51,7 +51,8 @@ extension NamespaceClients {
             let percent = connection.percent(30) ? 95 + connection.draw(70) : 10 + connection.draw(60)
             try await connection.sleep(.seconds(ttlSeconds) * percent / 100)
             try await connection.persist {
-                let (sentAt, sentAfter) = (connection.elapsed, latest)
+                let sentAt = connection.elapsed
+                let sentAfter = latest
                 try await connection.renewLease(lease)
                 history.withLock { history in
                     history.leases[lease]?.guaranteedUntil = sentAt + .seconds(ttlSeconds)
@@ -89,7 +90,8 @@ extension NamespaceClients {
         count("locks")
         func write() async throws {
             var request = TransactionRequest(timeout: .seconds(2))
-            (request.lockChecks, request.writes) = ([(name, token)], [put(name)])
+            request.lockChecks = [(name, token)]
+            request.writes = [put(name)]
             if try await commitUnlessConflicting(request) { count("fenced writes") }
         }
         for _ in 0..<connection.pick([1, 1, 1, 2, 20]) where connection.isFaultPhase {

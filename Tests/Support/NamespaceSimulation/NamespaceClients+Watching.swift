@@ -106,7 +106,8 @@ extension NamespaceClients {
                 guard page.next != nil else {
                     return ListedPage(items: items, next: nil, watchCursor: page.watchCursor)
                 }
-                (request.at, request.cursor) = (page.at, page.next)
+                request.at = page.at
+                request.cursor = page.next
             }
         } catch let error as ServiceError where error.code == .cursorExpired && !connection.keepsHistory {
             return nil

@@ -168,7 +168,8 @@ package final class NamespaceClients: Sendable {
         {
             fail("the transaction at \(outcome.timestamp) has lost its reads")
         }
-        let (at, now) = (Timestamp(outcome.timestamp.rawValue - 1), connection.elapsed)
+        let at = Timestamp(outcome.timestamp.rawValue - 1)
+        let now = connection.elapsed
         history.withLock { history in
             history.observations += seen.map {
                 .init(source: "a transaction", keys: $0, at: at, items: $1, receivedAt: now)

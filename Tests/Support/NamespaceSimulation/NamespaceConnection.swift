@@ -39,7 +39,9 @@ package struct CommitResponse: Sendable {
     let ranges: [[EntryPage.Entry]]
 
     package init(timestamp: Timestamp, reads: [StoredEntry?]?, ranges: [[EntryPage.Entry]]) {
-        (self.timestamp, self.reads, self.ranges) = (timestamp, reads, ranges)
+        self.timestamp = timestamp
+        self.reads = reads
+        self.ranges = ranges
     }
 }
 
@@ -57,7 +59,9 @@ package struct ListedPage: Sendable {
     let watchCursor: WatchCursor
 
     package init(items: [EntryPage.Entry], next: [UInt8]?, watchCursor: WatchCursor) {
-        (self.items, self.next, self.watchCursor) = (items, next, watchCursor)
+        self.items = items
+        self.next = next
+        self.watchCursor = watchCursor
     }
 
     var at: Timestamp { watchCursor.timestamp }
@@ -68,7 +72,10 @@ package struct WatchedPage: Sendable {
     let commits: [[Changes.Change]]
     let next: WatchCursor
 
-    package init(commits: [[Changes.Change]], next: WatchCursor) { (self.commits, self.next) = (commits, next) }
+    package init(commits: [[Changes.Change]], next: WatchCursor) {
+        self.commits = commits
+        self.next = next
+    }
 }
 
 extension NamespaceConnection {

@@ -48,7 +48,8 @@ struct NamespaceHistory {
         }
 
         mutating func noteClosed(by timestamp: Timestamp, seenAt time: Duration) {
-            (closedBy, seenEndedAt) = (min(closedBy, timestamp), min(seenEndedAt ?? time, time))
+            closedBy = min(closedBy, timestamp)
+            seenEndedAt = min(seenEndedAt ?? time, time)
         }
 
         mutating func noteEnded(by timestamp: Timestamp, seenAt time: Duration) {

@@ -18,7 +18,8 @@ package final class NamespaceWorkload: ApplicationWorkload {
             options.report = report
             let service = NamespaceService(Database(host), options: options) { try await host.sleep($0) }
             host.begin { await service.run() }
-            (self.service, self.host) = (service, host)
+            self.service = service
+            self.host = host
         }
     }
 
@@ -38,7 +39,10 @@ package final class NamespaceWorkload: ApplicationWorkload {
     private let hasLargeLease: Bool
     private let state = Mutex(State())
 
-    package init(seed: UInt64) { (keepsHistory, hasLargeLease) = (seed.isMultiple(of: 3), seed.isMultiple(of: 4)) }
+    package init(seed: UInt64) {
+        keepsHistory = seed.isMultiple(of: 3)
+        hasLargeLease = seed.isMultiple(of: 4)
+    }
 
     package var cuts: [[UInt8]] {
         state.withLock { NamespaceClients.cuts(in: $0.namespace, recent: $0.clients?.latest.rawValue ?? 0) }
@@ -51,11 +55,19 @@ package final class NamespaceWorkload: ApplicationWorkload {
 
     package func work(_ cluster: SimulatedCluster<Node>) async throws {
         let connection = SimulatedConnection(cluster: cluster, keepsHistory: keepsHistory)
-        defer { state.withLock { ($0.clients, $0.revisions) = (nil, nil) } }
+        defer {
+            state.withLock {
+                $0.clients = nil
+                $0.revisions = nil
+            }
+        }
         do {
             let namespace = try await connection.persist { try await connection.create() }
             let clients = NamespaceClients(connection)
-            state.withLock { ($0.namespace, $0.clients) = (namespace.rawValue, clients) }
+            state.withLock {
+                $0.namespace = namespace.rawValue
+                $0.clients = clients
+            }
             let revisions = RevisionClients(connection)
             state.withLock { $0.revisions = revisions }
             // In the other runs, its history begins during the faults.

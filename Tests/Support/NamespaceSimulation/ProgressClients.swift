@@ -93,7 +93,8 @@ final class ProgressClients: Sendable {
     /// A holder whose renewals have died keeps writing, while a successor waits for its lock.
     private func abandonLease(_ index: Int, writers: Int) async throws {
         try await connection.pause(upTo: 1_000)
-        let (prefix, lock) = ("a/\(index)/", Array("f/\(index)".utf8))
+        let prefix = "a/\(index)/"
+        let lock = Array("f/\(index)".utf8)
         let lease = try await connection.grantLease(ttlSeconds: Self.ttlSeconds)
         let due = connection.elapsed + Self.lifetime
         _ = try await connection.lock(lock, lease: lease, wait: .zero)
@@ -142,7 +143,8 @@ final class ProgressClients: Sendable {
     /// Takes a free lock, and sometimes passes it on to a waiter.
     private func takeFreeLocks() async throws {
         let name = Array("f/free".utf8)
-        let (first, second) = try await (connection.grantLease(ttlSeconds: 600), connection.grantLease(ttlSeconds: 600))
+        let first = try await connection.grantLease(ttlSeconds: 600)
+        let second = try await connection.grantLease(ttlSeconds: 600)
         while isRunning {
             let sentAt = connection.elapsed
             var token = try await connection.lock(name, lease: first, wait: .seconds(30))

@@ -78,7 +78,8 @@ final class RevisionClients: Sendable {
     // MARK: Requests
 
     private func write(_ view: NamespaceView) async throws {
-        let (before, keys) = (latest, Self.keys.filter { _ in connection.percent(40) })
+        let before = latest
+        let keys = Self.keys.filter { _ in connection.percent(40) }
         let deletes = connection.percent(40)
         let (hasWrites, timestamp) = try await view.transact(bytes: 0) { transaction in
             for key in keys {

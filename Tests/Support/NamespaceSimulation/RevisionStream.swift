@@ -16,7 +16,9 @@ final class RevisionStream: Sendable {
     private let copies = Mutex<[[[UInt8]: KeyRecord]?]>([nil, nil, nil])
 
     init(_ clients: RevisionClients, _ view: NamespaceView, _ host: SimulatedNode) {
-        (self.clients, self.view, self.host) = (clients, view, host)
+        self.clients = clients
+        self.view = view
+        self.host = host
     }
 
     func run() async throws {
@@ -33,7 +35,8 @@ final class RevisionStream: Sendable {
 
     private func follow(_ index: Int, _ present: Present) async throws {
         try await pause(upTo: 100)
-        let (selection, past) = (Self.selections[index], clients.pastRevision(upTo: present))
+        let selection = Self.selections[index]
+        let past = clients.pastRevision(upTo: present)
         let listed = clients.connection.percent(50) ? past : Timestamp(past.rawValue - 1)
         let records = try await clients.records(of: view, at: listed, present)
         var copy = Self.copy(of: records, in: selection)
@@ -65,7 +68,8 @@ final class RevisionStream: Sendable {
         var seen: [[[UInt8]: KeyRecord]?] = []
         try await group.reportProgress(of: view) { revision in
             try await pause(upTo: 40)
-            (reported, seen) = (revision, copies.withLock { $0 })
+            reported = revision
+            seen = copies.withLock { $0 }
         }
         clients.note(reported, after: before)
         let records = try await clients.records(of: view, at: reported, clients.present(of: view))

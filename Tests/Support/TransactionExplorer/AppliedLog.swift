@@ -51,7 +51,8 @@ final class AppliedLog {
         self.entry = entry
         machine = Self.machine(shared.partition, engine)
         guard let entry else {
-            (outcome, errorMessage) = (nil, nil)
+            outcome = nil
+            errorMessage = nil
             return
         }
         do {
@@ -63,7 +64,8 @@ final class AppliedLog {
             }
             errorMessage = nil
         } catch {
-            (outcome, errorMessage) = (nil, "an entry cannot be applied: \(error)")
+            outcome = nil
+            errorMessage = "an entry cannot be applied: \(error)"
         }
     }
 

@@ -103,7 +103,8 @@ extension TransactionWorld {
         coordinators.insert(running, at: place ?? coordinators.count)
         let mintedAt = sites[FixedRouting.site(shares[0].partition)].applied.position.index
         let expires = moment.cluster.advanced(by: Self.timeToLive)
-        let (deadline, level) = (clients[client].plan.deadline, clients[client].plan.level)
+        let deadline = clients[client].plan.deadline
+        let level = clients[client].plan.level
         coordinate(client, running.trial) {
             $0.begin(
                 shares,

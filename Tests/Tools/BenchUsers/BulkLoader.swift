@@ -22,7 +22,8 @@ struct BulkLoader: Sendable {
     /// Creates the users with these numbers, none of whom may exist, and reports the progress on standard error.
     func load(_ numbers: Range<Int>) async throws {
         let start = ContinuousClock.now
-        var (done, reported) = (0, start)
+        var done = 0
+        var reported = start
         var chunks = stride(from: numbers.lowerBound, to: numbers.upperBound, by: Self.chunkUsers).makeIterator()
         try await withThrowingTaskGroup(of: Int.self) { group in
             func startNext() {

@@ -21,7 +21,8 @@ struct SyntheticUser {
         self.number = number
         id = UserID(snowflake.rawValue)
         createdAt = Instant(milliseconds: snowflake.millisecondsSince1970)
-        let (given, beginning) = (random.pick(Self.givenNames), random.pick(Self.beginnings))
+        let given = random.pick(Self.givenNames)
+        let beginning = random.pick(Self.beginnings)
         let ending = random.pick(Self.middles) + random.pick(Self.endings)
         let family = beginning.lowercase + ending
         username = (random.below(2) == 0 ? given.lowercase : "") + family + String(number)
@@ -36,7 +37,8 @@ struct SyntheticUser {
             ),
             location: random.pick(Self.beginnings).text + random.pick(Self.places) + ", " + random.pick(Self.countries)
         )
-        let (salt, key) = (Base64.encodeWithoutPadding(random.bytes(16)), Base64.encodeWithoutPadding(random.bytes(32)))
+        let salt = Base64.encodeWithoutPadding(random.bytes(16))
+        let key = Base64.encodeWithoutPadding(random.bytes(32))
         passwordHash = "$scrypt$ln=17,r=8,p=1$\(salt)$\(key)"
     }
 

@@ -42,7 +42,8 @@ do {
         group.addTask { try await count(steps, with: client) }
         group.addTask { try await follow(steps, with: client, after: cursor) }
     }
-    let (total, workers) = try await (client.get("counter"), client.list(.prefix("workers/")))
+    let total = try await client.get("counter")
+    let workers = try await client.list(.prefix("workers/"))
     say("done: the counter is \(total?.value ?? "0"), and \(workers.entries.count) workers are registered")
 } catch {
     say("failed: \(error)")

@@ -87,7 +87,8 @@ actor FindingMonitor: Service {
     }
 
     private func problems(in findings: Findings) -> [[UInt8]: Problem] {
-        let (own, now) = ("node \(findings.node)", platform.services.now)
+        let own = "node \(findings.node)"
+        let now = platform.services.now
         var found: [[UInt8]: Problem] = [:]
         for check in findings.checks {
             guard let rule = CheckCatalog.rule(for: check) else { continue }
@@ -148,7 +149,8 @@ actor FindingMonitor: Service {
     }
 
     private func resolve(_ problem: Problem) async -> Bool {
-        let (kind, subject) = (problem.kind, problem.incident.subject)
+        let kind = problem.kind
+        let subject = problem.incident.subject
         return (try? await platform.services.database.transact { try await $0.resolve(kind, subject: subject) }) != nil
     }
 }

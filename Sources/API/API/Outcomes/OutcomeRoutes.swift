@@ -59,7 +59,8 @@ struct OutcomeRoutes: Sendable {
     private static let response = ResponseSchema<Response>(
         "OutcomeResponse",
         [
-            .integer("status") { Int64($0.status) }, .text("location", .orNull) { $0.location },
+            .integer("status") { Int64($0.status) },
+            .text("location", .orNull) { $0.location },
             .member("body", ResponseSchema<ByteBuffer>(.any) { $1.writeImmutableBuffer($0) }) { $0.body },
         ]
     )

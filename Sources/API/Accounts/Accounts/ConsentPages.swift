@@ -20,7 +20,9 @@ struct ConsentPages: PlatformPageGroup {
         let about: String
 
         init(_ entry: Invitations.Entry) {
-            (kind, id, name) = (entry.kind.rawValue, String(entry.invitation.subject), entry.invitation.title)
+            kind = entry.kind.rawValue
+            id = String(entry.invitation.subject)
+            name = entry.invitation.title
             about =
                 switch entry.kind {
                 case .membership: tr("You were added to this team.")
@@ -46,7 +48,8 @@ struct ConsentPages: PlatformPageGroup {
         guard let kind = call.form.text("kind").flatMap(Invitation.Kind.init),
             let subject = call.form.text("id").flatMap({ UInt64($0) })
         else { throw Problem.notFound() }
-        let (source, actor) = (try invitations.source(of: kind), try call.actor())
+        let source = try invitations.source(of: kind)
+        let actor = try call.actor()
         switch call.form.text("step") {
         case "accept": try await call.repeating { try await source.accept(subject, actor) }
         case "decline": try await call.repeating { try await source.decline(subject, actor) }

@@ -59,7 +59,8 @@ package struct ConsentRoutes: PlatformRouteGroup {
         [
             .choice("kind", Invitation.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
             .member("id", .id, subject) { $0.invitation.subject },
-            .id("organizationId") { $0.invitation.organization }, .text("title") { $0.invitation.title },
+            .id("organizationId") { $0.invitation.organization },
+            .text("title") { $0.invitation.title },
         ]
     )
 

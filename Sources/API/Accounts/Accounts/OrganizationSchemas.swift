@@ -7,7 +7,9 @@ package enum OrganizationSchemas {
         "Organization",
         about: "A non-profit organization: it owns events, and users act for it as its members.",
         [
-            .id("id") { $0.id }, .text("name") { $0.name }, .time("createdAt") { $0.createdAt },
+            .id("id") { $0.id },
+            .text("name") { $0.name },
+            .time("createdAt") { $0.createdAt },
             .time("updatedAt") { $0.updatedAt },
         ]
     )
@@ -15,13 +17,23 @@ package enum OrganizationSchemas {
     /// A membership from the organization's side.
     static let member = ResponseSchema<Membership>(
         "Member",
-        [.id("userId") { $0.user }, .role { $0.role }, .time("since") { $0.since }, .consent]
+        [
+            .id("userId") { $0.user },
+            .role { $0.role },
+            .time("since") { $0.since },
+            .consent,
+        ]
     )
 
     /// A membership from the user's side.
     package static let membership = ResponseSchema<Membership>(
         "Membership",
-        [.id("organizationId") { $0.organization }, .role { $0.role }, .time("since") { $0.since }, .consent]
+        [
+            .id("organizationId") { $0.organization },
+            .role { $0.role },
+            .time("since") { $0.since },
+            .consent,
+        ]
     )
 
     @Sendable static func name(_ body: inout Body) -> String {

@@ -49,7 +49,8 @@ struct PrivateProfilePages: PlatformPageGroup {
     }
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
-        let (actor, profile) = (try call.actor(), try call.read(Self.read))
+        let actor = try call.actor()
+        let profile = try call.read(Self.read)
         try await call.repeating { _ = try await profiles.replace(with: profile, by: actor) }
         return .redirect(Self.path + "?saved=1")
     }

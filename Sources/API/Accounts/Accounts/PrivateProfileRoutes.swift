@@ -71,13 +71,19 @@ struct PrivateProfileRoutes: PlatformRouteGroup {
     private static let address = ResponseSchema<PrivateProfile.Address>(
         "PrivateAddress",
         [
-            .text("street") { $0.street }, .text("postalCode", .orNull) { $0.postalCode }, .text("city") { $0.city },
-            .text("region", .orNull) { $0.region }, .text("country", .orNull) { $0.country },
+            .text("street") { $0.street },
+            .text("postalCode", .orNull) { $0.postalCode },
+            .text("city") { $0.city },
+            .text("region", .orNull) { $0.region },
+            .text("country", .orNull) { $0.country },
         ]
     )
 
     private static let event = ResponseSchema<PrivateProfile.LifeEvent>(
         "LifeEvent",
-        [.text("title") { $0.title }, .member("date", ResponseSchema<CalendarDate>.date) { $0.date }]
+        [
+            .text("title") { $0.title },
+            .member("date", ResponseSchema<CalendarDate>.date) { $0.date },
+        ]
     )
 }

@@ -120,9 +120,12 @@ struct SessionRoutes: RouteGroup {
                     of: ResponseSchema<Key>(
                         "Key",
                         [
-                            .choice("kty", ["OKP"]) { _ in "OKP" }, .choice("crv", ["Ed25519"]) { _ in "Ed25519" },
-                            .choice("use", ["sig"]) { _ in "sig" }, .choice("alg", ["EdDSA"]) { _ in "EdDSA" },
-                            .text("kid") { $0.id }, .text("x") { $0.x },
+                            .choice("kty", ["OKP"]) { _ in "OKP" },
+                            .choice("crv", ["Ed25519"]) { _ in "Ed25519" },
+                            .choice("use", ["sig"]) { _ in "sig" },
+                            .choice("alg", ["EdDSA"]) { _ in "EdDSA" },
+                            .text("kid") { $0.id },
+                            .text("x") { $0.x },
                         ]
                     )
                 )

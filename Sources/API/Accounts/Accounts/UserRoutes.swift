@@ -65,7 +65,8 @@ struct UserRoutes: RouteGroup {
                 reply: .stored(UserSchemas.user.stored),
                 problems: [.wrongPassword]
             ) { call in
-                let (change, user) = (call.body, try call.user())
+                let change = call.body
+                let user = try call.user()
                 var verified: Accounts.LoginCandidate?
                 if let password = change.currentPassword {
                     verified = try await sessions.verifyPassword(password, of: user, address: call.address)

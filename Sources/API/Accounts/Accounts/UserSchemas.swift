@@ -6,12 +6,16 @@ package enum UserSchemas {
     package static let user = ResponseSchema<User>(
         "User",
         [
-            .id("id") { $0.id }, .text("username") { $0.username.description }, .text("name") { $0.profile.name },
-            .text("email") { $0.profile.email }, .flag("emailConfirmed") { $0.isEmailConfirmed },
+            .id("id") { $0.id },
+            .text("username") { $0.username.description },
+            .text("name") { $0.profile.name },
+            .text("email") { $0.profile.email },
+            .flag("emailConfirmed") { $0.isEmailConfirmed },
             .date("dateOfBirth", .orNull) { $0.profile.dateOfBirth },
             .text("location", .orNull) { $0.profile.location },
             .member("roles", .list(of: .choice(Roles.names.map(\.name)))) { $0.roles.names },
-            .time("createdAt") { $0.createdAt }, .time("updatedAt") { $0.updatedAt },
+            .time("createdAt") { $0.createdAt },
+            .time("updatedAt") { $0.updatedAt },
         ]
     )
 

@@ -61,7 +61,9 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
     private static let liability = ResponseSchema<GuestLiability>(
         "GuestLiability",
         [
-            .id("userId") { $0.guest }, .text("email") { $0.email ?? "" }, .integer("amount") { $0.money.amount },
+            .id("userId") { $0.guest },
+            .text("email") { $0.email ?? "" },
+            .integer("amount") { $0.money.amount },
             .currency("currency") { $0.money.currency },
             .text("note", .orAbsent, "If the guest was erased, so that `email` is empty: how to find the payer.") {
                 $0.email == nil ? $0.payee : nil

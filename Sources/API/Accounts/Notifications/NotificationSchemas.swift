@@ -6,16 +6,23 @@ package enum NotificationSchemas {
     static let subject = ResponseSchema<NoticeSubject>(
         "Subject",
         about: "The resource that a notification refers to.",
-        [.text("type", "For example `donation`.") { $0.type }, .member("id", .id) { $0.id }]
+        [
+            .text("type", "For example `donation`.") { $0.type },
+            .member("id", .id) { $0.id },
+        ]
     )
 
     package static let notification = ResponseSchema<Inbox.Item>(
         "Notification",
         about: "A notification, in the user's language.",
         [
-            .id("id") { $0.id }, .text("kind", "For example `donation-receipt`.") { $0.kind },
-            .text("title") { $0.title }, .text("text") { $0.text }, .member("about", subject) { $0.subject },
-            .time("createdAt") { $0.createdAt }, .time("readAt", .orAbsent) { $0.readAt },
+            .id("id") { $0.id },
+            .text("kind", "For example `donation-receipt`.") { $0.kind },
+            .text("title") { $0.title },
+            .text("text") { $0.text },
+            .member("about", subject) { $0.subject },
+            .time("createdAt") { $0.createdAt },
+            .time("readAt", .orAbsent) { $0.readAt },
         ]
     )
 
@@ -41,7 +48,8 @@ package enum NotificationSchemas {
         "Delivery",
         about: "The delivery of one message to one address.",
         [
-            .id("id") { $0.id }, .choice("channel", Channel.allCases.map(\.name)) { $0.channel.name },
+            .id("id") { $0.id },
+            .choice("channel", Channel.allCases.map(\.name)) { $0.channel.name },
             .text("kind", "The notification kind or webhook event type.") { $0.kind },
             .choice(
                 "status",
@@ -50,7 +58,8 @@ package enum NotificationSchemas {
             ) { $0.status.name },
             .flag("repeat", "Whether an earlier, unacknowledged attempt may have arrived.") { $0.isRepeat },
             .member("tries", .list(of: attempt), "The latest attempts, oldest first.") { $0.redactedTries },
-            .time("nextTryAt", .orAbsent) { $0.nextTry }, .time("createdAt") { $0.createdAt },
+            .time("nextTryAt", .orAbsent) { $0.nextTry },
+            .time("createdAt") { $0.createdAt },
         ]
     )
 
@@ -71,7 +80,8 @@ package enum NotificationSchemas {
             name,
             about: "An endpoint that is notified of activity in an organization's events.",
             [
-                .id("id") { $0.id }, .text("url") { $0.url },
+                .id("id") { $0.id },
+                .text("url") { $0.url },
                 .member("events", .list(of: .text), .orAbsent, "The subscribed event types. Absent for the defaults.") {
                     $0.eventTypes?.map(\.name)
                 },

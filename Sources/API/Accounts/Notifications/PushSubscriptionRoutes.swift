@@ -94,7 +94,11 @@ package struct PushSubscriptionRoutes: PlatformRouteGroup {
     private static let subscription = ResponseSchema<PushSubscription>(
         "PushSubscription",
         about: "A browser that receives notifications.",
-        [.id("id") { $0.id }, .text("endpoint") { $0.address.endpoint }, .time("createdAt") { $0.createdAt }]
+        [
+            .id("id") { $0.id },
+            .text("endpoint") { $0.address.endpoint },
+            .time("createdAt") { $0.createdAt },
+        ]
     )
 
     private static let collection = ResponseSchema<[PushSubscription]>(

@@ -136,7 +136,8 @@ struct WebhookPages: SimplePageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (stored, user) = (try await find(call), try call.user())
+        let stored = try await find(call)
+        let user = try call.user()
         let id = stored.record.id
         switch call.form.text("step") {
         case "test": _ = try await webhooks.test(id, by: user)
@@ -151,7 +152,8 @@ struct WebhookPages: SimplePageGroup {
         let stored = try await find(call)
         let (url, types) = try call.merging { Self.suggest(stored.record, in: &$0) }.read(Self.read)
         var change = Webhooks.Change()
-        (change.url, change.eventTypes) = (url, .some(types))
+        change.url = url
+        change.eventTypes = .some(types)
         _ = try await webhooks.change(stored.record.id, change, ifVersion: stored.version, by: call.user())
         return .redirect(stored.record.pagePath + "?saved=1")
     }
@@ -159,7 +161,8 @@ struct WebhookPages: SimplePageGroup {
     private func edit(_ stored: Stored<Webhook>, _ call: PageCall) async throws -> PageReply {
         // This also keeps a reload from replacing the secret twice, which would end the overlap with the one in use.
         guard call.form.text("version") == "\(stored.version.rawValue)" else { throw DomainError.stale }
-        let (webhook, user) = (stored.record, try call.user())
+        let webhook = stored.record
+        let user = try call.user()
         var change = Webhooks.Change()
         switch call.form.text("step") {
         case "enable": change.status = .active

@@ -115,7 +115,8 @@ struct PersonalDataRoutes: RouteGroup {
                 ["running", "erased", "finished"],
                 "Ten minutes after `erased`, a last pass removes what concurrent requests wrote. Then it is `finished`."
             ) { $0.passStartedAt != nil ? "running" : $0.finishedAt == nil ? "erased" : "finished" },
-            .id("requestedBy") { $0.requestedBy }, .time("requestedAt") { $0.requestedAt },
+            .id("requestedBy") { $0.requestedBy },
+            .time("requestedAt") { $0.requestedAt },
             .time("finishedAt", .orAbsent) { $0.finishedAt },
         ]
     )

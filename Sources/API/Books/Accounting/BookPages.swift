@@ -31,7 +31,8 @@ struct BookPages: PlatformPageGroup {
     /// Returns the running month if the form has an error.
     private static func selection(_ form: inout Form) -> Books.Selection {
         if let id = form.text("payout") { return .payout(id) }
-        let (from, to) = (form.optional("from", "From", .date), form.optional("to", "To", .date))
+        let from = form.optional("from", "From", .date)
+        let to = form.optional("to", "To", .date)
         if let first = from ?? to, first.year < 1970 { form.refuse("from", "From", "Must be in 1970 or later.") }
         if let from, let to, to < from { form.refuse("to", "To", "Must not be before the first day.") }
         return form.faults.isEmpty ? .days(from: from, to: to) : .days(from: nil, to: nil)

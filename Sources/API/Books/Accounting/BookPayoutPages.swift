@@ -132,7 +132,8 @@ struct BookPayoutPages: OrganizerPageGroup {
     }
 
     private static func figures(of payout: VisibleGatewayPayout) -> [BookFigure] {
-        let (share, currency) = (payout.share, payout.currency)
+        let share = payout.share
+        let currency = payout.currency
         let own = [
             BookFigure("Payments, less refunds and chargebacks", share.gross, currency),
             BookFigure("Card fees", -share.fee, currency), BookFigure("Your lines", share.net, currency, isSum: true),

@@ -62,8 +62,10 @@ struct BookPeriodView: Sendable {
     var hasMoreLines = false
 
     init(_ summary: BookSummary, payout: String?, _ visit: BooksVisit) {
-        let (first, last) = (summary.period.days.lowerBound, summary.period.days.upperBound)
-        (isClosed, zone) = (summary.period.isClosed, visit.zone.label)
+        let first = summary.period.days.lowerBound
+        let last = summary.period.days.upperBound
+        isClosed = summary.period.isClosed
+        zone = visit.zone.label
         let fields = payout.map { [("payout", $0)] } ?? [("from", first.description), ("to", last.description)]
         selectors = fields.map { FormField(name: $0, value: $1, error: nil) }
         guard payout == nil else {
@@ -132,7 +134,8 @@ struct BookPeriodView: Sendable {
     }
 
     private static func section(_ account: BookSummary.Account, _ visit: BooksVisit) -> Section {
-        let (currency, isCarried) = (account.currency, account.account.isCarried)
+        let currency = account.currency
+        let isCarried = account.account.isCarried
         let sign: Int64 = account.account.isOwed ? -1 : 1
         var figures = isCarried ? [BookFigure("Opening balance", sign * account.opening, currency)] : []
         for kind in BookLine.Kind.allCases {

@@ -146,7 +146,8 @@ package struct BookRoutes: PlatformRouteGroup {
     // MARK: Requests
 
     private static func selection(_ call: Call<Void>) throws -> Books.Selection {
-        let (first, last) = (try call.parameter(from), try call.parameter(to))
+        let first = try call.parameter(from)
+        let last = try call.parameter(to)
         guard let id = try call.parameter(payout) else { return .days(from: first, to: last) }
         guard first == nil, last == nil else {
             throw DomainError.invalid("/payout", "not-allowed", "cannot be combined with from or to")
@@ -183,8 +184,10 @@ package struct BookRoutes: PlatformRouteGroup {
     private static let summary = ResponseSchema<BookSummary>(
         "BookSummary",
         [
-            .member("from", .date) { $0.period.days.lowerBound }, .member("to", .date) { $0.period.days.upperBound },
-            .flag("closed") { $0.period.isClosed }, .member("accounts", .list(of: account)) { $0.accounts },
+            .member("from", .date) { $0.period.days.lowerBound },
+            .member("to", .date) { $0.period.days.upperBound },
+            .flag("closed") { $0.period.isClosed },
+            .member("accounts", .list(of: account)) { $0.accounts },
         ]
     )
 
@@ -192,12 +195,15 @@ package struct BookRoutes: PlatformRouteGroup {
         "BookAccount",
         about: "Amounts are in minor units. A debit balance is positive, so income is negative.",
         [
-            .choice("account", accountNames) { $0.account.name }, .text("code", .orNull) { $0.code },
+            .choice("account", accountNames) { $0.account.name },
+            .text("code", .orNull) { $0.code },
             .currency("currency") { $0.currency },
             .integer("opening", "0 for all accounts but `online`, `undeposited`, `receivable` and `helpers`.") {
                 $0.opening
             },
-            .integer("debits") { $0.debits }, .integer("credits") { $0.credits }, .integer("closing") { $0.closing },
+            .integer("debits") { $0.debits },
+            .integer("credits") { $0.credits },
+            .integer("closing") { $0.closing },
             .integer("tickets", .orAbsent, "The part of `refunds` that is for tickets.") {
                 $0.ticketRefunds == 0 ? nil : $0.ticketRefunds
             },
@@ -216,7 +222,8 @@ package struct BookRoutes: PlatformRouteGroup {
     private static let balance = ResponseSchema<ClosedMonth.Balance>(
         "ClosingBalance",
         [
-            .choice("account", accountNames) { $0.account.name }, .integer("amount") { $0.money.amount },
+            .choice("account", accountNames) { $0.account.name },
+            .integer("amount") { $0.money.amount },
             .currency("currency") { $0.money.currency },
         ]
     )

@@ -65,8 +65,11 @@ struct DepositPages: OrganizerPageGroup {
         let isCancelled: Bool
 
         init(_ deposit: Deposit) {
-            (id, day, reference) = (deposit.id.description, deposit.date.bookDay, deposit.reference)
-            (amount, isCancelled) = (MoneyText.exact(deposit.total), deposit.isCancelled)
+            id = deposit.id.description
+            day = deposit.date.bookDay
+            reference = deposit.reference
+            amount = MoneyText.exact(deposit.total)
+            isCancelled = deposit.isCancelled
         }
     }
 

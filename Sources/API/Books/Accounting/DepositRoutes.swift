@@ -108,8 +108,11 @@ package struct DepositRoutes: PlatformRouteGroup {
     private static let deposit = ResponseSchema<Deposit>(
         "Deposit",
         [
-            .id("id") { $0.id }, .member("date", .date) { $0.date }, .text("reference", .orNull) { $0.reference },
-            .integer("amount") { $0.total.amount }, .currency("currency") { $0.total.currency },
+            .id("id") { $0.id },
+            .member("date", .date) { $0.date },
+            .text("reference", .orNull) { $0.reference },
+            .integer("amount") { $0.total.amount },
+            .currency("currency") { $0.total.currency },
             .flag("cancelled") { $0.isCancelled },
             .member("gifts", .list(of: item)) { $0.items.filter { $0.amount > 0 } },
         ]
@@ -117,16 +120,23 @@ package struct DepositRoutes: PlatformRouteGroup {
 
     private static let item = ResponseSchema<Deposit.Item>(
         "DepositedGift",
-        [.id("id") { $0.gift }, .integer("amount") { $0.amount }, .date("returnedOn", .orAbsent) { $0.returnedOn }]
+        [
+            .id("id") { $0.gift },
+            .integer("amount") { $0.amount },
+            .date("returnedOn", .orAbsent) { $0.returnedOn },
+        ]
     )
 
     private static let undeposited = ResponseSchema<ReceivedGift>(
         "UndepositedGift",
         [
-            .member("id", .id) { $0.id }, .member("date", .date) { $0.date },
+            .member("id", .id) { $0.id },
+            .member("date", .date) { $0.date },
             .choice("method", ["cash", "cheque"]) { $0.method },
-            .integer("amount") { $0.offline?.payment.inHand ?? 0 }, .currency("currency") { $0.money.currency },
-            .text("donorName", .orNull) { $0.donor?.name }, .text("reference", .orNull) { $0.reference },
+            .integer("amount") { $0.offline?.payment.inHand ?? 0 },
+            .currency("currency") { $0.money.currency },
+            .text("donorName", .orNull) { $0.donor?.name },
+            .text("reference", .orNull) { $0.reference },
         ]
     )
 }

@@ -56,14 +56,19 @@ package struct GatewayPayoutRoutes: PlatformRouteGroup {
     private static let payout = ResponseSchema<VisibleGatewayPayout>("GatewayPayout", identity + sums)
 
     private static let identity: [ResponseSchema<VisibleGatewayPayout>.Member] = [
-        .text("id", "The gateway's id.") { $0.id }, .time("createdAt") { $0.created },
-        .date("arrivalDate", .orNull) { $0.arrival }, .flag("automatic") { $0.isAutomatic },
+        .text("id", "The gateway's id.") { $0.id },
+        .time("createdAt") { $0.created },
+        .date("arrivalDate", .orNull) { $0.arrival },
+        .flag("automatic") { $0.isAutomatic },
         .flag("returned", "Whether it has failed or was cancelled.") { $0.isReturned },
     ]
 
     private static let sums: [ResponseSchema<VisibleGatewayPayout>.Member] = [
-        .currency("currency") { $0.currency }, .integer("count", "The organization's lines.") { $0.share.count },
-        .integer("gross") { $0.share.gross }, .integer("fee") { $0.share.fee }, .integer("net") { $0.share.net },
+        .currency("currency") { $0.currency },
+        .integer("count", "The organization's lines.") { $0.share.count },
+        .integer("gross") { $0.share.gross },
+        .integer("fee") { $0.share.fee },
+        .integer("net") { $0.share.net },
         .member("whole", whole, .orAbsent, "Absent if it would reveal the money of others.") { $0.whole },
     ]
 
@@ -85,10 +90,13 @@ package struct GatewayPayoutRoutes: PlatformRouteGroup {
         "GatewayPayoutLine",
         [
             .choice("kind", ["gift", "tickets", "refund", "chargeback"]) { BookLine.Kind($0).name },
-            .time("createdAt") { $0.created }, .id("eventId") { $0.event },
+            .time("createdAt") { $0.created },
+            .id("eventId") { $0.event },
             .member("subjectId", .id, "The gift's transaction, or the reservation.") { $0.subject },
-            .text("gatewayId", .orNull, "Null for an anonymous gift.") { $0.intent }, .integer("gross") { $0.gross },
-            .integer("fee", "What the gateway has kept, whoever bears it.") { $0.fee }, .integer("net") { $0.net },
+            .text("gatewayId", .orNull, "Null for an anonymous gift.") { $0.intent },
+            .integer("gross") { $0.gross },
+            .integer("fee", "What the gateway has kept, whoever bears it.") { $0.fee },
+            .integer("net") { $0.net },
         ]
     )
 }

@@ -24,7 +24,9 @@ struct BankRemaindersView: Sendable {
 
         fileprivate init?<Element>(_ all: [Element], _ item: (Element) -> Item) {
             if all.isEmpty { return nil }
-            (count, items, isCut) = ("\(all.count)", all.prefix(Self.maxShown).map(item), all.count > Self.maxShown)
+            count = "\(all.count)"
+            items = all.prefix(Self.maxShown).map(item)
+            isCut = all.count > Self.maxShown
         }
     }
 

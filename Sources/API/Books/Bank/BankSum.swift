@@ -43,7 +43,8 @@ struct BankSum: Sendable {
     static func all(of rows: [StatementRow], _ form: Form) -> [BankSum] {
         Dictionary(grouping: rows) { group(of: $0.money) }.sorted { $0.key < $1.key }.flatMap { group, rows in
             let totals = Dictionary(rows.flatMap { shares(of: $0, form) }, uniquingKeysWith: +)
-            let (sign, currency) = (rows[0].money.amount.signum(), rows[0].money.currency)
+            let sign = rows[0].money.amount.signum()
+            let currency = rows[0].money.currency
             return Kind.allCases.map { kind in
                 let total = totals[kind] ?? 0
                 return BankSum(

@@ -53,7 +53,8 @@ struct CommitmentPages: PageGroup {
             let all = [(balance.paid, "paid"), (balance.due, "due"), (balance.writtenOff, "written off")]
                 .filter { $0.0 > 0 }.map { MoneyText.short(Money($0.0, currency)) + " " + $0.1 }
             parts = all.count > 1 ? all.joined(separator: ", ") : nil
-            (isOpen, isPartlyPaid) = (balance.due > 0, balance.paid > 0)
+            isOpen = balance.due > 0
+            isPartlyPaid = balance.paid > 0
             takesPayment = balance.paid < commitment.amount || !commitment.gifts.contains(where: \.isOffline)
         }
     }
@@ -65,7 +66,8 @@ struct CommitmentPages: PageGroup {
         let lines: [Line]
 
         init(_ found: CommitmentStatement) {
-            let (own, person) = (found.own, found.person)
+            let own = found.own
+            let person = found.person
             id = own.id.description
             who = person.name ?? "No name"
             let mails = ["No link sent yet", "Link sent", "Link and one reminder sent", "Link and two reminders sent"]
@@ -241,7 +243,9 @@ struct CommitmentPages: PageGroup {
 
     @Sendable private func settle(_ call: PageCall) async throws -> PageReply {
         let (event, found) = try await statement(call)
-        let (commitments, id, user) = (platform.commitments, found.own.id, try call.user())
+        let commitments = platform.commitments
+        let id = found.own.id
+        let user = try call.user()
         return try await call.confirming("We are saving the change") {
             switch call.form.text("step") {
             case "address":
@@ -298,11 +302,13 @@ struct CommitmentPages: PageGroup {
             ?? call.form.donor("name")?.id
         {
             let known = try await platform.donorLists.donor(id.rawValue, of: event.organizationID, for: call.user())
-            (entered.donor, entered.name) = (id, known.whole.name)
+            entered.donor = id
+            entered.name = known.whole.name
         }
         // Until the upgrade is finished, only a payment that leaves nothing due can be stored.
         if platform.services.database.level < .promiseBalances, entered.amount == nil { entered.settles = true }
-        let (payment, key) = (entered, try call.formKey(for: .payCommitmentsOffline.with(event.id)))
+        let payment = entered
+        let key = try call.formKey(for: .payCommitmentsOffline.with(event.id))
         _ = try await call.runIdempotent {
             try await commitments.record(payment, at: event.id, once: key, answer: OfflineGiftSchemas.created)
         }

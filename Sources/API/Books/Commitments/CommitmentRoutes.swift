@@ -217,7 +217,8 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 reply: .value(CommitmentSchemas.promiser),
                 problems: [Self.attached, .upgradeNotFinished]
             ) { call in
-                let (id, event): (PromiserID, EventID) = (try call.id("promiser"), try call.id("event"))
+                let id: PromiserID = try call.id("promiser")
+                let event: EventID = try call.id("event")
                 try await commitments.attach(
                     call.body.gift.rawValue,
                     to: call.body.commitments,

@@ -8,10 +8,13 @@ package enum CommitmentSchemas {
     static let commitment = ResponseSchema<ListedCommitment>(
         "Commitment",
         [
-            .id("id") { $0.commitment.id }, .id("reservationId", "The sale of the guest's place.") { $0.own.party },
+            .id("id") { $0.commitment.id },
+            .id("reservationId", "The sale of the guest's place.") { $0.own.party },
             .id("promiserId", "The person. A buyer has the id of their reservation.") { $0.own.id },
-            .integer("paddle") { $0.commitment.paddle }, .text("name", .orAbsent, "Only in lists.") { $0.name },
-            .integer("amount") { $0.commitment.amount }, .currency("currency") { $0.own.currency },
+            .integer("paddle") { $0.commitment.paddle },
+            .text("name", .orAbsent, "Only in lists.") { $0.name },
+            .integer("amount") { $0.commitment.amount },
+            .currency("currency") { $0.own.currency },
             .choice("status", statuses, "Clerks see `open` until it is undone.") { $0.commitment.status.name },
             .member("balance", balance, .orAbsent, "Only in lists, for organizers.") { $0.balance },
             .time("createdAt") { $0.commitment.enteredAt },
@@ -27,7 +30,8 @@ package enum CommitmentSchemas {
         "CommitmentBalance",
         about: "The three parts add up to the commitment's amount.",
         [
-            .integer("paid", "Received and kept.") { $0.paid }, .integer("due") { $0.due },
+            .integer("paid", "Received and kept.") { $0.paid },
+            .integer("due") { $0.due },
             .integer("writtenOff", "Given up, refunded or charged back.") { $0.writtenOff },
         ]
     )
@@ -40,9 +44,12 @@ package enum CommitmentSchemas {
     static let promiser = ResponseSchema<CommitmentStatement>(
         "Promiser",
         [
-            .id("id") { $0.own.id }, .text("name", .orAbsent) { $0.person.name },
-            .text("email", .orAbsent) { $0.person.email }, .integer("paddle", .orAbsent) { $0.person.paddle },
-            .member("due", .money) { $0.own.due }, .member("commitments", .list(of: line)) { $0.lines },
+            .id("id") { $0.own.id },
+            .text("name", .orAbsent) { $0.person.name },
+            .text("email", .orAbsent) { $0.person.email },
+            .integer("paddle", .orAbsent) { $0.person.paddle },
+            .member("due", .money) { $0.own.due },
+            .member("commitments", .list(of: line)) { $0.lines },
             .member("gifts", .list(of: applied)) { $0.gifts },
         ]
     )
@@ -51,7 +58,8 @@ package enum CommitmentSchemas {
         "AppliedGift",
         [
             .member("id", .id, "Of a donation or an offline gift.") { $0.reference.id },
-            .flag("offline") { $0.reference.isOffline }, .flag("attached") { $0.isAttached },
+            .flag("offline") { $0.reference.isOffline },
+            .flag("attached") { $0.isAttached },
             .integer("net", "Less refunds and chargebacks.") { $0.net },
             .integer("applied", "The rest of `net` is an ordinary gift.") { $0.applied },
         ]
@@ -62,8 +70,10 @@ package enum CommitmentSchemas {
     private static let likely = ResponseSchema<ReceivedGift>(
         "LikelyGift",
         [
-            .member("id", .id, "Of a transaction or an offline gift.") { $0.id }, .member("net", .money) { $0.net },
-            .text("name", .orAbsent) { $0.donor?.name }, .time("createdAt") { $0.createdAt },
+            .member("id", .id, "Of a transaction or an offline gift.") { $0.id },
+            .member("net", .money) { $0.net },
+            .text("name", .orAbsent) { $0.donor?.name },
+            .time("createdAt") { $0.createdAt },
         ]
     )
 
@@ -74,13 +84,17 @@ package enum CommitmentSchemas {
 
     private static let gift = ResponseSchema<Commitment.GiftReference>(
         "CommitmentGift",
-        [.member("id", .id, "Of a donation or an offline gift.") { $0.id }, .flag("offline") { $0.isOffline }]
+        [
+            .member("id", .id, "Of a donation or an offline gift.") { $0.id },
+            .flag("offline") { $0.isOffline },
+        ]
     )
 
     static let own = ResponseSchema<OwnCommitments>(
         "OwnCommitments",
         [
-            .integer("paddle", .orAbsent) { $0.statement.person.paddle }, .flag("showName") { $0.showsName },
+            .integer("paddle", .orAbsent) { $0.statement.person.paddle },
+            .flag("showName") { $0.showsName },
             .member("due", .money, "What is left to pay.") { $0.own.due },
             .member("commitments", .list(of: line)) { $0.statement.lines },
             .member("payment", PaymentSchemas.payment, .orAbsent, "The card payment that is under way.") { $0.payment },
@@ -90,8 +104,10 @@ package enum CommitmentSchemas {
     private static let line = ResponseSchema<(commitment: Commitment, balance: CommitmentBalance)>(
         "OwnCommitment",
         [
-            .id("id") { $0.commitment.id }, .integer("amount") { $0.commitment.amount },
-            .choice("status", statuses) { $0.commitment.status.name }, .member("balance", balance) { $0.balance },
+            .id("id") { $0.commitment.id },
+            .integer("amount") { $0.commitment.amount },
+            .choice("status", statuses) { $0.commitment.status.name },
+            .member("balance", balance) { $0.balance },
         ]
     )
 
@@ -114,7 +130,8 @@ package enum CommitmentSchemas {
     private static let shown = ResponseSchema<ListedCommitment>(
         "RaisedPaddle",
         [
-            .integer("paddle") { $0.commitment.paddle }, .integer("amount") { $0.commitment.amount },
+            .integer("paddle") { $0.commitment.paddle },
+            .integer("amount") { $0.commitment.amount },
             .text("name", .orAbsent, "Present if the guest chose to show it.") { $0.name },
         ]
     )

@@ -60,14 +60,18 @@ struct OwnCommitmentPages: SimplePageGroup {
 
         var path: String { "/\(kind.name)s/\(id)/commitments" }
 
-        init(_ kind: GuestObject.Kind, _ call: PageCall) throws { (self.kind, id) = (kind, try call.id(kind.name)) }
+        init(_ kind: GuestObject.Kind, _ call: PageCall) throws {
+            self.kind = kind
+            id = try call.id(kind.name)
+        }
     }
 
     private func show(_ place: Place, _ call: PageCall) async throws -> PageReply {
         let found = try await CheckoutView.reading(call) {
             try await platform.commitments.own(place.id, for: call.user())
         }
-        let (own, event) = (found.own, try await platform.events.event(found.own.event).record)
+        let own = found.own
+        let event = try await platform.events.event(found.own.event).record
         try await PageScope.host([event], platform)
         let isPaid = own.open.isEmpty && found.statement.sum(\.paid).amount > 0
         var view = View(
@@ -85,7 +89,9 @@ struct OwnCommitmentPages: SimplePageGroup {
             if !own.open.isEmpty { try await offerPayment(of: own, to: event, at: place, in: &view, call) }
             return .page("own-commitments", view, title: view.headline)
         }
-        (view.isPending, view.provider, view.canCancel) = (true, payment.nextAction, payment.awaitsCheckout)
+        view.isPending = true
+        view.provider = payment.nextAction
+        view.canCancel = payment.awaitsCheckout
         return PageReply.page(
             "own-commitments",
             view,
@@ -117,7 +123,8 @@ struct OwnCommitmentPages: SimplePageGroup {
         in view: inout View,
         _ call: PageCall
     ) async throws {
-        (view.due, view.minorUnits) = (MoneyText.short(own.due), own.due.amount)
+        view.due = MoneyText.short(own.due)
+        view.minorUnits = own.due.amount
         view.takesCards = event.acceptsDonations && platform.acceptsCards && platform.cardFault(in: own.due) == nil
         view.card = call.form.notice == nil ? call.form.text("card") : nil
         if view.card == nil {

@@ -32,9 +32,8 @@ struct ContactPages: SimplePageGroup {
 
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let organization: OrganizationID = try call.id("organization")
-        let (details, key) = (
-            try call.read { $0.contactDetails() }, try call.formKey(for: .createContact.with(organization))
-        )
+        let details = try call.read { $0.contactDetails() }
+        let key = try call.formKey(for: .createContact.with(organization))
         return try await call.confirming("We are adding the contact") {
             let response = try await call.runIdempotent {
                 try await contacts.create(details, in: organization, by: call.user(), once: key) {
@@ -58,7 +57,8 @@ struct ContactPages: SimplePageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        let id: DonorID = try call.id("contact")
+        let organization: OrganizationID = try call.id("organization")
         let stored: PageCall.StoredFields = { form in
             form.suggest(
                 try await platform.donorLists.donor(id.rawValue, of: organization, for: call.user()).whole.details
@@ -92,7 +92,8 @@ struct ContactPages: SimplePageGroup {
     }
 
     @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (DonorID, OrganizationID) = (try call.id("contact"), try call.id("organization"))
+        let id: DonorID = try call.id("contact")
+        let organization: OrganizationID = try call.id("organization")
         return try await call.confirming("We are deleting the contact") {
             try await call.repeating { try await contacts.delete(id, of: organization, by: call.user()) }
             return .redirect("/organizations/\(organization)/donors?deleted")

@@ -15,8 +15,10 @@ struct DecidedLineView: Sendable {
     let options: [SelectOption]
 
     init(_ decided: DecidedLine, in file: GiftImport, _ form: Form) {
-        let (decision, money) = (decided.decision, decided.decision.money)
-        (upload, line) = (decided.appearance.upload.description, "\(decided.appearance.line)")
+        let decision = decided.decision
+        let money = decided.decision.money
+        upload = decided.appearance.upload.description
+        line = "\(decided.appearance.line)"
         let amount = (money.amount < 0 ? "−" : "") + MoneyText.short(Money(abs(money.amount), money.currency))
         what = "\(amount) on \(DonorsText.day(decision.date))"
         let isGone =

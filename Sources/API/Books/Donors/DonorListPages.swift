@@ -155,7 +155,8 @@ struct DonorListPages: PlatformPageGroup {
         let organization: OrganizationID = try call.id("organization")
         let root = "/organizations/\(organization)"
         let form = call.prefilledForm(["q"])
-        let (search, query) = (TextSearch(form.text("q") ?? ""), form.query(["q"]))
+        let search = TextSearch(form.text("q") ?? "")
+        let query = form.query(["q"])
         let page = try await lists.donors(
             of: organization,
             matching: search,
@@ -191,10 +192,8 @@ struct DonorListPages: PlatformPageGroup {
         let visit = try await DonorsVisit(call, platform)
         let id = try call.id("donor", as: UserID.self).rawValue
         let profile = try await platform.donorDirectory.profile(DonorID(id), of: visit.organization, for: visit.user)
-        let (donor, record) = (
-            DonorRow(profile.summary, under: visit.root),
-            DonorProfileView(profile, visit, outcome: call.query["done"])
-        )
+        let donor = DonorRow(profile.summary, under: visit.root)
+        let record = DonorProfileView(profile, visit, outcome: call.query["done"])
         var filter = ReceivedGiftFilter()
         filter.donor = id
         let page = try await lists.gifts(
@@ -251,7 +250,8 @@ struct ReceivedGiftRow: Sendable {
             gift.recurring.map { "recurring (\($0.name))" },
         ]
         how = parts.compactMap(\.self).joined(separator: ", ")
-        (message, tribute) = (gift.message, gift.tribute)
+        message = gift.message
+        tribute = gift.tribute
         amount = MoneyText.short(gift.net)
         reduction = Self.reduction(of: gift)
         moveLink = namesDonor ? nil : "\(visit.root)/gifts/\(gift.id)/move"

@@ -131,7 +131,8 @@ struct DonorListRoutes: SimpleRouteGroup {
         [
             .member("id", .id, "Of the user or the contact. Each further name of a guest has its own.") { $0.id },
             .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
-            .text("name", .orNull, "Null for a deleted account.") { $0.name }, .text("email", .orNull) { $0.email },
+            .text("name", .orNull, "Null for a deleted account.") { $0.name },
+            .text("email", .orNull) { $0.email },
             .text("address", .orAbsent, "The postal address.") { $0.address },
             .flag("allowContact", "Whether they agreed to messages, and have not unsubscribed.") { $0.allowsContact },
         ]
@@ -144,17 +145,23 @@ struct DonorListRoutes: SimpleRouteGroup {
 
     private static let giftIdentity: [ResponseSchema<ReceivedGift>.Member] = [
         .member("id", .id, "The id of the transaction, by which it is refunded, or of the offline gift.") { $0.id },
-        .choice("source", ReceivedGift.Source.allCases.map(\.name)) { $0.source.name }, .id("eventId") { $0.event },
-        .text("eventName") { $0.cause }, .member("date", .date, "In the organization's time zone.") { $0.date },
-        .time("createdAt") { $0.createdAt }, .choice("method", ReceivedGift.methods) { $0.method },
+        .choice("source", ReceivedGift.Source.allCases.map(\.name)) { $0.source.name },
+        .id("eventId") { $0.event },
+        .text("eventName") { $0.cause },
+        .member("date", .date, "In the organization's time zone.") { $0.date },
+        .time("createdAt") { $0.createdAt },
+        .choice("method", ReceivedGift.methods) { $0.method },
         .text("gatewayMethod", .orAbsent, "With `card`: the method that has paid in its place, such as `paypal`.") {
             $0.gatewayMethod?.name
         },
     ]
 
     private static let giftMoney: [ResponseSchema<ReceivedGift>.Member] = [
-        .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
-        .integer("refunded") { $0.refunded }, .integer("chargedBack") { $0.chargedBack }, .flag("void") { $0.isVoid },
+        .integer("amount") { $0.money.amount },
+        .currency("currency") { $0.money.currency },
+        .integer("refunded") { $0.refunded },
+        .integer("chargedBack") { $0.chargedBack },
+        .flag("void") { $0.isVoid },
         .integer("net", "What the organization has kept, before fees.") { $0.net.amount },
         .integer("coveredFee", "The part of `amount` that the donor added for the card fee.") { $0.coveredFee },
         .integer("fee", .orNull, "The gateway's fee, whoever bears it; null until it is known.") { $0.fee },
@@ -165,14 +172,16 @@ struct DonorListRoutes: SimpleRouteGroup {
         "GiftReturn",
         [
             .choice("kind", GiftReturn.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
-            .member("date", .date) { $0.date }, .integer("amount") { $0.amount },
+            .member("date", .date) { $0.date },
+            .integer("amount") { $0.amount },
         ]
     )
 
     private static let giftNumbers: [ResponseSchema<ReceivedGift>.Member] = [
         .text("receiptNumber", .orAbsent, "An anonymous donation has no number but `id`.") { $0.receiptNumber },
         .text("gatewayId", .orAbsent, "The gateway's id of the charge.") { $0.gatewayID },
-        .id("donationId", .orAbsent) { $0.donation }, .id("paymentId", .orAbsent) { $0.payment },
+        .id("donationId", .orAbsent) { $0.donation },
+        .id("paymentId", .orAbsent) { $0.payment },
     ]
 
     private static let giftDetails: [ResponseSchema<ReceivedGift>.Member] = [
@@ -180,13 +189,15 @@ struct DonorListRoutes: SimpleRouteGroup {
         .member("donor", listedDonor, .orAbsent, "`allowContact` is about this gift.") { $0.donor },
         .member("recurring", recurring, .orAbsent, "The status of its recurring gift.") { $0.recurring?.name },
         .text("message", .orAbsent, "Or the note of an offline gift.") { $0.message },
-        .text("tribute", .orAbsent) { $0.tribute }, .text("reference", .orAbsent) { $0.reference },
+        .text("tribute", .orAbsent) { $0.tribute },
+        .text("reference", .orAbsent) { $0.reference },
     ]
 
     private static let summary = ResponseSchema<DonorSummary>(
         "DonorSummary",
         [
-            .member("donor", listedDonor) { $0.donor }, .integer("gifts") { Int64($0.giftCount) },
+            .member("donor", listedDonor) { $0.donor },
+            .integer("gifts") { Int64($0.giftCount) },
             .member("given", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.given.all },
             .date("lastGift", .orNull) { $0.lastGift },
             .member("recurring", recurring, .orAbsent, "The most active of their recurring gifts.") {

@@ -38,7 +38,8 @@ struct DonorProfileView: Sendable {
 
     init(_ profile: DonorProfile, _ visit: DonorsVisit, outcome: String? = nil) {
         let donor = profile.summary.whole
-        (isErased, isBounced) = (donor.name == nil, profile.isBounced)
+        isErased = donor.name == nil
+        isBounced = profile.isBounced
         // After an unsubscription, the date is that of a consent which no longer holds.
         let isCurrent = profile.summary.donor.allowsContact == donor.details.allowsContact
         consentDay =

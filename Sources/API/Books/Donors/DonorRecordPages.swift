@@ -153,7 +153,8 @@ struct DonorRecordPages: SimplePageGroup {
     @Sendable private func showStopping(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
         let profile = try await directory.profile(call.id("donor"), of: visit.organization, for: visit.user)
-        let (id, donor) = (try call.id("gift", as: RecurringGiftID.self), profile.summary.whole)
+        let id = try call.id("gift", as: RecurringGiftID.self)
+        let donor = profile.summary.whole
         let card = DonorCard(donor.id, donor.details, visit)
         guard let found = profile.recurringGifts.first(where: { $0.id == id }) else { return .redirect(card.link) }
         return .page(
@@ -164,7 +165,8 @@ struct DonorRecordPages: SimplePageGroup {
     }
 
     @Sendable private func stop(_ call: PageCall) async throws -> PageReply {
-        let (id, donor): (RecurringGiftID, DonorID) = (try call.id("gift"), try call.id("donor"))
+        let id: RecurringGiftID = try call.id("gift")
+        let donor: DonorID = try call.id("donor")
         return try await change(call, donor, .stopped) { try await directory.stop(id, from: donor, of: $0, by: $1) }
     }
 }

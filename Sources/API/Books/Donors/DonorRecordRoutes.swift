@@ -107,8 +107,10 @@ private enum DonorSchemas {
     private static let record = ResponseSchema<DonorRecord>(
         "DonorRecord",
         [
-            .id("id") { $0.id }, .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
-            .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
+            .id("id") { $0.id },
+            .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
+            .text("name") { $0.details.name },
+            .text("email", .orAbsent) { $0.details.email },
             .text("address", .orAbsent) { $0.details.address },
         ]
     )
@@ -118,7 +120,8 @@ private enum DonorSchemas {
     static let duplicate = ResponseSchema<DonorDuplicate>(
         "DonorDuplicate",
         [
-            .member("donor", record) { $0.donor.records[0] }, .member("other", record) { $0.other.records[0] },
+            .member("donor", record) { $0.donor.records[0] },
+            .member("other", record) { $0.other.records[0] },
             .member("same", .list(of: traits), "Empty if the names are only similar.") { $0.traits.map { "\($0)" } },
         ]
     )
@@ -126,7 +129,8 @@ private enum DonorSchemas {
     private static let series = ResponseSchema<DonorProfile.Series>(
         "DonorRecurringGift",
         [
-            .id("id") { $0.id }, .integer("amount", "The organization's share.") { $0.money.amount },
+            .id("id") { $0.id },
+            .integer("amount", "The organization's share.") { $0.money.amount },
             .currency("currency") { $0.money.currency },
             .choice("interval", GiftInterval.allCases.map(\.name)) { $0.interval.name },
             .choice("status", RecurringGift.Status.allCases.map(\.name)) { $0.status.name },
@@ -142,7 +146,8 @@ private enum DonorSchemas {
         .flag("company") { $0.summary.whole.details.isCompany },
         .text("language", .orAbsent, "The one that staff have recorded.") { $0.summary.whole.details.language?.name },
         .time("consentAt", .orAbsent, "When they last agreed to messages, or withdrew.") { $0.summary.whole.consentAt },
-        .flag("emailCorrected") { $0.summary.whole.isEmailCorrected }, .flag("bounced") { $0.isBounced },
+        .flag("emailCorrected") { $0.summary.whole.isEmailCorrected },
+        .flag("bounced") { $0.isBounced },
     ]
 
     private static let related: [ResponseSchema<DonorProfile>.Member] = [

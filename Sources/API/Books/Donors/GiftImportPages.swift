@@ -52,7 +52,8 @@ struct GiftImportPages: SimplePageGroup {
     // MARK: One import
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (found, visit) = (try await call.giftImport(imports), try await DonorsVisit(call, platform))
+        let found = try await call.giftImport(imports)
+        let visit = try await DonorsVisit(call, platform)
         let upload = found.record
         if upload.isStatement { return try await call.showStatement(found, platform) }
         var view = GiftImportView(found, visit, call.form)
@@ -90,8 +91,10 @@ struct GiftImportPages: SimplePageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (found, user) = (try await call.giftImport(imports), try call.user())
-        let (id, list) = (found.record.id, "/organizations/\(found.record.organization)/imports")
+        let found = try await call.giftImport(imports)
+        let user = try call.user()
+        let id = found.record.id
+        let list = "/organizations/\(found.record.organization)/imports"
         return try await call.confirming("We are changing the import") {
             switch call.form.text("step") {
             case "undo":
@@ -115,7 +118,9 @@ struct GiftImportPages: SimplePageGroup {
     /// - Returns: Whether the import is confirmed.
     private func submitPreview(_ shown: Stored<GiftImport>, _ call: PageCall) async throws -> Bool {
         guard shown.record.status == .preview else { return true }
-        let (id, user, form) = (shown.record.id, try call.user(), call.form)
+        let id = shown.record.id
+        let user = try call.user()
+        let form = call.form
         let isConfirming = form.text("step") == "confirm" && !form.isTicked("update") && !form.isTicked("next")
         let input = try call.read { GiftImportForm(&$0, of: shown.record) }
         if isConfirming || input.hasChanges, form.text("version") != "\(shown.version.rawValue)" {

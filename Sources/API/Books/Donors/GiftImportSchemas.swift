@@ -97,9 +97,12 @@ package enum GiftImportSchemas {
     )
 
     private static let basics: [ResponseSchema<GiftImport>.Member] = [
-        .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
+        .id("id") { $0.id },
+        .id("organizationId") { $0.organization },
+        .id("eventId") { $0.event },
         .choice("status", GiftImport.Status.allCases.dropFirst().map(\.name)) { $0.status.name },
-        .member("progress", progress) { $0 }, .time("createdAt") { $0.createdAt },
+        .member("progress", progress) { $0 },
+        .time("createdAt") { $0.createdAt },
         .id("duplicateOf", .orAbsent, "An import that has booked the same file. This one books nothing.") {
             $0.duplicateOf
         },
@@ -167,7 +170,8 @@ package enum GiftImportSchemas {
     private static let plan = ResponseSchema<(upload: GiftImport, forecast: ImportForecast)>(
         "ImportPlan",
         [
-            .integer("new") { Int64($0.forecast.new) }, .integer("known") { Int64($0.forecast.known) },
+            .integer("new") { Int64($0.forecast.new) },
+            .integer("known") { Int64($0.forecast.known) },
             .integer("probablyKnown") { Int64($0.forecast.probablyKnown) },
             .integer("replacing") { Int64($0.forecast.replacing) },
             .integer("ownCharges", "The known rows that this site has charged.") { Int64($0.forecast.ownCharges) },
@@ -186,8 +190,11 @@ package enum GiftImportSchemas {
     private static let fund = ResponseSchema<(fund: ImportForecast.Fund, event: EventID?)>(
         "ImportFund",
         [
-            .text("id") { $0.fund.id }, .text("value") { $0.fund.label }, .integer("count") { Int64($0.fund.count) },
-            .integer("sum") { $0.fund.sum }, .id("eventId", .orNull, "Null for the import's own event.") { $0.event },
+            .text("id") { $0.fund.id },
+            .text("value") { $0.fund.label },
+            .integer("count") { Int64($0.fund.count) },
+            .integer("sum") { $0.fund.sum },
+            .id("eventId", .orNull, "Null for the import's own event.") { $0.event },
             .id("suggestedEventId", .orNull, "The event that has its name.") { $0.fund.suggestion },
         ]
     )
@@ -204,8 +211,11 @@ package enum GiftImportSchemas {
     private static let match = ResponseSchema<ReceivedGift>(
         "ImportMatch",
         [
-            .text("id") { "\($0.id)" }, .id("eventId") { $0.event }, .text("name", .orNull) { $0.donor?.name },
-            .integer("amount") { $0.money.amount }, .member("date", .date) { $0.date },
+            .text("id") { "\($0.id)" },
+            .id("eventId") { $0.event },
+            .text("name", .orNull) { $0.donor?.name },
+            .integer("amount") { $0.money.amount },
+            .member("date", .date) { $0.date },
             .text("reference", .orNull) { $0.reference },
         ]
     )
@@ -215,7 +225,9 @@ package enum GiftImportSchemas {
         [
             .text("id") { $0.id },
             .integer("column", .orNull, "Null for a doubt about whole rows.") { $0.column.map { Int64($0) } },
-            .text("value") { $0.label }, .integer("count") { Int64($0.count) }, .integer("sum") { $0.sum },
+            .text("value") { $0.label },
+            .integer("count") { Int64($0.count) },
+            .integer("sum") { $0.sum },
             .member("include", .flag, .orNull, "Null for an unknown value without an answer.") { $0.isIncluded },
             .flag("needsAnswer") { $0.needsAnswer },
             .flag("refund", "Whether including its rows deducts them from their gifts.") { $0.isRefund },
@@ -227,10 +239,13 @@ package enum GiftImportSchemas {
     private static let row: [ResponseSchema<ImportLine>.Member] = [
         .integer("line") { Int64($0.line) },
         .choice("outcome", ImportLine.Outcome.allCases.map(\.rawValue)) { $0.outcome.rawValue },
-        .text("reason", .orNull) { $0.reason }, .text("name", .orNull) { $0.donor?.name },
-        .text("email", .orNull) { $0.donor?.email }, .text("address", .orNull) { $0.donor?.address },
+        .text("reason", .orNull) { $0.reason },
+        .text("name", .orNull) { $0.donor?.name },
+        .text("email", .orNull) { $0.donor?.email },
+        .text("address", .orNull) { $0.donor?.address },
         .integer("amount", .orNull, "Before refunds; negative if the money went out.") { $0.amount },
-        .integer("refunded") { $0.refunded }, .member("date", .date, .orNull) { $0.date },
+        .integer("refunded") { $0.refunded },
+        .member("date", .date, .orNull) { $0.date },
         .member("standing", .choice(ImportStanding.allCases.map(\.rawValue)), .orAbsent) { $0.standing?.rawValue },
         .member("question", .choice(ImportDoubt.ofRows.map(\.name)), .orAbsent) { $0.doubt?.name },
         .member("answer", .choice(ImportAnswer.allCases.map(\.name)), .orAbsent) { $0.answer?.name },
@@ -240,7 +255,8 @@ package enum GiftImportSchemas {
     private static let progress = ResponseSchema<GiftImport>(
         "ImportProgress",
         [
-            .integer("booked") { Int64($0.booked) }, .member("sum", .money) { Money($0.bookedSum, $0.currency) },
+            .integer("booked") { Int64($0.booked) },
+            .member("sum", .money) { Money($0.bookedSum, $0.currency) },
             .integer("skipped", "The rows that earlier imports had booked.") { Int64($0.skipped) },
             .integer("updated", "The earlier gifts that it has corrected, refunded or voided.") { Int64($0.updated) },
             .integer("repeated", "A warning: the booked gifts whose id an earlier import has for another day.") {
@@ -267,20 +283,25 @@ package enum GiftImportSchemas {
             ) {
                 $0.topic.name
             },
-            .text("text") { $0.text }, .integer("line") { Int64($0.line) },
+            .text("text") { $0.text },
+            .integer("line") { Int64($0.line) },
             .member("choices", .list(of: choice)) { $0.choices },
         ]
     )
 
     private static let choice = ResponseSchema<ImportPreview.Choice>(
         "ImportChoice",
-        [.text("answer") { $0.answer }, .text("meaning") { $0.meaning }]
+        [
+            .text("answer") { $0.answer },
+            .text("meaning") { $0.meaning },
+        ]
     )
 
     private static let error = ResponseSchema<ImportPreview.LineError>(
         "ImportError",
         [
-            .integer("line") { Int64($0.line) }, .text("column", .orAbsent) { $0.column?.name },
+            .integer("line") { Int64($0.line) },
+            .text("column", .orAbsent) { $0.column?.name },
             .text("detail") { $0.detail },
         ]
     )
@@ -288,9 +309,11 @@ package enum GiftImportSchemas {
     private static let sample = ResponseSchema<ImportPreview.Sample>(
         "ImportSample",
         [
-            .integer("line") { Int64($0.line) }, .text("name", .orNull) { $0.name },
+            .integer("line") { Int64($0.line) },
+            .text("name", .orNull) { $0.name },
             .text("email", .orNull) { $0.email },
-            .integer("amount") { $0.amount }, .member("date", .date) { $0.date },
+            .integer("amount") { $0.amount },
+            .member("date", .date) { $0.date },
         ]
     )
 

@@ -41,7 +41,9 @@ extension GiftImportView {
                 row.donor?.address?.replacing("\n", with: ", "),
             ].compactMap(\.self).joined(separator: " · ")
             reason = row.outcome == .undecided ? "It depends on your answer." : row.reason
-            (standing, answers, isAnswered) = (row.standingText, row.answerOptions, row.answer != nil)
+            standing = row.standingText
+            answers = row.answerOptions
+            isAnswered = row.answer != nil
             question =
                 switch row.doubt {
                 case .refund:
@@ -61,7 +63,8 @@ extension GiftImportView {
     }
 
     static func valueGroups(of upload: GiftImport) -> [ValueGroup] {
-        var (groups, rest) = ([ValueGroup](), upload.preview.values[...])
+        var groups = [ValueGroup]()
+        var rest = upload.preview.values[...]
         while let first = rest.first {
             let values = rest.prefix { $0.column == first.column }
             rest = rest.dropFirst(values.count)

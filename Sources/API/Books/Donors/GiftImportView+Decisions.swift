@@ -34,7 +34,8 @@ extension GiftImportView {
         init(_ upload: GiftImport, _ visit: DonorsVisit) {
             let count = { (number: Int, noun: String) in number == 0 ? nil : DonorsText.count(number, noun) }
             plannedPayments = count(upload.preview.forecast?.payments ?? 0, "payment")
-            (payments, unpaid) = (count(upload.payments, "payment"), count(upload.unpaid, "row"))
+            payments = count(upload.payments, "payment")
+            unpaid = count(upload.unpaid, "row")
             link = upload.hasDecisions && !upload.isBusy ? "\(visit.root)/imports/\(upload.id)/decisions" : nil
             keptCount = count(upload.keptCount, "payment")
             kept = upload.kept.map { Kept($0, in: upload.currency) }

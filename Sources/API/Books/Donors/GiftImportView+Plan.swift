@@ -43,7 +43,8 @@ extension GiftImportView {
             else { return nil }
             let text = { (doubt: ImportDoubt) in forecast.open[doubt] == nil ? nil : forecast.text(of: doubt) }
             figures = Self.figures(forecast)
-            (fundQuestion, sizeWarning) = (text(.funds), text(.size))
+            fundQuestion = text(.funds)
+            sizeWarning = text(.size)
             // Other columns or causes change which rows are known.
             openTexts = text(.columns) == nil && fundQuestion == nil ? ImportDoubt.ofRows.compactMap(text) : []
             funds = forecast.funds.map { Self.fund($0, of: upload, visit) }

@@ -56,13 +56,16 @@ struct GiftImportView: Sendable {
     let progressEnd: String
 
     init(_ stored: Stored<GiftImport>, _ visit: DonorsVisit, _ form: Form) {
-        let (upload, preview) = (stored.record, stored.record.preview)
+        let upload = stored.record
+        let preview = stored.record.preview
         headline = Self.headline(upload.status)
-        let (forecast, causes) = (preview.forecast, upload.causes)
+        let forecast = preview.forecast
+        let causes = upload.causes
         let isOpen = !preview.questions.isEmpty || forecast?.open.isEmpty == false
         event = causes.count > 1 ? nil : upload.event.description
         cause = visit.names(of: causes)
-        (isPlanned, plan) = (upload.isPlanned, Plan(upload, visit))
+        isPlanned = upload.isPlanned
+        plan = Plan(upload, visit)
         decisions = Decisions(upload, visit)
         version = "\(stored.version.rawValue)"
         rows = DonorsText.count(forecast?.bookable ?? preview.rows, "gift")

@@ -33,7 +33,8 @@ struct ImportLayoutView: Sendable {
             return Question(field: question.topic.name, text: question.text, choices: choices)
         }
         // A notation can be changed once it has been answered or derived.
-        let (order, mark) = (upload.layout?.dateOrder, upload.layout?.decimalMark)
+        let order = upload.layout?.dateOrder
+        let mark = upload.layout?.decimalMark
         dateOrders = (order == nil ? [] : ImportDate.Order.allCases).map {
             SelectOption(
                 value: $0.name,

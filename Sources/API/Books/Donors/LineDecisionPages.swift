@@ -29,7 +29,8 @@ struct LineDecisionPages: SimplePageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (upload, user) = (try await call.giftImport(imports).record, try call.user())
+        let upload = try await call.giftImport(imports).record
+        let user = try call.user()
         let (line, decision) = try call.read { form in
             (form.required("line", "Line", IntegerRule.integer(1...Int64(GiftImport.maxBytes))), Self.decision(&form))
         }

@@ -56,7 +56,8 @@ enum LineDecisionSchemas {
     static let line = ResponseSchema<DecidedLine>(
         "ImportDecision",
         [
-            .integer("line") { Int64($0.appearance.line) }, .member("date", .date) { $0.decision.date },
+            .integer("line") { Int64($0.appearance.line) },
+            .member("date", .date) { $0.decision.date },
             .integer("amount") { $0.decision.money.amount },
             .choice("decision", LineDecision.Kind.allCases.map(\.name)) { $0.decision.kind.name },
             .member("target", item, .orAbsent, "The gift, sale or deposit that the line is.") { $0.subject },
@@ -69,21 +70,28 @@ enum LineDecisionSchemas {
         "ImportMoney",
         [
             .choice("kind", Set(MoneyReference.Kind.allCases.map(\.name)).sorted()) { $0.id.kind.name },
-            .text("id") { "\($0.id.id)" }, .text("name", .orNull) { $0.names.first },
+            .text("id") { "\($0.id.id)" },
+            .text("name", .orNull) { $0.names.first },
             .text("reference", .orNull) { $0.reference },
-            .integer("amount", "Received, or still due.") { $0.money.amount }, .member("date", .date) { $0.date },
+            .integer("amount", "Received, or still due.") { $0.money.amount },
+            .member("date", .date) { $0.date },
         ]
     )
 
     private static let donor = ResponseSchema<DonorChoice>(
         "ImportDonor",
-        [.id("id", .orNull, "Null for a new donor.") { $0.id }, .text("name", .orNull) { $0.name }]
+        [
+            .id("id", .orNull, "Null for a new donor.") { $0.id },
+            .text("name", .orNull) { $0.name },
+        ]
     )
 
     private static let kept = ResponseSchema<KeptMoney>(
         "ImportKeptPayment",
         [
-            .text("id") { "\($0.id.id)" }, .integer("amount") { $0.amount }, .member("date", .date) { $0.date },
+            .text("id") { "\($0.id.id)" },
+            .integer("amount") { $0.amount },
+            .member("date", .date) { $0.date },
             .choice("reason", KeptMoney.Reason.allCases.map(\.name)) { $0.reason.name },
         ]
     )

@@ -191,7 +191,8 @@ struct OfflineGiftPages: PlatformPageGroup {
     }
 
     @Sendable private func showTerms(_ call: PageCall) async throws -> PageReply {
-        let (view, gift) = (try await view(call), try await gift(call))
+        let view = try await view(call)
+        let gift = try await gift(call)
         if view.isVoid { return .redirect(view.link) }
         let form = call.form.editing { gift.terms.suggest(in: &$0, gift.money.currency) }
         return .page("tax-terms", view, title: "Change the deductible part", form: form)

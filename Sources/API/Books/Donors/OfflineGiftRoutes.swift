@@ -263,39 +263,55 @@ package enum OfflineGiftSchemas {
 
     private static let refund = ResponseSchema<OfflineRefund>(
         "OfflineRefund",
-        [.member("date", .date) { $0.date }, .integer("amount") { $0.amount }]
+        [
+            .member("date", .date) { $0.date },
+            .integer("amount") { $0.amount },
+        ]
     )
 
     private static let giftTerms: [ResponseSchema<OfflineGift>.Member] = [
-        .text("benefit", .orAbsent) { $0.terms.benefit }, .integer("valueReceived") { $0.terms.valueReceived },
+        .text("benefit", .orAbsent) { $0.terms.benefit },
+        .integer("valueReceived") { $0.terms.valueReceived },
         .flag("noTaxReceipt") { !$0.terms.isDeductible },
         .member("postmarkedOn", .date, .orAbsent) { $0.terms.postmarkedOn },
     ]
 
     private static let giftBasics: [ResponseSchema<OfflineGift>.Member] = [
-        .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("eventId") { $0.event },
-        .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+        .id("id") { $0.id },
+        .id("organizationId") { $0.organization },
+        .id("eventId") { $0.event },
+        .integer("amount") { $0.money.amount },
+        .currency("currency") { $0.money.currency },
         .member("date", .date) { $0.date },
         .choice("method", OfflineGift.Method.allCases.map(\.name)) { $0.method.name },
     ]
 
     private static let giftDetails: [ResponseSchema<OfflineGift>.Member] = [
         .choice("status", ["recorded", "void"]) { $0.isVoid ? "void" : "recorded" },
-        .id("contactId", .orAbsent) { $0.contact }, .text("reference", .orAbsent) { $0.reference },
-        .text("note", .orAbsent) { $0.note }, .id("importId", .orAbsent) { $0.importID },
-        .time("createdAt") { $0.recordedAt }, .time("voidedAt", .orAbsent) { $0.voidedAt },
-        .integer("refunded") { $0.refunded }, .flag("showName") { $0.showsName },
+        .id("contactId", .orAbsent) { $0.contact },
+        .text("reference", .orAbsent) { $0.reference },
+        .text("note", .orAbsent) { $0.note },
+        .id("importId", .orAbsent) { $0.importID },
+        .time("createdAt") { $0.recordedAt },
+        .time("voidedAt", .orAbsent) { $0.voidedAt },
+        .integer("refunded") { $0.refunded },
+        .flag("showName") { $0.showsName },
     ]
 
     static let contact = ResponseSchema<DonorRecord>(
         "Contact",
         [
-            .id("id") { $0.id }, .text("name") { $0.details.name }, .text("email", .orAbsent) { $0.details.email },
-            .text("address", .orAbsent) { $0.details.address }, .flag("allowContact") { $0.details.allowsContact },
-            .integer("gifts") { Int64($0.giftCount) }, .member("given", .list(of: .money)) { $0.given.all },
+            .id("id") { $0.id },
+            .text("name") { $0.details.name },
+            .text("email", .orAbsent) { $0.details.email },
+            .text("address", .orAbsent) { $0.details.address },
+            .flag("allowContact") { $0.details.allowsContact },
+            .integer("gifts") { Int64($0.giftCount) },
+            .member("given", .list(of: .money)) { $0.given.all },
             .text("firstName", .orAbsent) { $0.details.firstName },
             .text("lastName", .orAbsent) { $0.details.lastName },
-            .flag("company") { $0.details.isCompany }, .text("language", .orAbsent) { $0.details.language?.name },
+            .flag("company") { $0.details.isCompany },
+            .text("language", .orAbsent) { $0.details.language?.name },
         ]
     )
 

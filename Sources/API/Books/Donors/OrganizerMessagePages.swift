@@ -127,9 +127,8 @@ struct OrganizerMessagePages: SimplePageGroup {
     }
 
     @Sendable private func stop(_ call: PageCall) async throws -> PageReply {
-        let (id, organization): (OrganizerMessageID, OrganizationID) = (
-            try call.id("message"), try call.id("organization")
-        )
+        let id: OrganizerMessageID = try call.id("message")
+        let organization: OrganizationID = try call.id("organization")
         try await call.repeating { try await messages.stop(id, of: organization, by: call.user()) }
         return .redirect("/organizations/\(organization)/messages")
     }

@@ -88,7 +88,8 @@ package enum OrganizerMessageSchemas {
     private static let content: [ResponseSchema<OrganizerMessage>.Member] = [
         .id("id") { $0.id },
         .choice("audience", OrganizerMessage.Audience.allCases.map(\.name)) { $0.draft.audience.name },
-        .id("eventId", .orAbsent) { $0.draft.event }, .text("subject") { $0.draft.subject },
+        .id("eventId", .orAbsent) { $0.draft.event },
+        .text("subject") { $0.draft.subject },
         .text("text") { $0.draft.text },
     ]
 

@@ -32,7 +32,8 @@ struct DeclarationPages: OrganizerPageGroup {
     private func showList(_ call: PageCall, of id: DonorID?) async throws -> PageReply {
         let visit = try await GiftAidVisit(call, platform)
         let page = try await visit.giftAid.declarations(of: id, call.page(limit: GiftAidVisit.pageSize))
-        var (form, person): (Form, String?) = (call.form, nil)
+        var form: Form = call.form
+        var person: String? = nil
         if let id {
             guard let donor = try await visit.giftAid.donor(id) else { throw Problem.notFound() }
             person = donor.details.isCompany ? nil : donor.name

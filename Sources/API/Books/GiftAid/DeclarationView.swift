@@ -14,8 +14,11 @@ struct DeclarationView: Sendable {
     let isOpen: Bool
 
     init(_ found: GiftAidDeclaration, today: CalendarDate) {
-        (id, charity, wording) = (found.id.description, found.charity, found.wording)
-        (who, home) = (found.details.name, found.details.addressLine)
+        id = found.id.description
+        charity = found.charity
+        wording = found.wording
+        who = found.details.name
+        home = found.details.addressLine
         day = Self.text(found.madeOn)
         state =
             found.status == .void ? tr("Not valid") : found.cancelledFrom.map { tr("Cancelled from \(Self.text($0))") }

@@ -51,7 +51,8 @@ struct GiftAidClaimPages: OrganizerPageGroup {
 
     @Sendable private func showNext(_ call: PageCall) async throws -> PageReply {
         let visit = try await GiftAidVisit(call, platform)
-        var (form, next): (Form, GiftAidClaimView?) = (call.form, nil)
+        var form: Form = call.form
+        var next: GiftAidClaimView? = nil
         do {
             if form.faults.isEmpty {
                 next = GiftAidClaimView(try await visit.giftAid.preview(call.read(Self.selection)), visit)
@@ -100,7 +101,8 @@ struct GiftAidClaimPages: OrganizerPageGroup {
     }
 
     @Sendable private func setPaid(_ call: PageCall) async throws -> PageReply {
-        let (visit, id) = (try await GiftAidVisit(call, platform), try call.id("claim", as: GiftAidClaimID.self))
+        let visit = try await GiftAidVisit(call, platform)
+        let id = try call.id("claim", as: GiftAidClaimID.self)
         let stored: PageCall.StoredFields = {
             Self.suggestPayment(of: try await visit.giftAid.schedule(id).claim, in: &$0)
         }

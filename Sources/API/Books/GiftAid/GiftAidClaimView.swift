@@ -13,7 +13,9 @@ struct GiftAidClaimView: Sendable {
         let amount: String
 
         fileprivate init(_ line: GiftAidLine, remark: String? = nil) {
-            (gift, declaration, who) = ("\(line.gift)", "\(line.declaration)", "\(line.firstName) \(line.lastName)")
+            gift = "\(line.gift)"
+            declaration = "\(line.declaration)"
+            who = "\(line.firstName) \(line.lastName)"
             details = "\(line.date.bookDay) · \(remark ?? line.reason?.words ?? "\(line.house), \(line.postcode)")"
             amount = pounds(line.amount)
         }
@@ -40,11 +42,14 @@ struct GiftAidClaimView: Sendable {
     private(set) var omitted: String?
 
     init(_ claim: GiftAidClaim, _ visit: GiftAidVisit) {
-        (id, day) = (claim.id.description, visit.day(at: claim.createdAt).bookDay)
-        (amount, tax) = (Self.pounds(claim.amount), Self.pounds(claim.tax))
+        id = claim.id.description
+        day = visit.day(at: claim.createdAt).bookDay
+        amount = Self.pounds(claim.amount)
+        tax = Self.pounds(claim.tax)
         earliest = claim.earliestDate.map { GiftAidSchedule.cell($0) }
         overclaimed = claim.adjusted == 0 ? nil : GiftAidSchedule.cell(pence: claim.overclaimedTax)
-        (hasMore, isWithdrawn) = (claim.hasMore, claim.isWithdrawn)
+        hasMore = claim.hasMore
+        isWithdrawn = claim.isWithdrawn
         let paid = claim.paid ?? 0
         payment = claim.paidOn.map {
             "\(paid < 0 ? "You repaid" : "HMRC paid") \(Self.pounds(abs(paid))) on \($0.bookDay)"
@@ -54,7 +59,8 @@ struct GiftAidClaimView: Sendable {
 
     init(_ schedule: GiftAidSchedule, _ visit: GiftAidVisit) {
         self.init(schedule.claim, visit)
-        (gifts, adjustments) = (schedule.gifts.map { Line($0) }, schedule.adjustments.map { Line($0) })
+        gifts = schedule.gifts.map { Line($0) }
+        adjustments = schedule.adjustments.map { Line($0) }
         held = schedule.held.map { Line($0.line, remark: $0.doubt.words) }
         let pairs = schedule.gifts.compactMap { line in
             schedule.otherNames[line.gift].map { "Gifts of \($0) are claimed for \(line.firstName) \(line.lastName)." }

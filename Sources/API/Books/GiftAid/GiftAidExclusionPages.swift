@@ -17,8 +17,10 @@ struct GiftAidExclusionPages: OrganizerPageGroup {
         let amount: String
 
         init(_ gift: ReceivedGift) {
-            (id, who) = ("\(gift.id)", gift.donor?.name ?? "No name")
-            (day, amount) = (gift.date.bookDay, MoneyText.exact(gift.money))
+            id = "\(gift.id)"
+            who = gift.donor?.name ?? "No name"
+            day = gift.date.bookDay
+            amount = MoneyText.exact(gift.money)
         }
     }
 

@@ -6,25 +6,34 @@ package enum GiftAidSchemas {
     static let declaration = ResponseSchema<GiftAidDeclaration>(
         "GiftAidDeclaration",
         [
-            .id("id") { $0.id }, .id("organizationId") { $0.organization }, .id("donorId") { $0.donor },
+            .id("id") { $0.id },
+            .id("organizationId") { $0.organization },
+            .id("donorId") { $0.donor },
             .choice("status", GiftAidDeclaration.Status.allCases.map(\.rawValue)) { $0.status.rawValue },
             .choice("method", GiftAidDeclaration.Method.allCases.map(\.name)) { $0.method.name },
             .flag("verified", "False if it covers no gifts of merged records.") { $0.isVerified },
-            .text("charity") { $0.charity }, .text("wording") { $0.wording },
+            .text("charity") { $0.charity },
+            .text("wording") { $0.wording },
             .member("details", TaxDetails.schema) { $0.details },
             .member("declaredDetails", TaxDetails.schema) { $0.declaredDetails },
-            .member("madeOn", .date) { $0.madeOn }, .time("recordedAt") { $0.recordedAt },
-            .date("from", .orNull) { $0.from }, .date("to", .orNull) { $0.to },
-            .date("cancelledFrom", .orNull) { $0.cancelledFrom }, .date("confirmedOn", .orNull) { $0.confirmedOn },
-            .text("reference", .orNull) { $0.reference }, .member("history", .list(of: amendment)) { $0.history },
+            .member("madeOn", .date) { $0.madeOn },
+            .time("recordedAt") { $0.recordedAt },
+            .date("from", .orNull) { $0.from },
+            .date("to", .orNull) { $0.to },
+            .date("cancelledFrom", .orNull) { $0.cancelledFrom },
+            .date("confirmedOn", .orNull) { $0.confirmedOn },
+            .text("reference", .orNull) { $0.reference },
+            .member("history", .list(of: amendment)) { $0.history },
         ]
     )
 
     private static let amendment = ResponseSchema<GiftAidAmendment>(
         "GiftAidAmendment",
         [
-            .choice("kind", GiftAidAmendment.Kind.allCases.map(\.name)) { $0.kind.name }, .time("at") { $0.at },
-            .flag("byDonor") { $0.isByDonor }, .date("from", .orAbsent) { $0.from },
+            .choice("kind", GiftAidAmendment.Kind.allCases.map(\.name)) { $0.kind.name },
+            .time("at") { $0.at },
+            .flag("byDonor") { $0.isByDonor },
+            .date("from", .orAbsent) { $0.from },
             .member("details", TaxDetails.schema, .orAbsent) { $0.details },
         ]
     )
@@ -32,20 +41,24 @@ package enum GiftAidSchemas {
     static let claim = ResponseSchema<GiftAidClaim>(
         "GiftAidClaim",
         [
-            .id("id") { $0.id }, .time("createdAt") { $0.createdAt },
+            .id("id") { $0.id },
+            .time("createdAt") { $0.createdAt },
             .date("earliestDate", .orNull) { $0.earliestDate },
-            .integer("amount") { $0.amount }, .integer("tax") { $0.tax },
+            .integer("amount") { $0.amount },
+            .integer("tax") { $0.tax },
             .integer("overclaimedTax") { $0.overclaimedTax },
             .flag("more", "True if lines were left for the next claim.") { $0.hasMore },
             .flag("withdrawn") { $0.isWithdrawn },
-            .date("paidOn", .orAbsent) { $0.paidOn }, .integer("paid", .orAbsent) { $0.paid },
+            .date("paidOn", .orAbsent) { $0.paidOn },
+            .integer("paid", .orAbsent) { $0.paid },
         ]
     )
 
     static let schedule = ResponseSchema<GiftAidSchedule>(
         "GiftAidSchedule",
         [
-            .member("claim", claim) { $0.claim }, .member("gifts", .list(of: line)) { $0.gifts },
+            .member("claim", claim) { $0.claim },
+            .member("gifts", .list(of: line)) { $0.gifts },
             .member("adjustments", .list(of: line)) { $0.adjustments },
             .member("held", .list(of: held), "In a preview, the gifts whose declaration needs a correction.") {
                 $0.held
@@ -64,10 +77,14 @@ package enum GiftAidSchemas {
     private static let line = ResponseSchema<GiftAidLine>(
         "GiftAidLine",
         [
-            .member("giftId", .id) { $0.gift }, .id("declarationId") { $0.declaration },
+            .member("giftId", .id) { $0.gift },
+            .id("declarationId") { $0.declaration },
             .member("date", .date) { $0.date },
-            .text("firstName") { $0.firstName }, .text("lastName") { $0.lastName }, .text("house") { $0.house },
-            .text("postcode") { $0.postcode }, .integer("amount") { $0.amount },
+            .text("firstName") { $0.firstName },
+            .text("lastName") { $0.lastName },
+            .text("house") { $0.house },
+            .text("postcode") { $0.postcode },
+            .integer("amount") { $0.amount },
             .member("reason", .choice(GiftAidLine.Reason.allCases.map(\.name)), .orAbsent) { $0.reason?.name },
         ]
     )
@@ -75,9 +92,11 @@ package enum GiftAidSchemas {
     static let exclusion = ResponseSchema<ReceivedGift>(
         "GiftAidExclusion",
         [
-            .member("giftId", .id) { $0.id }, .member("date", .date) { $0.date },
+            .member("giftId", .id) { $0.id },
+            .member("date", .date) { $0.date },
             .integer("amount") { $0.money.amount },
-            .currency("currency") { $0.money.currency }, .text("donorName", .orNull) { $0.donor?.name },
+            .currency("currency") { $0.money.currency },
+            .text("donorName", .orNull) { $0.donor?.name },
         ]
     )
 

@@ -37,7 +37,8 @@ struct LegacyGiftForms: OrganizerPageGroup {
     }
 
     @Sendable private func move(_ call: PageCall) async throws -> PageReply {
-        let (visit, found) = (try await DonorsVisit(call, platform), try await payment(call))
+        let visit = try await DonorsVisit(call, platform)
+        let found = try await payment(call)
         guard let event = try call.read({ visit.cause(&$0) }) else { throw Problem.notFound() }
         return try await apply(.correct(.init(event: event.id)), to: found, at: .moveOfflineGift, call)
     }

@@ -86,7 +86,8 @@ struct OfflinePaymentPages: OrganizerPageGroup {
 
     private func send(_ kind: PaymentForm, _ call: PageCall) async throws -> PageReply {
         if call.form.text("step") == "edit" { return try await show(kind, call) }
-        let (payments, user) = (platform.offlinePayments, try call.user())
+        let payments = platform.offlinePayments
+        let user = try call.user()
         var target = try target(call)
         target.version = call.form.text("version").flatMap { UInt64($0) }
         let found = try await payments.payment(target, for: user)

@@ -149,12 +149,16 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
     private static let payment = ResponseSchema<RecordedPayment>("OfflinePayment", purpose + receipt + history)
 
     private static let purpose: [ResponseSchema<RecordedPayment>.Member] = [
-        .member("id", .id) { $0.id }, .id("eventId") { $0.event }, .id("reservationId", .orAbsent) { $0.order?.id },
-        .id("contactId", .orAbsent) { $0.gift?.contact }, .flag("final") { $0.isFinal },
+        .member("id", .id) { $0.id },
+        .id("eventId") { $0.event },
+        .id("reservationId", .orAbsent) { $0.order?.id },
+        .id("contactId", .orAbsent) { $0.gift?.contact },
+        .flag("final") { $0.isFinal },
     ]
 
     private static let receipt: [ResponseSchema<RecordedPayment>.Member] = [
-        .integer("amount") { $0.payment.money.amount }, .currency("currency") { $0.payment.money.currency },
+        .integer("amount") { $0.payment.money.amount },
+        .currency("currency") { $0.payment.money.currency },
         .member("date", .date) { $0.payment.date },
         .choice("method", OfflinePayment.Method.allCases.map(\.name)) { $0.payment.method.name },
         .text("reference", .orAbsent) { $0.payment.reference },
@@ -172,7 +176,8 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
     private static let recordedRefund = ResponseSchema<OfflineRefund>(
         "OfflinePaymentRefund",
         [
-            .integer("amount") { $0.amount }, .member("date", .date) { $0.date },
+            .integer("amount") { $0.amount },
+            .member("date", .date) { $0.date },
             .choice("from", RefundSource.allCases.map(\.name)) { $0.isFromHand ? "hand" : "bank" },
             .flag("dueAgain") { $0.isDueAgain },
         ]
@@ -182,8 +187,10 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
         "OfflinePaymentMovement",
         [
             .choice("kind", RecordedPayment.Movement.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
-            .member("date", .date) { $0.date }, .integer("amount") { $0.money.amount },
-            .text("debit") { $0.debit.name }, .text("credit") { $0.credit.name },
+            .member("date", .date) { $0.date },
+            .integer("amount") { $0.money.amount },
+            .text("debit") { $0.debit.name },
+            .text("credit") { $0.credit.name },
         ]
     )
 }

@@ -26,7 +26,8 @@ struct PaymentView: Sendable {
     let refundable: String?
 
     init(_ found: RecordedPayment) {
-        let (payment, root) = (found.payment, "/organizations/\(found.organization)")
+        let payment = found.payment
+        let root = "/organizations/\(found.organization)"
         link = found.link
         summary = [MoneyText.short(payment.money), payment.method.name, payment.reference, payment.date.bookDay]
             .compactMap(\.self).joined(separator: " · ")
@@ -65,8 +66,10 @@ struct PaymentEffectView: Sendable {
 
     /// - Parameter promised: What the promiser owes afterwards, if it pays a promise.
     init(_ effect: PaymentEffect, promised: Money?, _ kind: PaymentForm, _ form: Form, _ visit: DonorsVisit) {
-        let (before, after) = (effect.before, effect.replacement ?? effect.after)
-        (payment, confirmation) = (PaymentView(before), kind.confirmation)
+        let before = effect.before
+        let after = effect.replacement ?? effect.after
+        payment = PaymentView(before)
+        confirmation = kind.confirmation
         fields = form.hidden.filter { $0.name != "step" }
         rows = effect.differences.map { change in
             let amount = change.account == .gifts || change.account == .tickets ? -change.amount : change.amount
@@ -80,11 +83,13 @@ struct PaymentEffectView: Sendable {
             notes.append("It becomes a gift to \(event.details.name).")
         }
         if let old = before.deposit, let new = after.deposit, old.total != new.total {
-            let (from, to) = (MoneyText.exact(old.total), MoneyText.exact(new.total))
+            let from = MoneyText.exact(old.total)
+            let to = MoneyText.exact(new.total)
             notes.append("The deposit of \(old.date.bookDay) changes from \(from) to \(to).")
         }
         for case let order? in [effect.after.order, effect.replacement?.order] where order.status == .paid {
-            let (price, due) = (MoneyText.exact(order.netPrice), MoneyText.exact(order.due))
+            let price = MoneyText.exact(order.netPrice)
+            let due = MoneyText.exact(order.due)
             notes.append("The tickets of \(order.payerName) stay valid. They cost \(price), of which \(due) is due.")
         }
         if let promised { notes.append("\(MoneyText.exact(promised)) of the promise is due.") }

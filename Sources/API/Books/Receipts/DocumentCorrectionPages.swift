@@ -72,7 +72,9 @@ struct DocumentCorrectionPages: OrganizerPageGroup {
     @Sendable private func resolve(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
         guard let number = call.form.text("number").flatMap(DocumentNumber.init) else { throw Problem.notFound() }
-        let (receipts, user, page) = (platform.receipts, try call.user(), visit.home + "/document-corrections")
+        let receipts = platform.receipts
+        let user = try call.user()
+        let page = visit.home + "/document-corrections"
         guard let printed = call.form.text("lastPrinted").flatMap(DocumentNumber.init) else {
             try await call.repeating { try await receipts.sendCorrection(number, of: visit.id, by: user) }
             return .redirect(page + "?sent=1")

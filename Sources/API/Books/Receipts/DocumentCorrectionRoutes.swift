@@ -78,7 +78,8 @@ package struct DocumentCorrectionRoutes: PlatformRouteGroup {
         [
             .text("number") { $0.number.description },
             .choice("status", PendingCorrection.Status.allCases.map(\.name)) { $0.status.name },
-            .text("name", .orNull) { $0.recipient.name }, .text("address", .orNull) { $0.recipient.address },
+            .text("name", .orNull) { $0.recipient.name },
+            .text("address", .orNull) { $0.recipient.address },
             .text("replacement", .orNull) { $0.replacement?.description },
         ]
     )

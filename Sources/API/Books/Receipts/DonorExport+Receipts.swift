@@ -19,7 +19,9 @@ extension DonorExport {
     }
 
     private static func cells(of receipt: Receipt) -> [String?] {
-        let (issuer, first, eligible) = (receipt.issuer, receipt.lines[0], receipt.sum(\.eligible))
+        let issuer = receipt.issuer
+        let first = receipt.lines[0]
+        let eligible = receipt.sum(\.eligible)
         // A tax receipt has certified its gift already, and a small gift needs no form.
         let needsForm = receipt.isValid && receipt.isCertifiable && receipt.printedForm == nil && eligible.amount > 0
         var cells: [String?] = [cell(receipt.issuedNumber), receipt.status, needsForm ? "yes" : "no"]

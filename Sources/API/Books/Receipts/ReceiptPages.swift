@@ -204,7 +204,8 @@ struct ReceiptPages: OrganizerPageGroup {
 
     @Sendable private func resend(_ call: PageCall) async throws -> PageReply {
         let found = try await receipt(call)
-        let (id, number) = (found.organization, found.issuedNumber)
+        let id = found.organization
+        let number = found.issuedNumber
         let key = try call.key(for: .resendReceipt.with(id, number), choosing: .null)
         _ = try await call.runIdempotent {
             try await platform.receipts.resend(
@@ -234,7 +235,9 @@ struct ReceiptPages: OrganizerPageGroup {
 
     @Sendable private func replace(_ call: PageCall) async throws -> PageReply {
         let found = try await receipt(call)
-        let (id, number, user) = (found.organization, found.issuedNumber, try call.user())
+        let id = found.organization
+        let number = found.issuedNumber
+        let user = try call.user()
         let recipient = try call.read { form in
             ReceiptRecipient(
                 name: form.required("name", "Name", ReceiptSchemas.name),

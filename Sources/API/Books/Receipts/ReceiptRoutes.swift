@@ -149,7 +149,8 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 reply: .recorded(ReceiptSchemas.reference, statuses: [200]),
                 problems: [Self.cancelled, Self.noAddress, .noMailServer, .organizationHidden, .dailyLimitReached]
             ) { call in
-                let (number, user) = (try call.receiptNumber(), try call.user())
+                let number = try call.receiptNumber()
+                let user = try call.user()
                 return
                     try await receipts
                     .resend(number, of: call.id("id"), by: user, once: call.key, answer: ReceiptSchemas.answer)

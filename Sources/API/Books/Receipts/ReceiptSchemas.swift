@@ -15,26 +15,33 @@ package enum ReceiptSchemas {
     static let reference = ResponseSchema<Receipt>("ReceiptReference", [.text("number") { $0.printedNumber }])
 
     private static let status: [ResponseSchema<Receipt>.Member] = [
-        .text("number") { $0.printedNumber }, .choice("kind", Receipt.Kind.allCases.map(\.name)) { $0.kind.name },
+        .text("number") { $0.printedNumber },
+        .choice("kind", Receipt.Kind.allCases.map(\.name)) { $0.kind.name },
         .choice("status", ["valid", "cancelled", "replaced"]) { $0.status },
-        .time("issuedAt", .orAbsent) { $0.issuedAt }, .time("cancelledAt", .orAbsent) { $0.cancelledAt },
+        .time("issuedAt", .orAbsent) { $0.issuedAt },
+        .time("cancelledAt", .orAbsent) { $0.cancelledAt },
         .member("replaces", .list(of: .text)) { $0.replaces.map(\.description) },
         .text("replacedBy", .orAbsent) { $0.replacedBy?.description },
         .flag("delivered", "Whether the organization has mailed or posted it.") { $0.isDelivered },
     ]
 
     private static let content: [ResponseSchema<Receipt>.Member] = [
-        .text("name", .orNull) { $0.recipient.name }, .text("address", .orNull) { $0.recipient.address },
+        .text("name", .orNull) { $0.recipient.name },
+        .text("address", .orNull) { $0.recipient.address },
         .integer("year", .orAbsent, "The tax year of a statement.") { $0.period.map { Int64($0.year) } },
-        .text("country", .orNull) { $0.settings?.country?.name }, .flag("taxReceipt") { $0.taxForm != nil },
+        .text("country", .orNull) { $0.settings?.country?.name },
+        .flag("taxReceipt") { $0.taxForm != nil },
         .member("totals", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.lines.totals },
     ]
 
     private static let line = ResponseSchema<ReceiptLine>(
         "ReceiptGift",
         [
-            .id("id") { TransferID($0.gift) }, .id("eventId") { $0.event }, .text("cause") { $0.cause },
-            .member("date", .date) { $0.date }, .member("amount", .money) { $0.money },
+            .id("id") { TransferID($0.gift) },
+            .id("eventId") { $0.event },
+            .text("cause") { $0.cause },
+            .member("date", .date) { $0.date },
+            .member("amount", .money) { $0.money },
             .integer("returned", "Refunds and chargebacks.") { $0.returned },
             .integer("valueReceived", "The value of tickets, or of what a donor received.") { $0.valueReceived },
             .integer("eligible", "The part that is a gift.") { $0.eligible },
@@ -44,12 +51,19 @@ package enum ReceiptSchemas {
 
     private static let installment = ResponseSchema<ReceiptLine.Installment>(
         "ReceiptPayment",
-        [.member("date", .date) { $0.date }, .integer("amount") { $0.amount }, .text("method") { $0.method }]
+        [
+            .member("date", .date) { $0.date },
+            .integer("amount") { $0.amount },
+            .text("method") { $0.method },
+        ]
     )
 
     static let settings = ResponseSchema<ReceiptSettings>(
         "ReceiptSettings",
-        [.text("country", .orNull) { $0.country?.name }, .flag("hasSignature") { $0.signature != nil }]
+        [
+            .text("country", .orNull) { $0.country?.name },
+            .flag("hasSignature") { $0.signature != nil },
+        ]
             + ReceiptSettings.Field.allCases.map { field in .text(field.name, .orNull) { $0.values[field] } }
     )
 

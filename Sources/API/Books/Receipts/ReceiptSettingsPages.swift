@@ -38,7 +38,8 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             label = setting.label
             hint = setting.hint + (countries.isEmpty ? "" : " Required in \(countries.joined(separator: ", ")).")
             limit = setting.maxCharacters
-            (isLong, isDate) = (setting.isLong, setting == .exemptionDate)
+            isLong = setting.isLong
+            isDate = setting == .exemptionDate
             let error = form.faults.first { $0.name == setting.name }?.detail
             field = FormField(name: setting.name, value: form.text(setting.name) ?? "", error: error)
         }

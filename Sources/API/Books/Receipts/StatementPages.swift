@@ -85,11 +85,15 @@ struct StatementPages: OrganizerPageGroup {
 
     @Sendable private func showYearEnd(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
-        let (profile, user, now) = (visit.identity?.profile, visit.actor.user, platform.services.now)
-        let (start, current) = (profile?.taxYearStart ?? .january, platform.statements.currentYear(of: profile))
+        let profile = visit.identity?.profile
+        let user = visit.actor.user
+        let now = platform.services.now
+        let start = profile?.taxYearStart ?? .january
+        let current = platform.statements.currentYear(of: profile)
         let asked = (call.form.text("year") ?? call.query["year"]).flatMap { Int($0) } ?? current - 1
         let year = min(max(asked, YearlyStatement.years.lowerBound), current)
-        let (days, snapshot) = (start.days(of: year), try await platform.services.database.snapshot())
+        let days = start.days(of: year)
+        let snapshot = try await platform.services.database.snapshot()
         let isManager = try await snapshot.effectiveRole(of: user, in: visit.id).map { $0 >= .manager } ?? false
         var view = View(
             years: (0..<Self.offeredYears).map { current - $0 }.filter(YearlyStatement.years.contains).map {
@@ -119,7 +123,8 @@ struct StatementPages: OrganizerPageGroup {
             view.hasCorrections = try await snapshot.hasPendingCorrections(visit.id)
             let state = try await platform.statements.yearEnd(year, of: visit.id, for: user)
             let page = try await platform.statements.donors(of: state, call.page(limit: Self.pageSize), for: user)
-            let (more, checked) = (call.next(page).map { "\($0)&year=\(year)" }, clock.text(state.updatedAt))
+            let more = call.next(page).map { "\($0)&year=\(year)" }
+            let checked = clock.text(state.updatedAt)
             if state.step > 0 { view.yearEnd = YearEndView(state, page.items, more: more, checked: checked, now: now) }
         }
         let refresh = view.yearEnd?.isRunning == true && call.request.isRead ? 2 : nil
@@ -136,7 +141,8 @@ struct StatementPages: OrganizerPageGroup {
                 form.number("revision", "Revision", YearEndSchemas.revision.range)
             )
         }
-        let (id, statements) = (visit.id, platform.statements)
+        let id = visit.id
+        let statements = platform.statements
         let choice = JSONInput.array([.integer(year), .string(task?.name ?? "")])
         let key = try call.key(for: (task == nil ? Endpoint.mailStatements : .startYearEnd).with(id), choosing: choice)
         _ = try await call.runIdempotent {

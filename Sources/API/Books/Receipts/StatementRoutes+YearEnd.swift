@@ -68,7 +68,8 @@ extension StatementRoutes {
     }
 
     private func letters(_ call: Call<Void>) async throws -> PDFFile {
-        let (state, file) = (try await yearEnd(call), Int(try call.parameter(Self.file) ?? 1))
+        let state = try await yearEnd(call)
+        let file = Int(try call.parameter(Self.file) ?? 1)
         var documents: [Document] = []
         for letter in try await platform.statements.letters(of: state, file: file, for: call.user()) {
             let size = try call.parameter(PDFRoutes.size) ?? documents.first?.size
@@ -102,7 +103,8 @@ enum YearEndSchemas {
             $0.step == 0 ? "unchecked" : $0.isFinished ? "finished" : "running"
         },
         .choice("task", YearEnd.Task.allCases.map(\.name)) { $0.task.name },
-        .integer("revision") { Int64(clamping: $0.step) }, .time("updatedAt") { $0.updatedAt },
+        .integer("revision") { Int64(clamping: $0.step) },
+        .time("updatedAt") { $0.updatedAt },
         .member("totals", .list(of: totals), "From the statements to the books, by currency.") { $0.totals },
     ]
 
@@ -113,7 +115,8 @@ enum YearEndSchemas {
     private static let totals = ResponseSchema<YearEndTotals>(
         "YearEndTotals",
         [
-            .currency("currency") { $0.currency }, .integer("stated", "The sum of the statements.") { $0.stated },
+            .currency("currency") { $0.currency },
+            .integer("stated", "The sum of the statements.") { $0.stated },
             .integer("returned", "The refunds and chargebacks that they deduct.") { $0.returned },
             .integer("unnamed", "The gifts without a donor's name.") { $0.unnamed },
             .integer("history", "The gifts from before the books' first day.") { $0.history },
@@ -125,7 +128,8 @@ enum YearEndSchemas {
     static let donor = ResponseSchema<(row: YearEndRow, donor: Donor?)>(
         "YearEndDonor",
         [
-            .id("donorId") { $0.row.donor }, .text("name", .orNull) { $0.donor?.name },
+            .id("donorId") { $0.row.donor },
+            .text("name", .orNull) { $0.donor?.name },
             .choice("statement", YearEndRow.Statement.allCases.map(\.name)) { $0.row.statement.name },
             .integer("taxReceipts", "Those still to be issued or delivered.") { Int64($0.row.receipts) },
             .integer("blockedGifts", "Their tax receipts need an address, a signature or other details.") {

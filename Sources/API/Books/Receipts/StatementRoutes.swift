@@ -56,7 +56,8 @@ package struct StatementRoutes: PlatformRouteGroup {
                 reply: .paper,
                 problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts]
             ) { call in
-                let (id, user): (OrganizationID, UserID) = (try call.id("organization"), try call.user())
+                let id: OrganizationID = try call.id("organization")
+                let user: UserID = try call.user()
                 let snapshot = try await platform.services.database.snapshot()
                 let year = try await year(call, id, snapshot)
                 return try await printer.print(platform.receipts.statements(ofUser: user, from: id, year: year), call)
@@ -74,7 +75,8 @@ package struct StatementRoutes: PlatformRouteGroup {
                 reply: .paper,
                 problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts, .upgradeNotFinished]
             ) { call in
-                let (id, donor): (OrganizationID, DonorID) = (try call.id("id"), try call.id("contact"))
+                let id: OrganizationID = try call.id("id")
+                let donor: DonorID = try call.id("contact")
                 let snapshot = try await platform.services.database.snapshot()
                 // As with the donor list, the admin role gives no access to an organization's contacts.
                 try await platform.services.require(.manager, in: id, Actor(user: call.user(), roles: []), snapshot)
@@ -129,7 +131,8 @@ package struct StatementRoutes: PlatformRouteGroup {
         [
             .id("organizationId") { $0.organization },
             .text("organization", .orNull, "Null for the causes of a person.") { $0.issuer?.name },
-            .integer("year") { Int64($0.period.year) }, .member("from", .date) { $0.period.first },
+            .integer("year") { Int64($0.period.year) },
+            .member("from", .date) { $0.period.first },
             .member("to", .date, "The last day, or today if the year is running.") { $0.period.last },
             .integer("count") { Int64($0.lines.count) },
             .member("totals", .list(of: .money), "By currency, less refunds and chargebacks.") { $0.lines.totals },

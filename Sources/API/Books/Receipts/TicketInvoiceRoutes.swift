@@ -75,12 +75,16 @@ package struct TicketInvoiceRoutes: PlatformRouteGroup {
     private static let invoice = ResponseSchema<SaleInvoice>(
         "TicketInvoice",
         [
-            .text("number") { $0.name }, .choice("status", ["valid", "cancelled", "replaced"]) { $0.status },
-            .id("reservationId") { $0.reservation }, .id("eventId") { $0.event }, .text("name", .orNull) { $0.buyer },
+            .text("number") { $0.name },
+            .choice("status", ["valid", "cancelled", "replaced"]) { $0.status },
+            .id("reservationId") { $0.reservation },
+            .id("eventId") { $0.event },
+            .text("name", .orNull) { $0.buyer },
             .text("company", .orNull) { $0.billing.company },
             .member("suppliedOn", .date, .orAbsent, "The day of the event.") { $0.suppliedOn },
             .member("total", .money, "The price after discounts and refunds.") { $0.total },
-            .time("issuedAt") { $0.issuedAt }, .time("cancelledAt", .orAbsent) { $0.cancelledAt },
+            .time("issuedAt") { $0.issuedAt },
+            .time("cancelledAt", .orAbsent) { $0.cancelledAt },
             .text("replaces", .orAbsent) { $0.replaces.map(SaleInvoice.name) },
             .text("replacedBy", .orAbsent) { $0.replacedBy.map(SaleInvoice.name) },
         ]
@@ -99,9 +103,13 @@ extension SaleInvoice {
         let letterhead = try await platform.letterheads.printable(issuer)
         var printed = TicketInvoice(letterhead: letterhead, number: name, total: Amount(total))
         printed.recipient = [billing.company, buyer, billing.address].compactMap(\.self).joined(separator: "\n")
-        (printed.reference, printed.event, printed.bankDetails) = (billing.reference, eventName, bankDetails)
-        (printed.lines, printed.due) = (lines.map { ($0.text, $0.unitPrice, $0.amount) }, due)
-        (printed.suppliedOn, printed.note) = (suppliedOn?.midnight, note)
+        printed.reference = billing.reference
+        printed.event = eventName
+        printed.bankDetails = bankDetails
+        printed.lines = lines.map { ($0.text, $0.unitPrice, $0.amount) }
+        printed.due = due
+        printed.suppliedOn = suppliedOn?.midnight
+        printed.note = note
         printed.payBy = payBy.map { Int64($0.milliseconds) }
         printed.marks.issuedAt = Int64(issuedAt.milliseconds)
         printed.marks.cancelledAt = cancelledAt.map { Int64($0.milliseconds) }

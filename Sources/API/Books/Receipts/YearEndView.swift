@@ -60,7 +60,8 @@ struct YearEndView: Sendable {
         hasWork = state[.toMail] + state[.toPost] + state[.taxReceipts] > 0
         hasBlocked = state[.blocked] > 0
         hasLetters = state[.letters] > 0
-        let (letters, size) = (state[.letters] + state[.posted], YearlyStatements.lettersPerFile)
+        let letters = state[.letters] + state[.posted]
+        let size = YearlyStatements.lettersPerFile
         files = stride(from: 0, to: letters, by: size).map { first in
             let all = "the " + (letters == 1 ? "letter" : "\(letters) letters")
             return File(

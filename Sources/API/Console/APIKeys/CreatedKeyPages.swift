@@ -23,7 +23,8 @@ struct CreatedKeyPages: Sendable {
     }
 
     private func remaining(_ call: PageCall) async throws -> [APIKey] {
-        let (user, actor): (UserID, Actor) = (try call.id("user"), try call.actor())
+        let user: UserID = try call.id("user")
+        let actor: Actor = try call.actor()
         return try await ListCursor { try await keys.list(createdBy: user, $0, actor) }.collect()
             .filter(\.outlivesCreator)
     }

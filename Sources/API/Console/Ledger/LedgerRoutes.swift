@@ -78,7 +78,8 @@ struct LedgerRoutes: PlatformRouteGroup {
     }
 
     private func journal(_ call: Call<Void>) async throws -> Page<JournalEntry> {
-        let (from, to) = (try call.parameter(Self.from), try call.parameter(Self.to))
+        let from = try call.parameter(Self.from)
+        let to = try call.parameter(Self.to)
         guard let zone = NamedTimeZone(try call.parameter(Self.zone) ?? "UTC") else {
             throw DomainError.invalid("/timeZone", "unknown-time-zone", "must be a time zone such as Europe/Berlin")
         }
@@ -111,7 +112,8 @@ struct LedgerRoutes: PlatformRouteGroup {
     private static let journalEntry = ResponseSchema<JournalEntry>(
         "LedgerJournalEntry",
         [
-            .member("transfer", transfer) { $0.transfer }, .time("postedAt") { $0.transfer.version.instant },
+            .member("transfer", transfer) { $0.transfer },
+            .time("postedAt") { $0.transfer.version.instant },
             .member("date", .date, "The day of `postedAt` in `timeZone`.") { $0.date },
             .text("eventName", .orAbsent) { $0.eventName },
             .text("gatewayId", .orAbsent, "Absent for an anonymous gift.") { $0.references.gatewayID },
@@ -155,7 +157,8 @@ struct LedgerRoutes: PlatformRouteGroup {
                 $0.record.debit.bookName
             },
             .text("credit", "The credited account.") { $0.record.credit.bookName },
-            .integer("amount") { $0.record.money.amount }, .currency("currency") { $0.record.money.currency },
+            .integer("amount") { $0.record.money.amount },
+            .currency("currency") { $0.record.money.currency },
             .text("value", "The amount as a decimal number.") { $0.record.money.decimal },
             .time("createdAt") { $0.record.begun ?? $0.version.instant },
         ]

@@ -200,7 +200,8 @@ struct ReconciliationRoutes: SimpleRouteGroup {
             .time("until", "When the cluster went on.") { $0.until },
             .integer("rebuiltPayments", "Its card payments that were rebuilt from the gateway.") {
                 Int64(clamping: $0.rebuiltPayments)
-            }, .text("detail") { $0.text },
+            },
+            .text("detail") { $0.text },
         ]
     )
 
@@ -225,7 +226,8 @@ struct ReconciliationRoutes: SimpleRouteGroup {
             .choice("kind", ReconciliationReport.Difference.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
             .integer("amount", .orAbsent) { $0.money?.amount },
             .text("currency", .orAbsent) { $0.money?.currency.code },
-            .time("since", .orAbsent) { $0.since }, .text("detail", "What it means, and what to do.") { $0.detail },
+            .time("since", .orAbsent) { $0.since },
+            .text("detail", "What it means, and what to do.") { $0.detail },
             .id("eventId", .orAbsent, "The event that an unmatched charge was meant for.") { $0.event },
         ]
     )

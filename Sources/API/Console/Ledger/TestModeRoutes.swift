@@ -150,15 +150,19 @@ package struct TestModeRoutes: PlatformRouteGroup {
             .member("total", .list(of: .money)) { $0.total.all },
             .member("unreviewed", .list(of: .money), "Neither accepted nor written off.") { $0.unreviewed.all },
             .text("decision", .orAbsent, "`accept` or `write-off`.") { $0.decision?.name },
-            .id("decidedBy", .orAbsent) { $0.decidedBy }, .time("decidedAt", .orAbsent) { $0.decidedAt },
+            .id("decidedBy", .orAbsent) { $0.decidedBy },
+            .time("decidedAt", .orAbsent) { $0.decidedAt },
         ]
     )
 
     private static let topUp = ResponseSchema<TopUp>(
         "BuiltInTopUp",
         [
-            .id("id") { $0.id }, .id("userId") { $0.user }, .integer("amount") { $0.money.amount },
-            .currency("currency") { $0.money.currency }, .time("createdAt") { $0.begun },
+            .id("id") { $0.id },
+            .id("userId") { $0.user },
+            .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
+            .time("createdAt") { $0.begun },
         ]
     )
 }

@@ -102,7 +102,8 @@ struct ModerationPages: PlatformPageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (events, actor) = (platform.events, try call.actor())
+        let events = platform.events
+        let actor = try call.actor()
         let event = try await events.event(call.id("event")).record
         switch call.form.text("step") {
         case "hide": try await call.repeating { _ = try await events.setHidden(true, event.id, actor) }

@@ -30,7 +30,8 @@ struct OrganizationModerationPages: Sendable {
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let (typed, snapshot) = (call.form.text("q"), try await platform.services.database.snapshot())
+        let typed = call.form.text("q")
+        let snapshot = try await platform.services.database.snapshot()
         if let typed, let id = try await find(typed, snapshot) { return .redirect("\(Self.path)/\(id)") }
         let page = try await platform.events.hiddenOrganizations(call.page(limit: Self.pageSize), call.actor())
         var rows: [Row] = []
@@ -71,7 +72,8 @@ struct OrganizationModerationPages: Sendable {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (id, actor): (OrganizationID, Actor) = (try call.id("organization"), try call.actor())
+        let id: OrganizationID = try call.id("organization")
+        let actor: Actor = try call.actor()
         guard let step = call.form.text("step"), ["hide", "show"].contains(step) else {
             throw FormRejection(form: call.form.withNotice("Please choose an action"))
         }

@@ -118,7 +118,8 @@ struct UserModerationPages: PlatformPageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (user, actor): (UserID, Actor) = (try call.id("user"), try call.actor())
+        let user: UserID = try call.id("user")
+        let actor: Actor = try call.actor()
         let endsRights = ["block", "remove-admin"].contains(call.form.text("step"))
         let keys = endsRights ? try await RemainingKeys.of(user, in: users.accounts, actor) : nil
         try await call.repeating {

@@ -37,7 +37,8 @@ enum ByteText {
     static func escaped(_ bytes: [UInt8], limit: Int = .max, keeping kept: [Unicode.Scalar] = []) -> String {
         let valid = String(validating: bytes, as: UTF8.self)
         let scalars = valid.map { Array($0.unicodeScalars.prefix(limit)) } ?? bytes.prefix(limit).map { .init($0) }
-        var (text, count) = ("", 0)
+        var text = ""
+        var count = 0
         for scalar in scalars {
             let encoded = valid == nil ? [UInt8(scalar.value)] : Array(scalar.utf8)
             count += encoded.count
@@ -54,7 +55,8 @@ enum ByteText {
 
     /// The inverse of ``escaped(_:limit:keeping:)``. A backslash that begins no escape is literal.
     static func unescaped(_ text: String) -> [UInt8] {
-        var (rest, bytes) = (Array(text.utf8)[...], [UInt8]())
+        var rest = Array(text.utf8)[...]
+        var bytes = [UInt8]()
         while let byte = rest.popFirst() {
             let isEscape = byte == UInt8(ascii: "\\")
             if isEscape, rest.count >= 3, rest.first == UInt8(ascii: "x"),

@@ -93,7 +93,8 @@ struct ConsolePages: PageGroup {
     private static func node(_ call: PageCall) -> UInt64 { UInt64(call.part("node")) ?? 0 }
 
     @Sendable private func showDrain(_ call: PageCall) async throws -> PageReply {
-        let (report, node) = (await inspector.report(), Self.node(call))
+        let report = await inspector.report()
+        let node = Self.node(call)
         guard let found = report.nodes.first(where: { $0.id == node }) else { throw Problem.notFound() }
         let leads = report.partitions.count { $0.leader == node }
         let view = Drain(

@@ -120,7 +120,8 @@ struct DebtPages: PlatformPageGroup {
     }
 
     @Sendable private func settle(_ call: PageCall) async throws -> PageReply {
-        let ((debtor, currency), admin) = (try Self.account(call), try call.user())
+        let (debtor, currency) = try Self.account(call)
+        let admin = try call.user()
         let isRepaid = call.form.text("kind") == "repayment"
         let (amount, reason) = try call.read { form in
             let amount = form.amount("amount", "Amount", in: currency)

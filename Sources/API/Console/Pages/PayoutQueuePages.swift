@@ -87,7 +87,8 @@ struct PayoutQueuePages: PlatformPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let admin = try call.user()
         let review = try await payouts.review(payouts.payout(call.id("payout"), for: admin, isPrivileged: true))
-        let (payout, row) = (review.payout, Row(review))
+        let payout = review.payout
+        let row = Row(review)
         let recipient = try await recipient(of: payout, call.actor())
         let names = try await AdminNames([payout.requester, payout.decider].compactMap(\.self), platform.services)
         let facts: [(String, String?)] = [
@@ -129,7 +130,8 @@ struct PayoutQueuePages: PlatformPageGroup {
         guard let step = call.form.text("step").flatMap(Payout.Step.init(rawValue:)), step != .cancel else {
             throw FormRejection(form: call.form.withNotice("Please use one of the buttons"))
         }
-        let (id, admin): (PayoutID, UserID) = (try call.id("payout"), try call.user())
+        let id: PayoutID = try call.id("payout")
+        let admin: UserID = try call.user()
         let decision = try call.read { form in
             var decision = Payouts.Decision(step, by: admin, isPrivileged: true)
             if step == .reject || step == .fail {

@@ -92,7 +92,8 @@ struct ReconciliationPages: SimplePageGroup {
 
     /// Offers the event that the charge was meant for, and the latest ones that match the search.
     private func show(_ charge: ReconciliationReport.Difference, _ call: PageCall) async throws -> PageReply {
-        let (actor, words) = (try call.actor(), call.query["q"].flatMap { $0.isEmpty ? nil : String($0.prefix(200)) })
+        let actor = try call.actor()
+        let words = call.query["q"].flatMap { $0.isEmpty ? nil : String($0.prefix(200)) }
         let chosen = call.form.text("eventId").flatMap { EventID($0) } ?? charge.event
         var events = try await ListCursor(pageSize: 100) {
             try await platform.events.review($0, only: nil, words: words, under: platform.policy, actor)

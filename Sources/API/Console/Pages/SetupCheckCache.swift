@@ -24,7 +24,8 @@ actor SetupCheckCache {
         if let running { return await running.value }
         let task = Task {
             let results = Results(checks: await run(), at: now())
-            (latest, running) = (results, nil)
+            latest = results
+            running = nil
             return results
         }
         running = task

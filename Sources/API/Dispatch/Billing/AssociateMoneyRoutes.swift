@@ -44,7 +44,8 @@ struct AssociateMoneyRoutes: SimpleRouteGroup {
             reply: .recorded(PayoutRoutes.payout),
             problems: [.notFound, .insufficientFunds, .upgradeNotFinished]
         ) { call in
-            let (body, isTestMode) = (call.body, await payouts.isTestMode)
+            let body = call.body
+            let isTestMode = await payouts.isTestMode
             return try await money.requestPayout(
                 body.money,
                 bankAccount: body.bankAccount,

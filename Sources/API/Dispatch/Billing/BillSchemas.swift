@@ -48,8 +48,12 @@ package enum BillSchemas {
     private static let billMembers: [ResponseSchema<OrderBill>.Member] = [
         .currency("currency") { $0.currency },
         .integer("baseFee", "Or the cancellation fee, if that is due.") { $0.baseFee },
-        .integer("time") { $0.time }, .integer("surcharge") { $0.surcharge }, .integer("discount") { $0.discount },
-        .integer("tax") { $0.tax }, .integer("tip") { $0.tip }, .integer("total") { $0.total },
+        .integer("time") { $0.time },
+        .integer("surcharge") { $0.surcharge },
+        .integer("discount") { $0.discount },
+        .integer("tax") { $0.tax },
+        .integer("tip") { $0.tip },
+        .integer("total") { $0.total },
     ]
 
     private static let earningsMembers: [ResponseSchema<OrderBill>.Member] = [
@@ -111,12 +115,18 @@ package enum BillSchemas {
 
     private static let seller = ResponseSchema<Invoice>(
         "InvoiceSeller",
-        [.id("organizationId") { $0.seller }, .text("name") { $0.sellerName }]
+        [
+            .id("organizationId") { $0.seller },
+            .text("name") { $0.sellerName },
+        ]
     )
 
     private static let buyer = ResponseSchema<Invoice>(
         "InvoiceBuyer",
-        [.id("userId", "A caller's id belongs to no account.") { $0.buyer }, .text("name") { $0.buyerName }]
+        [
+            .id("userId", "A caller's id belongs to no account.") { $0.buyer },
+            .text("name") { $0.buyerName },
+        ]
     )
 
     static let refund = ResponseSchema<OrderRefund>("OrderRefund", refundMembers)
@@ -155,9 +165,11 @@ package enum BillSchemas {
     static let repayment = ResponseSchema<AssociateRepayment>(
         "AssociateRepayment",
         [
-            .id("id", "The transaction.") { $0.id }, .integer("amount") { $0.money.amount },
+            .id("id", "The transaction.") { $0.id },
+            .integer("amount") { $0.money.amount },
             .currency("currency") { $0.money.currency },
-            .integer("balance", "The associate's balance afterwards.") { $0.balance }, .time("createdAt") { $0.at },
+            .integer("balance", "The associate's balance afterwards.") { $0.balance },
+            .time("createdAt") { $0.at },
         ]
     )
 

@@ -21,12 +21,14 @@ struct InvoicePage {
     }()
 
     var html: String {
-        let (language, title) = (document.language, document.title.htmlEscaped)
+        let language = document.language
+        let title = document.title.htmlEscaped
         let facts = document.facts.map {
             "<dt>\($0.name.htmlEscaped)</dt><dd><bdi>\($0.value.htmlEscaped)</bdi></dd>"
         }
         let rows = document.lines.map { line in
-            let (name, amount) = (line.name.htmlEscaped, line.amount.text(in: language).htmlEscaped)
+            let name = line.name.htmlEscaped
+            let amount = line.amount.text(in: language).htmlEscaped
             return "<tr\(line.isSum ? " class=\"sum\"" : "")><th scope=\"row\">\(name)</th><td>\(amount)</td></tr>"
         }
         let letterhead = document.letterhead

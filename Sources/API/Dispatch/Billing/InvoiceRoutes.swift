@@ -88,8 +88,12 @@ package struct InvoiceRoutes: PlatformRouteGroup {
     private func document(_ invoice: Invoice, for reader: UserID) async throws -> InvoiceDocument {
         let bill = invoice.bill
         var amounts = InvoiceDocument.Amounts(total: Amount(bill.money))
-        (amounts.baseFee, amounts.time, amounts.surcharge) = (bill.baseFee, bill.time, bill.surcharge)
-        (amounts.discount, amounts.tax, amounts.tip) = (bill.discount, bill.tax, bill.tip)
+        amounts.baseFee = bill.baseFee
+        amounts.time = bill.time
+        amounts.surcharge = bill.surcharge
+        amounts.discount = bill.discount
+        amounts.tax = bill.tax
+        amounts.tip = bill.tip
         let preferred = try await platform.notifications.inbox.language(of: reader)
         let language = PageLanguage.negotiated ?? preferred
         let letterhead = try await platform.letterheads.printable(
@@ -98,13 +102,16 @@ package struct InvoiceRoutes: PlatformRouteGroup {
         )
         var document = InvoiceDocument(amounts, on: letterhead, in: DocumentLanguage(language))
         document.timeZone = invoice.letterhead?.timeZone
-        (document.number, document.corrects) = (invoice.number.description, invoice.correction?.number.description)
-        (document.seller, document.buyer) = (invoice.sellerName, invoice.buyerName)
-        (document.order, document.service) = (invoice.order.description, invoice.serviceName)
-        (document.issuedAt, document.servedAt) = (
-            Int64(invoice.issuedAt.milliseconds), Int64(invoice.servedAt.milliseconds)
-        )
-        (document.minutes, document.taxBasisPoints) = (invoice.minutes, invoice.taxBasisPoints)
+        document.number = invoice.number.description
+        document.corrects = invoice.correction?.number.description
+        document.seller = invoice.sellerName
+        document.buyer = invoice.buyerName
+        document.order = invoice.order.description
+        document.service = invoice.serviceName
+        document.issuedAt = Int64(invoice.issuedAt.milliseconds)
+        document.servedAt = Int64(invoice.servedAt.milliseconds)
+        document.minutes = invoice.minutes
+        document.taxBasisPoints = invoice.taxBasisPoints
         document.source =
             switch invoice.paidBy {
             case .wallet: .wallet
@@ -124,7 +131,8 @@ package struct InvoiceRoutes: PlatformRouteGroup {
     }
 
     private static var negotiated: Reply<Content> {
-        let (json, pdf) = (Reply<InvoiceView>.value(BillSchemas.invoice), Reply<PDFFile>.paper)
+        let json = Reply<InvoiceView>.value(BillSchemas.invoice)
+        let pdf = Reply<PDFFile>.paper
         let page = ResponseDescription(
             status: 200,
             about: "A page to print.",

@@ -157,7 +157,8 @@ struct AssigningPages: DispatchPageGroup {
     }
 
     @Sendable private func send(_ call: PageCall) async throws -> PageReply {
-        let (request, manager) = (try await DispatchDesk.request(call, platform), try call.user())
+        let request = try await DispatchDesk.request(call, platform)
+        let manager = try call.user()
         do {
             if call.form.text("step") == "unassign" {
                 try await call.repeating { try await platform.assignments.unassign(request.id, by: manager) }

@@ -32,7 +32,8 @@ extension AssociatePages {
     }
 
     func answerAssignment(_ call: PageCall) async throws -> PageReply {
-        let (user, assignments) = (try call.user(), platform.assignments)
+        let user = try call.user()
+        let assignments = platform.assignments
         let id = try call.read { $0.required("request", "Request", IdentifierRule<DispatchRequestID>()) }
         var order: OrderID?
         do {

@@ -81,7 +81,8 @@ struct BoardPages: DispatchPageGroup {
     }
 
     @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
-        let (desk, actor) = (try await DispatchDesk(.board, call, platform), try call.actor())
+        let desk = try await DispatchDesk(.board, call, platform)
+        let actor = try call.actor()
         return .feed(
             Feed { client in
                 var sent: [String: String] = [:]
@@ -103,7 +104,8 @@ struct BoardPages: DispatchPageGroup {
     }
 
     @Sendable private func setPaused(_ call: PageCall) async throws -> PageReply {
-        let (desk, user) = (try await DispatchDesk(.board, call, platform), try call.user())
+        let desk = try await DispatchDesk(.board, call, platform)
+        let user = try call.user()
         let id = try call.read { $0.required("service", "Service", IdentifierRule<DispatchServiceID>()) }
         guard let step = call.form.text("step"), step == "pause" || step == "resume" else {
             throw FormRejection(form: call.form.withNotice("Please choose an action"))
@@ -115,7 +117,8 @@ struct BoardPages: DispatchPageGroup {
     }
 
     private func showHistory(_ key: String, _ desk: DispatchDesk, _ call: PageCall) async throws -> PageReply {
-        let (url, request) = ("\(desk.path)?list=\(key)", try call.page(limit: Self.pageSize))
+        let url = "\(desk.path)?list=\(key)"
+        let request = try call.page(limit: Self.pageSize)
         let rows: [DispatchRow]
         let more: String?
         if key == "requests" {

@@ -60,7 +60,10 @@ struct BoardText: Sendable {
         case .request(let request): return row(request)
         case .order(let view):
             var row = Self.leading(DispatchRow(view, now: now), with: view, now: now)
-            if let label = item.concern.map(Self.label) { (row.state, row.tone) = (label.text, label.tone) }
+            if let label = item.concern.map(Self.label) {
+                row.state = label.text
+                row.tone = label.tone
+            }
             return row
         }
     }

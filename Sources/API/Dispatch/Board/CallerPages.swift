@@ -63,7 +63,8 @@ struct CallerPages: DispatchPageGroup {
     }
 
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
-        let (desk, user) = (try await DispatchDesk(.requests, call, platform), try call.user())
+        let desk = try await DispatchDesk(.requests, call, platform)
+        let user = try call.user()
         let service = try call.read { $0.required("serviceId", "Service", IdentifierRule<DispatchServiceID>()) }
         _ = try await platform.dispatchServices.service(service, in: desk.organization)
         let details = try call.read { form -> RequestDetails? in
@@ -110,7 +111,8 @@ struct CallerPages: DispatchPageGroup {
     }
 
     @Sendable private func erase(_ call: PageCall) async throws -> PageReply {
-        let (request, user) = (try await DispatchDesk.request(call, platform), try call.user())
+        let request = try await DispatchDesk.request(call, platform)
+        let user = try call.user()
         do {
             try await call.repeating { try await platform.dispatchRequests.eraseCaller(of: request.id, by: user) }
         } catch let error as DomainError where error.matches(.openOrders) {

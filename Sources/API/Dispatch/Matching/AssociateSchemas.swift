@@ -9,7 +9,8 @@ package enum AssociateSchemas {
     static let engaged = ResponseSchema<EngagedAssociate>(
         "EngagedAssociate",
         [
-            .id("userId") { $0.engagement.user }, .id("organizationId") { $0.engagement.organization },
+            .id("userId") { $0.engagement.user },
+            .id("organizationId") { $0.engagement.organization },
             .member("skills", texts) { $0.engagement.skills },
             .member("zones", texts, .orNull, "Null for all zones.") { $0.engagement.zones },
             .choice("consent", Consent.allCases.map(\.rawValue)) { $0.engagement.namedUser.consent.rawValue },
@@ -22,7 +23,8 @@ package enum AssociateSchemas {
     static let status = ResponseSchema<AssociateStatus>(
         "Associate",
         [
-            .id("userId") { $0.user }, .flag("online") { $0.isOnline },
+            .id("userId") { $0.user },
+            .flag("online") { $0.isOnline },
             .flag("reachable", "Whether a position is known. Without one, no offers are made.") { $0.isReachable },
             .meanRating { $0.rating },
             .integer("ratings") { Int64($0.rating.count) },
@@ -39,11 +41,16 @@ package enum AssociateSchemas {
     package static let offer = ResponseSchema<DispatchOffer>(
         "DispatchOffer",
         [
-            .id("id") { $0.id }, .choice("status", DispatchOffer.Status.allCases.map(\.name)) { $0.status.name },
-            .time("createdAt") { $0.createdAt }, .time("expiresAt") { $0.expiresAt }, .id("serviceId") { $0.service },
-            .text("serviceName") { $0.serviceName }, .text("zone") { $0.zone },
+            .id("id") { $0.id },
+            .choice("status", DispatchOffer.Status.allCases.map(\.name)) { $0.status.name },
+            .time("createdAt") { $0.createdAt },
+            .time("expiresAt") { $0.expiresAt },
+            .id("serviceId") { $0.service },
+            .text("serviceName") { $0.serviceName },
+            .text("zone") { $0.zone },
             .integer("distanceMeters", "When the offer was made.") { Int64($0.distanceMeters) },
-            .time("startsAt", .orNull) { $0.startsAt }, .integer("minutes", .orNull) { $0.minutes.map { Int64($0) } },
+            .time("startsAt", .orNull) { $0.startsAt },
+            .integer("minutes", .orNull) { $0.minutes.map { Int64($0) } },
             .member("estimate", BillSchemas.billWithEarnings) { $0.estimate },
         ]
     )

@@ -18,9 +18,12 @@ package enum DispatchRequestSchemas {
             .integer("offers", "The number of offers made so far.") { Int64($0.request.offers) },
             .id("orderId", .orNull) { $0.request.order },
             .member("estimate", estimate, "Managers also see `commission` and `earnings`.") { $0 },
-            .id("serviceId") { $0.request.terms.service }, .text("serviceName") { $0.request.terms.serviceName },
-            .id("organizationId") { $0.request.terms.organization }, .id("requesterId") { $0.request.requester },
-            .text("zone") { $0.request.terms.zone }, .time("createdAt") { $0.request.createdAt },
+            .id("serviceId") { $0.request.terms.service },
+            .text("serviceName") { $0.request.terms.serviceName },
+            .id("organizationId") { $0.request.terms.organization },
+            .id("requesterId") { $0.request.requester },
+            .text("zone") { $0.request.terms.zone },
+            .time("createdAt") { $0.request.createdAt },
         ]
     }
 

@@ -104,9 +104,8 @@ struct DispatchServiceRoutes: SimpleRouteGroup {
                 reply: .stored(DispatchServiceSchemas.service.stored),
                 problems: [.upgradeNotFinished]
             ) { call in
-                let (id, organization): (DispatchServiceID, OrganizationID) = (
-                    try call.id("service"), try call.id("id")
-                )
+                let id: DispatchServiceID = try call.id("service")
+                let organization: OrganizationID = try call.id("id")
                 return try await services.change(id, in: organization, seen: call.version, by: call.user(), call.body)
             },
         ]

@@ -17,7 +17,10 @@ package enum DispatchServiceSchemas {
 
         init(_ name: String, _ path: any WritableKeyPath<ServiceTerms, R.Value> & Sendable, _ rule: R, _ about: String)
         {
-            (self.name, self.path, self.rule, self.about) = (name, path, rule, about)
+            self.name = name
+            self.path = path
+            self.rule = rule
+            self.about = about
         }
 
         var member: Member { .integer(name, about) { Int64($0.details.terms[keyPath: path]) } }
@@ -62,14 +65,18 @@ package enum DispatchServiceSchemas {
 
     private static var members: [Member] {
         let first: [Member] = [
-            .id("id") { $0.id }, .id("organizationId") { $0.organization }, .text("name") { $0.details.name },
+            .id("id") { $0.id },
+            .id("organizationId") { $0.organization },
+            .text("name") { $0.details.name },
             .currency("currency") { $0.details.terms.currency },
             .member("zones", .list(of: zone)) { $0.details.zones },
             .member("skills", .list(of: ResponseSchema<String>.text)) { $0.details.skills },
         ]
         let last: [Member] = [
-            .flag("hidden", "By an admin.") { $0.isHidden }, .time("createdAt") { $0.createdAt },
-            .time("updatedAt") { $0.updatedAt }, .flag("paused", aboutPause) { $0.details.isPaused },
+            .flag("hidden", "By an admin.") { $0.isHidden },
+            .time("createdAt") { $0.createdAt },
+            .time("updatedAt") { $0.updatedAt },
+            .flag("paused", aboutPause) { $0.details.isPaused },
         ]
         return first + fees.map(\.member) + limits.map(\.member) + last
     }
@@ -77,8 +84,11 @@ package enum DispatchServiceSchemas {
     private static let zone = ResponseSchema<ServiceZone>(
         "ServiceZone",
         [
-            .text("name") { $0.name }, .latitude { $0.center }, .longitude { $0.center },
-            .integer("radiusMeters") { Int64($0.radiusMeters) }, .integer("surcharge") { $0.surcharge },
+            .text("name") { $0.name },
+            .latitude { $0.center },
+            .longitude { $0.center },
+            .integer("radiusMeters") { Int64($0.radiusMeters) },
+            .integer("surcharge") { $0.surcharge },
         ]
     )
 

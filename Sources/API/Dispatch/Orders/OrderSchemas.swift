@@ -37,7 +37,8 @@ package enum OrderSchemas {
     package static let webhookOrder = ResponseSchema<Order>(
         "WebhookOrder",
         recordMembers + [
-            .member("requester", partyID) { $0.requester }, .member("associate", partyID) { $0.associate },
+            .member("requester", partyID) { $0.requester },
+            .member("associate", partyID) { $0.associate },
             .member("bill", BillSchemas.billWithEarnings) { $0.bill },
         ]
     )
@@ -118,7 +119,11 @@ package enum OrderSchemas {
 
     private static let party = ResponseSchema<OrderParty>(
         "OrderParty",
-        [.id("userId") { $0.id }, .text("name") { $0.name }, .meanRating { $0.rating }]
+        [
+            .id("userId") { $0.id },
+            .text("name") { $0.name },
+            .meanRating { $0.rating },
+        ]
     )
 
     private static let partyID = ResponseSchema<UserID>("OrderPartyId", [.id("userId") { $0 }])

@@ -235,7 +235,8 @@ struct AskPages: PlatformPageGroup {
     }
 
     @Sendable private func ask(_ call: PageCall) async throws -> PageReply {
-        let (service, user): (DispatchServiceID, UserID) = (try call.id("service"), try call.user())
+        let service: DispatchServiceID = try call.id("service")
+        let user: UserID = try call.user()
         guard let details = try call.read({ Self.details(&$0, now: platform.services.now) }) else {
             return .redirect(Self.path)
         }

@@ -39,14 +39,16 @@ struct AssociateMoneyPages: DispatchPageGroup {
     /// Each currency has its own form, so its code is part of the fields' names.
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
-        let (snapshot, request) = (try await database.snapshot(), try call.page(ofList: "entries", limit: 50))
+        let snapshot = try await database.snapshot()
+        let request = try call.page(ofList: "entries", limit: 50)
         let entries = try await snapshot.associateEntries(of: actor.user, request)
         let holds = request.after == nil ? try await snapshot.associateHolds(of: actor.user) : []
         let page = try await money.payouts(of: actor, call.page(ofList: "payouts", limit: 20))
         var form = call.form
         var balances: [View.Balance] = []
         for balance in try await snapshot.associateBalances(of: actor.user) where balance.amount != 0 {
-            let (code, size) = (balance.currency.code, Money(abs(balance.amount), balance.currency))
+            let code = balance.currency.code
+            let size = Money(abs(balance.amount), balance.currency)
             form.suggest(MoneyText.plain(size), for: "amount" + code)
             form.suggest(page.items.first?.bankAccount, for: "account" + code)
             let amount = LabelledField("amount" + code, "Amount in \(code)", mode: "decimal", in: form)
@@ -118,7 +120,8 @@ struct AssociateMoneyPages: DispatchPageGroup {
     }
 
     private func repay(_ field: String, _ currency: Currency, _ call: PageCall) async throws -> PageReply {
-        let (actor, amount) = (try call.actor(), try call.read { $0.requiredAmount(field, "Amount", in: currency) })
+        let actor = try call.actor()
+        let amount = try call.read { $0.requiredAmount(field, "Amount", in: currency) }
         return try await call.submit(.repayAssociateDebt) { key in
             try await money.repay(Money(amount, currency), by: actor, once: key, answer: BillSchemas.repaid)
         } then: { _ in

@@ -161,7 +161,9 @@ struct AssociatePages: DispatchPageGroup {
     }
 
     @Sendable private func follow(_ call: PageCall) async throws -> PageReply {
-        let (user, seen, associates) = (try call.user(), call.query["seen"], platform.associates)
+        let user = try call.user()
+        let seen = call.query["seen"]
+        let associates = platform.associates
         let first = try await associates.status(of: user)
         return .feed(
             Feed { client in
@@ -181,7 +183,8 @@ struct AssociatePages: DispatchPageGroup {
     }
 
     @Sendable private func followOffers(_ call: PageCall) async throws -> PageReply {
-        let (user, associates) = (try call.user(), platform.associates)
+        let user = try call.user()
+        let associates = platform.associates
         let first = try await associates.status(of: user)
         return .feed(
             Feed { client in
@@ -225,7 +228,8 @@ struct AssociatePages: DispatchPageGroup {
     }
 
     private func answer(_ call: PageCall) async throws -> PageReply {
-        let (user, offers) = (try call.user(), platform.dispatchOffers)
+        let user = try call.user()
+        let offers = platform.dispatchOffers
         let id = try call.read { $0.required("offer", "Offer", IdentifierRule<DispatchOfferID>()) }
         guard call.form.text("step") == "accept" else {
             return try await call.submit(Endpoint.declineOffer.with(id)) { key in

@@ -186,12 +186,14 @@ enum CoordinateText {
             case .side(let axis, let sign) where sidesLead: angles.append(Angle(axis: axis, side: sign))
             case .side(let axis, let sign):
                 guard angles[last].side == nil, angles[last].axis ?? axis == axis else { return nil }
-                (angles[last].axis, angles[last].side) = (axis, sign)
+                angles[last].axis = axis
+                angles[last].side = sign
             }
         }
         if angles[0].parts.isEmpty { angles.removeFirst() }
         if angles.count == 1, angles[0].axis == nil, angles[0].parts.count.isMultiple(of: 2) {
-            let (parts, half) = (angles[0].parts, angles[0].parts.count / 2)
+            let parts = angles[0].parts
+            let half = angles[0].parts.count / 2
             return [Angle(parts: Array(parts[..<half])), Angle(parts: Array(parts[half...]))]
         }
         return angles.count == 2 ? angles : nil

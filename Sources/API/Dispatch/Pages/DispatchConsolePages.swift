@@ -97,9 +97,8 @@ struct DispatchConsolePages: DispatchPageGroup {
         let limit = form.amount("maxDiscount", "Maximum per order", in: currency)
         let budget = form.requiredAmount("budget", "Budget", in: currency)
         let zone = form.timeZone("timeZone")
-        let (starts, ends) = (
-            form.time("startsAt", "Valid from", in: zone), form.time("endsAt", "Valid until", in: zone)
-        )
+        let starts = form.time("startsAt", "Valid from", in: zone)
+        let ends = form.time("endsAt", "Valid until", in: zone)
         if let starts, let ends, ends <= starts {
             form.refuse("endsAt", "Valid until", "Please choose a time after the start.")
         }
@@ -122,7 +121,8 @@ struct DispatchConsolePages: DispatchPageGroup {
             _ = try await codes.end(code, by: call.actor(), once: nil, answer: BillSchemas.ended)
             return .redirect(Self.path)
         }
-        let (actor, draft) = (try call.actor(), try call.read(Self.draft))
+        let actor = try call.actor()
+        let draft = try call.read(Self.draft)
         do {
             return try await call.submit(.createDispatchPromo) { key in
                 try await codes.create(draft, by: actor, once: key, answer: BillSchemas.created)
@@ -205,9 +205,8 @@ struct DispatchConsolePages: DispatchPageGroup {
     }
 
     @Sendable private func assign(_ call: PageCall) async throws -> PageReply {
-        let (actor, id) = (
-            try call.actor(), try call.read { $0.required("post", "Post", IdentifierRule<SocialPostID>()) }
-        )
+        let actor = try call.actor()
+        let id = try call.read { $0.required("post", "Post", IdentifierRule<SocialPostID>()) }
         let unknown = call.form.rejecting("order\(id)", "Order", "There is no order with this client or number.")
         var order: OrderID?
         if call.form.text("step") != "detach" {

@@ -22,7 +22,8 @@ struct DispatchDesk: Sendable {
 
     /// - Throws: 404 unless the caller manages the organization in the path.
     init(_ list: List, _ call: PageCall, _ platform: Platform) async throws {
-        let (id, actor): (OrganizationID, Actor) = (try call.id("organization"), try call.actor())
+        let id: OrganizationID = try call.id("organization")
+        let actor: Actor = try call.actor()
         let organizations = Organizations(platform.services)
         let role = try await organizations.role(of: actor.user, in: id, platform.services.database.snapshot())
         guard let role, role >= .manager else { throw Problem.notFound() }

@@ -49,7 +49,8 @@ struct DispatchModerationPages: DispatchPageGroup {
     }
 
     @Sendable private func setHidden(_ call: PageCall) async throws -> PageReply {
-        let (actor, isHidden) = (try call.actor(), call.form.text("step") == "hide")
+        let actor = try call.actor()
+        let isHidden = call.form.text("step") == "hide"
         let id = try call.read { $0.required("service", "Service", IdentifierRule<DispatchServiceID>()) }
         try await call.repeating { _ = try await platform.dispatchServices.setHidden(isHidden, id, by: actor) }
         return .redirect(Self.servicesPath)
@@ -99,7 +100,8 @@ struct DispatchModerationPages: DispatchPageGroup {
     }
 
     @Sendable private func waive(_ call: PageCall) async throws -> PageReply {
-        let (actor, id) = (try call.actor(), try call.read { $0.required("order", "Order", IdentifierRule<OrderID>()) })
+        let actor = try call.actor()
+        let id = try call.read { $0.required("order", "Order", IdentifierRule<OrderID>()) }
         let reason = try call.read { $0.required("reason\(id)", "Reason", OrderSchemas.reason) }
         return try await call.submit(Endpoint.orderStep(.waive).with(id)) { key in
             try await platform.orders.take(

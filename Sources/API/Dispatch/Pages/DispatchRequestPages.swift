@@ -177,7 +177,8 @@ struct DispatchRequestPages: DispatchPageGroup {
     }
 
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
-        let (found, user) = (try await find(call), try call.user())
+        let found = try await find(call)
+        let user = try call.user()
         let request = found.request
         // The cost may have risen since the page was shown.
         if let terms = try await cancellation(of: found).terms, call.form.text("fee") != terms {
@@ -219,6 +220,7 @@ extension DispatchRow {
             case .noAssociate: (tr("No helper was available"), "warn")
             case .cancelled: (tr("Cancelled"), "")
             }
-        (state, self.tone) = (text, tone)
+        state = text
+        self.tone = tone
     }
 }

@@ -73,7 +73,8 @@ struct EngagementPages: PlatformPageGroup {
         var form = call.form
         var name: String?
         if !call.part("user").isEmpty {
-            let (id, snapshot): (UserID, Snapshot) = (try call.id("user"), try await database.snapshot())
+            let id: UserID = try call.id("user")
+            let snapshot: Snapshot = try await database.snapshot()
             guard let engagement = try await snapshot.engagement(of: id, in: desk.organization) else {
                 throw Problem.notFound()
             }
@@ -113,7 +114,8 @@ struct EngagementPages: PlatformPageGroup {
     private static func zones(in form: Form) -> [String] { form.names(like: "zone-*").compactMap(form.text).sorted() }
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
-        let (desk, manager) = (try await DispatchDesk(.helpers, call, platform), try call.user())
+        let desk = try await DispatchDesk(.helpers, call, platform)
+        let manager = try call.user()
         let user: UserID = call.part("user").isEmpty ? try await person(in: call.form) : try call.id("user")
         if call.form.text("step") == "remove" {
             try await call.repeating {
@@ -123,7 +125,8 @@ struct EngagementPages: PlatformPageGroup {
         }
         let organization = desk.organization
         func engage(_ call: PageCall) async throws -> PageReply {
-            let (skills, zones) = (try call.read { $0.skills("skills", "Skills") }, Self.zones(in: call.form))
+            let skills = try call.read { $0.skills("skills", "Skills") }
+            let zones = Self.zones(in: call.form)
             try await call.repeating {
                 _ = try await platform.associates.engage(
                     user,

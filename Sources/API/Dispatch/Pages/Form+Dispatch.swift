@@ -45,10 +45,8 @@ extension Form {
         {
             return value
         }
-        let (least, most) = (
-            DispatchText.decimal(range.lowerBound, digits: digits),
-            DispatchText.decimal(range.upperBound, digits: digits)
-        )
+        let least = DispatchText.decimal(range.lowerBound, digits: digits)
+        let most = DispatchText.decimal(range.upperBound, digits: digits)
         let advice =
             digits == 0
             ? tr("Please enter a whole number from \(least) to \(most).")
@@ -64,7 +62,8 @@ extension Form {
             let word = String(part).trimmed
             if !word.isEmpty, !words.contains(word) { words.append(word) }
         }
-        let (count, length) = (MatchingLimits.skills.upperBound, MatchingLimits.skillCharacters.upperBound)
+        let count = MatchingLimits.skills.upperBound
+        let length = MatchingLimits.skillCharacters.upperBound
         if words.count > count || words.contains(where: { $0.count > length }) {
             refuse(
                 name,

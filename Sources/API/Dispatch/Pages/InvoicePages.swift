@@ -72,10 +72,11 @@ struct InvoicePages: PlatformPageGroup {
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let (desk, actor, now) = (
-            try await DispatchDesk(.invoices, call, platform), try call.actor(), platform.services.now
-        )
-        let (invoices, current) = (platform.invoices, TimeText.parts(now).date.year)
+        let desk = try await DispatchDesk(.invoices, call, platform)
+        let actor = try call.actor()
+        let now = platform.services.now
+        let invoices = platform.invoices
+        let current = TimeText.parts(now).date.year
         let year = call.query["year"].flatMap { Int($0) }.flatMap { (1970...9_999).contains($0) ? $0 : nil }
         let page = try await invoices.list(of: desk.organization, year: year, for: actor, call.page(limit: 50))
         let all = MenuLink(address: desk.path, text: "All years", isCurrent: year == nil)

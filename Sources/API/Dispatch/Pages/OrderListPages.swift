@@ -37,7 +37,9 @@ struct OrderListPages: DispatchPageGroup {
     }
 
     @Sendable private func showOwn(_ call: PageCall) async throws -> PageReply {
-        let (actor, path, list) = (try call.actor(), MenuEntry.orders.path, Self.list(call))
+        let actor = try call.actor()
+        let path = MenuEntry.orders.path
+        let list = Self.list(call)
         var view = Own(filters: Self.filters(path, adding: ["requests"], current: call.query["list"]))
         if call.query["list"] == "requests" {
             let page = try await platform.dispatchRequests.list(.own, for: actor.user, call.page(limit: Self.pageSize))

@@ -45,10 +45,10 @@ struct OrderMap: Sendable {
             Ring(radius: $0 * Self.ringStep, y: $0 * Self.ringStep + 4, label: DispatchText.distance(Double($0) * step))
         }
         markers = shown.map { label, point, isHelper in
-            let (radius, angle) = (
-                place.distanceMeters(to: point) / step * Double(Self.ringStep), Self.bearing(from: place, to: point)
-            )
-            let (x, y) = (Int((radius * sin(angle)).rounded()), Int((-radius * cos(angle)).rounded()))
+            let radius = place.distanceMeters(to: point) / step * Double(Self.ringStep)
+            let angle = Self.bearing(from: place, to: point)
+            let x = Int((radius * sin(angle)).rounded())
+            let y = Int((-radius * cos(angle)).rounded())
             // The two labels are on opposite sides of their markers, so that they stay legible when the people meet.
             return Marker(
                 x: x,
@@ -83,7 +83,8 @@ struct OrderMap: Sendable {
     /// The initial bearing of the great circle, in radians clockwise from north.
     private static func bearing(from start: GeoPoint, to end: GeoPoint) -> Double {
         let radians = Double.pi / 180
-        let (first, second) = (start.latitude * radians, end.latitude * radians)
+        let first = start.latitude * radians
+        let second = end.latitude * radians
         let east = (end.longitude - start.longitude) * radians
         let north: Double = cos(first) * sin(second) - sin(first) * cos(second) * cos(east)
         return atan2(sin(east) * cos(second), north)

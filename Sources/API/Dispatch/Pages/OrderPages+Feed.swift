@@ -9,7 +9,8 @@ import KVStore
 extension OrderPages {
     /// Leaves out the changes that do not alter the reader's page, because a reload discards what is being typed.
     static func state(of view: OrderView) -> String {
-        let (order, billing) = (view.order, view.order.billing)
+        let order = view.order
+        let billing = view.order.billing
         let amounts = "\(order.bill.total).\(billing.refunded).\(billing.disputed)"
         let release = awaitsOffers(view) ? ".released" : ""
         return "\(order.status.name).\(billing.payment?.status.name ?? "none").\(amounts)\(release)"

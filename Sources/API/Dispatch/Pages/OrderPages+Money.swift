@@ -26,7 +26,8 @@ extension OrderPages {
     }
 
     func paymentForm(_ view: OrderView, _ form: inout Form) async throws -> OrderPageView.PaymentForm {
-        let (order, currency) = (view.order, view.order.bill.currency)
+        let order = view.order
+        let currency = view.order.bill.currency
         let balances = try await platform.wallets.balances(of: order.requester)
         let wallet = balances.first { $0.available.currency == currency }?.available ?? .zero(currency)
         let due = order.bill.total - order.bill.tip
@@ -155,7 +156,8 @@ extension OrderPages {
     // MARK: Cash and refunds
 
     func confirmCash(_ order: Order, _ call: PageCall) async throws -> PageReply {
-        let (actor, isReceived) = (try call.actor(), call.form.text("step") == "cash-received")
+        let actor = try call.actor()
+        let isReceived = call.form.text("step") == "cash-received"
         let tip: Int64? =
             isReceived ? try call.read { $0.fee("cashTip", tr("Tip in cash"), in: order.bill.currency) ?? 0 } : nil
         return try await call.submit(Endpoint.confirmCash.with(order.id)) { key in
@@ -174,7 +176,8 @@ extension OrderPages {
     }
 
     func refund(_ order: Order, _ call: PageCall) async throws -> PageReply {
-        let (actor, refunds) = (try call.actor(), platform.orderRefunds)
+        let actor = try call.actor()
+        let refunds = platform.orderRefunds
         let (amount, reason) = try call.read { form in
             (
                 form.amount("amount", "Amount", in: order.bill.currency),

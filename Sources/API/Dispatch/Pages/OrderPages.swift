@@ -89,7 +89,8 @@ struct OrderPages: DispatchPageGroup {
             var row = DispatchRow(item.creditNote, now: now)
             row.detail = item.refund.reason ?? row.detail
             if try await database.snapshot().isOwed(item.refund) {
-                (row.state, row.tone) = (tr("Still owed"), "wait")
+                row.state = tr("Still owed")
+                row.tone = "wait"
                 documents.hasPendingRefund = true
             }
             documents.rows.append(row)
@@ -98,7 +99,8 @@ struct OrderPages: DispatchPageGroup {
     }
 
     private func addFeedback(_ found: OrderView, _ call: PageCall, to view: inout OrderPageView) async throws {
-        let (order, actor) = (found.order, try call.actor())
+        let order = found.order
+        let actor = try call.actor()
         let items = try await ListCursor { try await platform.orderFeedbacks.list(of: order.id, for: actor, $0) }
             .collect()
         view.remarks = items.map { item in

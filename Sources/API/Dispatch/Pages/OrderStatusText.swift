@@ -35,7 +35,8 @@ struct OrderStatusText: Sendable {
     }
 
     private static func ongoing(_ view: OrderView) -> (String, String) {
-        let (helper, requester) = (view.associate.name, view.requester.name)
+        let helper = view.associate.name
+        let requester = view.requester.name
         return switch (view.order.status, view.role) {
         case (.accepted, .associate): (tr("Go to \(requester)"), tr("Confirm your arrival when you get there."))
         case (.accepted, .requester): (tr("\(helper) is expected"), tr("Give the code only when you have met."))
@@ -72,7 +73,8 @@ struct OrderStatusText: Sendable {
     }
 
     private static func unpaid(_ view: OrderView) -> String {
-        let (helper, requester) = (view.associate.name, view.requester.name)
+        let helper = view.associate.name
+        let requester = view.requester.name
         let total = MoneyText.exact(view.order.bill.money)
         let payment = view.order.billing.payment
         return switch (payment?.status, view.role) {
@@ -215,7 +217,10 @@ extension DispatchRow {
                     refunded: order.billing.refunded,
                     in: platform.services.database.snapshot()
                 )
-                if returns.owed > 0 { (row.state, row.tone) = (tr("Refund still owed"), "wait") }
+                if returns.owed > 0 {
+                    row.state = tr("Refund still owed")
+                    row.tone = "wait"
+                }
             }
             rows.append(row)
         }
@@ -240,6 +245,7 @@ extension DispatchRow {
             amount = MoneyText.exact((order.billing.net ?? order.bill).money)
         }
         let label = OrderStatusText.label(of: order)
-        (state, tone) = (label.0, label.1)
+        state = label.0
+        tone = label.1
     }
 }

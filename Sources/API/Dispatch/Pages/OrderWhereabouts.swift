@@ -35,7 +35,8 @@ struct OrderWhereabouts: Sendable {
     }
 
     private static func summary(of helper: GeoPoint?, from place: GeoPoint, _ view: OrderView) -> String {
-        let (isHelper, name) = (view.role == .associate, view.associate.name)
+        let isHelper = view.role == .associate
+        let name = view.associate.name
         guard let helper else {
             return isHelper ? tr("We do not know where you are.") : tr("We do not know where \(name) is at the moment.")
         }

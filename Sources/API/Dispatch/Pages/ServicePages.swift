@@ -79,7 +79,8 @@ struct ServicePages: DispatchPageGroup {
     }
 
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
-        let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
+        let desk = try await DispatchDesk(.services, call, platform)
+        let user = try call.user()
         let details = try call.read { ServiceForm.read(&$0, known: []) }
         return try await call.submit(Endpoint.createService.with(desk.organization)) { key in
             try await platform.dispatchServices.create(
@@ -110,8 +111,10 @@ struct ServicePages: DispatchPageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (desk, user) = (try await DispatchDesk(.services, call, platform), try call.user())
-        let (id, services): (DispatchServiceID, DispatchServices) = (try call.id("service"), platform.dispatchServices)
+        let desk = try await DispatchDesk(.services, call, platform)
+        let user = try call.user()
+        let id: DispatchServiceID = try call.id("service")
+        let services: DispatchServices = platform.dispatchServices
         try await call.savingChanges {
             let stored = try await services.service(id, in: desk.organization)
             let known = stored.record.details

@@ -54,7 +54,8 @@ struct OrderTaxRoutes: SimpleRouteGroup {
     private static let tax = ResponseSchema<SellerTax>(
         "OrderTax",
         [
-            .id("organizationId") { $0.tax.seller }, .text("organizationName", .orNull) { $0.sellerName },
+            .id("organizationId") { $0.tax.seller },
+            .text("organizationName", .orNull) { $0.sellerName },
             .text("month", "Such as `2026-11`, in the seller's time zone.") {
                 String($0.tax.month.description.prefix(7))
             },

@@ -80,7 +80,8 @@ extension PageCall {
     ///
     /// - Throws: A ``FormRejection`` if any file is refused. The others are stored and ticked nevertheless.
     mutating func store(_ files: [FileUpload], in attachments: Attachments) async throws {
-        let (user, limit) = (try user(), attachments.bytesLimit)
+        let user = try user()
+        let limit = attachments.bytesLimit
         let tooMany = tr("At most \(AttachmentLimits.perOwner) files can be attached.")
         guard files.count + form.attachmentIDs.count <= AttachmentLimits.perOwner else {
             form.refuse("files", tr("Files"), tooMany)

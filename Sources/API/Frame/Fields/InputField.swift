@@ -26,14 +26,19 @@ package struct InputField<Model, R: Rule>: Sendable where R.Value: Sendable {
 
     /// An input that may be absent, and that `null` removes.
     package init(_ name: String, _ path: Path<R.Value?>, _ rule: R, _ about: String = "") {
-        (self.name, self.rule, self.about, isRemovable) = (name, rule, about, true)
+        self.name = name
+        self.rule = rule
+        self.about = about
+        isRemovable = true
         get = { $0[keyPath: path] }
         set = { $0[keyPath: path] = $1 }
     }
 
     /// An input with a default.
     package init(_ name: String, _ path: Path<R.Value>, _ rule: R, or standard: R.Value, _ about: String = "") {
-        (self.name, self.rule, self.about) = (name, rule, about)
+        self.name = name
+        self.rule = rule
+        self.about = about
         get = { $0[keyPath: path] }
         set = { $0[keyPath: path] = $1 ?? standard }
     }

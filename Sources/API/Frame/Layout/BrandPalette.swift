@@ -5,7 +5,8 @@ import APIPlatform
 ///
 /// The colour itself is only a stripe. Text and its backgrounds use darker shades, so any colour meets WCAG AA.
 struct BrandPalette: Sendable {
-    private static let (prefix, suffix) = ("brand-", ".css")
+    private static let prefix = "brand-"
+    private static let suffix = ".css"
 
     private let color: BrandColor
 

@@ -35,7 +35,9 @@ package struct PageBrand: Sendable {
         namesCharity = site.isCharity || host != nil
         isCharity = site.isCharity
         siteName = site.name
-        let (privacy, terms, refunds) = (tr("Privacy notice"), tr("Terms"), tr("Refund policy"))
+        let privacy = tr("Privacy notice")
+        let terms = tr("Terms")
+        let refunds = tr("Refund policy")
         siteLinks = Self.links([
             (site.contactPath, tr("Contact")), (site.privacyPath, privacy), (site.termsPath, terms),
             (site.refundsPath, refunds),

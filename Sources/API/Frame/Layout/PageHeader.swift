@@ -68,7 +68,8 @@ final class PageHeaders: Sendable {
         let roles = try await snapshot.effectiveRoles(of: user)
         if roles.isEmpty {
             var filter = Events.Filter()
-            (filter.organizations, filter.listings) = ([.personal(user)], Set(Listing.allCases))
+            filter.organizations = [.personal(user)]
+            filter.listings = Set(Listing.allCases)
             let events = try await platform.events.list(PageRequest(limit: 1), filter, in: snapshot)
             return Teams(hasOthers: !events.items.isEmpty)
         }

@@ -100,7 +100,10 @@ package struct PageScope: Sendable {
         let hasTicketTypes = try await snapshot.hasTicketTypes(of: id)
         try await enter(event.organization ?? .personal(event.owner), call, platform)
         guard current.workspace != nil else { return }
-        update { ($0.event, $0.hasTicketTypes) = (event, hasTicketTypes) }
+        update {
+            $0.event = event
+            $0.hasTicketTypes = hasTicketTypes
+        }
     }
 
     /// Gives a donor's page the brand of the charity that runs all of these events, if there is one.

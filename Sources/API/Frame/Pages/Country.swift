@@ -25,7 +25,9 @@ package struct Country: Sendable {
     }
 
     private init(_ code: String, _ name: String, _ currency: String) {
-        (self.code, self.name, self.currency) = (code, name, Currency(currency))
+        self.code = code
+        self.name = name
+        self.currency = Currency(currency)
     }
 
     static let all: [Country] = [

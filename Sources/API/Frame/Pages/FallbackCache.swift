@@ -118,7 +118,10 @@ package actor FallbackCache<Key: Hashable & Sendable, Value: Sendable> {
 
     /// Fails after ``timeout`` if there is a value to fall back on.
     private func timedRead(_ key: Slot) async throws -> Value {
-        let (read, hasFallback, services, began) = (read, entries[key] != nil, services, services.now)
+        let read = read
+        let hasFallback = entries[key] != nil
+        let services = services
+        let began = services.now
         return try await withThrowingTaskGroup(of: Value.self) { group in
             group.addTask { try await read(key.key) }
             if hasFallback {

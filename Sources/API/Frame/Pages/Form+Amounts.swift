@@ -30,11 +30,13 @@ extension Form {
         let example = MoneyText.plain(Money(1_250, currency))
         switch typed {
         case .ambiguous(let decimal, let grouped):
-            let (large, digits) = (MoneyText.short(Money(grouped, currency)), MoneyText.plain(Money(grouped, currency)))
+            let large = MoneyText.short(Money(grouped, currency))
+            let digits = MoneyText.plain(Money(grouped, currency))
             guard let decimal else {
                 return tr("Do you mean \(large)? Then please enter \(digits). Otherwise use fewer decimals.")
             }
-            let (small, few) = (MoneyText.short(Money(decimal, currency)), MoneyText.plain(Money(decimal, currency)))
+            let small = MoneyText.short(Money(decimal, currency))
+            let few = MoneyText.plain(Money(decimal, currency))
             return tr("Do you mean \(small) or \(large)? Please enter \(few) or \(digits).")
         case .invalid(.otherCurrency): return tr("Please enter the amount in \(currency.code).")
         case .invalid(.tooPrecise): return tr("This has too many decimals. Please enter an amount such as \(example).")

@@ -72,8 +72,10 @@ package struct Form: Sendable {
     package func text(_ name: String) -> String? {
         guard let value = values[name] else { return nil }
         // By bytes, because replacing characters is slow in a long text.
-        let (carriageReturn, lineFeed) = (UInt8(ascii: "\r"), UInt8(ascii: "\n"))
-        var (bytes, previous) = ([UInt8](), UInt8.zero)
+        let carriageReturn = UInt8(ascii: "\r")
+        let lineFeed = UInt8(ascii: "\n")
+        var bytes = [UInt8]()
+        var previous = UInt8.zero
         for byte in value.utf8 {
             if byte != lineFeed || previous != carriageReturn { bytes.append(byte == carriageReturn ? lineFeed : byte) }
             previous = byte

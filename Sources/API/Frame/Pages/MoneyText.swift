@@ -20,7 +20,8 @@ package enum MoneyText {
     /// Formats an amount for a form field: `12.50`.
     package static func plain(_ money: Money) -> String {
         let unit = unit(money.currency)
-        let (whole, rest) = (money.amount / unit, money.amount % unit)
+        let whole = money.amount / unit
+        let rest = money.amount % unit
         return rest == 0 ? "\(whole)" : "\(whole)\(decimalSeparator)\(zeroPadded(rest, money.currency.exponent))"
     }
 

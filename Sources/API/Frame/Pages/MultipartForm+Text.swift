@@ -11,7 +11,8 @@ extension MultipartForm {
         let announced = request.headers[.contentLength].flatMap { Int($0) } ?? 0
         guard announced <= limitBytes else { throw Problem.bodyTooLarge(limitBytes: limitBytes) }
         var filter = FileFilter(delimiter: try delimiter(in: contentType))
-        var (received, reserved) = (0, 0)
+        var received = 0
+        var reserved = 0
         var reservations: [MemoryBudget.Reservation] = []
         defer { withExtendedLifetime(reservations) {} }
         for try await chunk in request.body {

@@ -28,7 +28,8 @@ struct MultipartForm: Sendable {
             guard let headEnd = Self.headEnd(in: rest),
                 let end = Self.index(of: delimiter, in: rest[(headEnd + 4)...])
             else { throw Self.malformed }
-            let (head, content) = (rest[..<headEnd], rest[(headEnd + 4)..<end])
+            let head = rest[..<headEnd]
+            let content = rest[(headEnd + 4)..<end]
             rest = rest[(end + delimiter.count)...]
             guard let disposition = Self.header("content-disposition", in: head),
                 let name = Self.parameter("name", in: disposition)
@@ -61,7 +62,8 @@ struct MultipartForm: Sendable {
     /// Finds a pattern in linear time, provided that its first byte occurs at most twice in it.
     static func index(of pattern: [UInt8], in bytes: ArraySlice<UInt8>) -> Int? {
         let offset = bytes.withUnsafeBufferPointer { buffer -> Int? in
-            let (first, last) = (pattern[0], buffer.count - pattern.count)
+            let first = pattern[0]
+            let last = buffer.count - pattern.count
             var index = 0
             while index <= last {
                 if buffer[index] == first, buffer[index...].starts(with: pattern) { return index }

@@ -69,7 +69,8 @@ package struct EventTimeFormatter: Sendable {
 
     /// Formats a time as `3.37 pm`, or as `8 June, 3.37 pm` if it is not today.
     package func text(_ instant: Instant) -> String {
-        let (then, now) = (TimeText.parts(instant, in: zone), TimeText.parts(now, in: zone))
+        let then = TimeText.parts(instant, in: zone)
+        let now = TimeText.parts(now, in: zone)
         return then.date == now.date ? then.time : "\(then.day(now: now)), \(then.time)"
     }
 

@@ -248,7 +248,8 @@ package struct PageDispatcher: Sendable {
         _ send: @escaping PageRoute.Handler
     ) async throws -> Response {
         var call = submission
-        let (request, visitor) = (call.request, call.visitor)
+        let request = call.request
+        let visitor = call.visitor
         let guests = guests?.isGuestForm(route, call) == true ? guests : nil
         let draft = FormDraft(names: route.drafted, request: request, isSecure: sessions.isSecure)
         draft.identify(&call.form)
@@ -384,7 +385,8 @@ package struct PageDispatcher: Sendable {
             response = Response(status: .seeOther, headers: [.location: address, .cacheControl: "no-store"])
         case .feed(let feed):
             // The body is written after this task-local state has ended.
-            let (scope, language) = (PageScope.current, PageLanguage.current)
+            let scope = PageScope.current
+            let language = PageLanguage.current
             let scoped = feed.running { body in
                 try await PageLanguage.$current.withValue(language) { try await scope.bind(body) }
             }

@@ -26,7 +26,9 @@ struct TextCatalogue: Sendable {
     mutating func add(_ file: String) {
         // The strings of the current entry: `msgid`, then each `msgstr`.
         var strings: [String] = []
-        var (isFuzzy, isNextFuzzy, isSkipping) = (false, false, false)
+        var isFuzzy = false
+        var isNextFuzzy = false
+        var isSkipping = false
         func finish() {
             if strings.count > 1, !isFuzzy, strings.allSatisfy({ !$0.isEmpty }), entries[strings[0]] == nil {
                 entries[strings[0]] = Array(strings.dropFirst())
@@ -40,7 +42,9 @@ struct TextCatalogue: Sendable {
             }
             if line.hasPrefix("msgid ") {
                 finish()
-                (strings, isFuzzy, isNextFuzzy) = ([], isNextFuzzy, false)
+                strings = []
+                isFuzzy = isNextFuzzy
+                isNextFuzzy = false
             }
             if line.hasPrefix("msg") {
                 isSkipping = !line.hasPrefix("msgid ") && !line.hasPrefix("msgstr")
@@ -71,7 +75,8 @@ struct TextCatalogue: Sendable {
 
     /// Replaces each `[[text]]` in a template's source with its translation.
     func translate(template: String) -> String {
-        var (result, rest) = ("", template[...])
+        var result = ""
+        var rest = template[...]
         while let open = rest.firstRange(of: "[["), let close = rest[open.upperBound...].firstRange(of: "]]") {
             let key = String(rest[open.upperBound..<close.lowerBound])
             result += rest[..<open.lowerBound] + (entries[key]?.first ?? key)

@@ -76,7 +76,8 @@ package enum TimeText {
     /// Formats a range as `Saturday 12 June, 7 pm to 11 pm`. An end before 6 am in the same night omits the second
     /// date: `9 pm to 2 am`.
     package static func span(_ start: Instant, _ end: Instant?, in zone: String?, now: Instant) -> String {
-        let (first, now) = (parts(start, in: zone), parts(now, in: zone))
+        let first = parts(start, in: zone)
+        let now = parts(now, in: zone)
         let text = "\(first.weekdayAndDay(now: now)), \(first.time)"
         guard let end, end > start else { return text }
         let last = parts(end, in: zone)

@@ -19,9 +19,15 @@ package struct TranslatableText: ExpressibleByStringInterpolation, Sendable {
     let key: String
     let arguments: [String]
 
-    package init(stringLiteral key: String) { (self.key, arguments) = (key, []) }
+    package init(stringLiteral key: String) {
+        self.key = key
+        arguments = []
+    }
 
-    package init(stringInterpolation text: StringInterpolation) { (key, arguments) = (text.key, text.arguments) }
+    package init(stringInterpolation text: StringInterpolation) {
+        key = text.key
+        arguments = text.arguments
+    }
 
     /// Fills in the placeholders in one pass, so braces in an argument stay text.
     static func fill(_ pattern: String, with arguments: [String], count: String? = nil) -> String {

@@ -22,7 +22,8 @@ package enum URLText {
         var fields: [String: String] = [:]
         for part in text.split(separator: "&") {
             let pair = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            let (name, value) = (decoded(pair[0]), pair.count == 2 ? decoded(pair[1]) : "")
+            let name = decoded(pair[0])
+            let value = pair.count == 2 ? decoded(pair[1]) : ""
             fields[name] = value
         }
         return fields

@@ -49,7 +49,8 @@ package struct PDFRoutes: PlatformRouteGroup {
                 reply: .paper,
                 problems: [.notPaid, Self.noFonts]
             ) { call in
-                let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
+                let user = try call.user()
+                let isPrivileged = call.context.isAdmin
                 let facts = try await facts.receipt(of: call.id("donation"), for: user, isPrivileged: isPrivileged)
                 return try await print(facts, call)
             },
@@ -62,7 +63,8 @@ package struct PDFRoutes: PlatformRouteGroup {
                 reply: .paper,
                 problems: [.notPaid, Self.noFonts]
             ) { call in
-                let (id, user) = (try call.id("transaction", as: TransferID.self), try call.user())
+                let id = try call.id("transaction", as: TransferID.self)
+                let user = try call.user()
                 return try await print(
                     facts.receipt(ofTransfer: id, for: user, isPrivileged: call.context.isAdmin),
                     call

@@ -84,9 +84,13 @@ extension Receipt {
             returned: Amount(sum(\.returned)),
             shares: lines.map { $0.share(of: issuer.name) }
         )
-        (receipt.dedication, receipt.timeZone, receipt.donorAddress) = (dedication, issuer.timeZone, recipient.address)
-        (receipt.marks, receipt.terms) = (marks, terms(in: language))
-        (receipt.isGift, receipt.isGiftAided) = (kind != .tickets, lines.contains(where: \.isGiftAided))
+        receipt.dedication = dedication
+        receipt.timeZone = issuer.timeZone
+        receipt.donorAddress = recipient.address
+        receipt.marks = marks
+        receipt.terms = terms(in: language)
+        receipt.isGift = kind != .tickets
+        receipt.isGiftAided = lines.contains(where: \.isGiftAided)
         if first.benefit != nil || first.isPlainSale {
             let hasValue = !first.isPlainSale || receipt.isGift
             receipt.benefit = (first.benefit ?? "", hasValue ? Amount(sum(\.valueReceived)) : nil)
@@ -106,7 +110,8 @@ extension Receipt {
 
     private func terms(in language: DocumentLanguage) -> ReceiptTerms {
         var terms = ReceiptTerms()
-        let (isRuledOut, hasBenefit) = (kind != .tickets && lines[0].isPlainSale, lines[0].benefit != nil)
+        let isRuledOut = kind != .tickets && lines[0].isPlainSale
+        let hasBenefit = lines[0].benefit != nil
         terms.isDisclaimed = isRuledOut || settings?.country != nil && printedForm == nil
         guard let settings, !isRuledOut else { return terms }
         if let form = printedForm {
@@ -155,7 +160,8 @@ extension Receipt {
             }
             statement.receiptTerms = terms
         }
-        (statement.number, statement.marks) = (number?.description, marks)
+        statement.number = number?.description
+        statement.marks = marks
         statement.period = GiftStatement.Period(
             label: period.label,
             first: period.first.midnight,
@@ -175,7 +181,8 @@ extension Receipt {
         marks.issuedAt = issuedAt.map { Int64($0.milliseconds) }
         marks.cancelledAt = cancelledAt.map { Int64($0.milliseconds) }
         marks.timeZone = issuer.timeZone
-        (marks.replaces, marks.replacedBy) = (replaces.map(\.description), replacedBy?.description)
+        marks.replaces = replaces.map(\.description)
+        marks.replacedBy = replacedBy?.description
         return marks
     }
 }
@@ -192,7 +199,9 @@ extension ReceiptLine {
         func amount(_ minorUnits: Int64) -> Amount { Amount(Money(minorUnits, money.currency)) }
         var entry = GiftStatement.Entry(givenAt: day.midnight, share: share, returned: amount(returned))
         entry.benefit = benefit.map { .init($0, value: amount(valueReceived)) }
-        (entry.company, entry.isRuledOut, entry.isGiftAided) = (company, isPlainSale, isGiftAided)
+        entry.company = company
+        entry.isRuledOut = isPlainSale
+        entry.isGiftAided = isGiftAided
         entry.ineligible = company == nil ? net - eligible : net
         return entry
     }

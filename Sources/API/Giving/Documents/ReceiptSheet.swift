@@ -23,7 +23,8 @@ package struct ReceiptSheet: Sendable {
         let printed = receipt.receipt(in: shown, on: platform.letterheads.withoutLogo(receipt.issuer, in: shown))
         language = shown.rawValue
         cancellation = printed.marks.cancellation(in: shown)
-        (issuer, issuerLines) = (printed.letterhead.name, printed.letterhead.lines)
+        issuer = printed.letterhead.name
+        issuerLines = printed.letterhead.lines
         logo = receipt.issuer.logo?.path
         heading = printed.title(in: shown)
         facts = printed.facts(in: shown).map { Fact(label: $0, value: $1) }

@@ -27,7 +27,8 @@ package struct CauseProgress: Sendable {
         raised = MoneyText.short(Money(amount, event.currency))
         goal = event.details.goal.map { MoneyText.short(Money($0, event.currency)) }
         guard let target = event.details.goal, target > 0 else {
-            (lit, isReached) = (amount > 0 ? 100 : 0, false)
+            lit = amount > 0 ? 100 : 0
+            isReached = false
             return
         }
         isReached = amount >= target

@@ -107,7 +107,8 @@ struct CausePages: PlatformPageGroup {
         form: Form,
         _ call: PageCall
     ) -> PageContent {
-        let (event, id) = (cause.event, cause.event.id)
+        let event = cause.event
+        let id = cause.event.id
         let paragraphs = event.details.description?.paragraphs ?? []
         var form = form
         let giftForm =

@@ -59,7 +59,8 @@ final class CauseState: SharedState {
         let reader = try await GiftReader(of: event.organizationID, among: [event], in: snapshot, details: .publicName)
         var filter = ReceivedGiftFilter()
         if totals.offlineCount == 0, totals.offline.amount == 0 { filter.source = .online }
-        var (found, after): ([ReceivedGift], [UInt8]?) = ([], nil)
+        var found: [ReceivedGift] = []
+        var after: [UInt8]? = nil
         // Few gifts are refunded, so the second, larger read is rare.
         for size in [DonorThanks.giftsRead, PageRequest.usualLimit] {
             let page = try await reader.page(filter, PageRequest(limit: size, after: after))

@@ -66,7 +66,8 @@ package struct DonationRoutes: PlatformRouteGroup {
                 guests: .object(.donation),
                 reply: .value(DonationSchemas.donation)
             ) { call in
-                let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
+                let user = try call.user()
+                let isPrivileged = call.context.isAdmin
                 let found = try await donations.donation(call.id("donation"), for: user, isPrivileged: isPrivileged)
                 return RecordResponse(found.record, at: found.version)
             },
@@ -77,7 +78,8 @@ package struct DonationRoutes: PlatformRouteGroup {
                 guests: .object(.transaction),
                 reply: .value(DonationSchemas.transaction)
             ) { call in
-                let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
+                let user = try call.user()
+                let isPrivileged = call.context.isAdmin
                 let (found, isGiver) = try await causes.transaction(
                     call.id("transaction"),
                     for: user,

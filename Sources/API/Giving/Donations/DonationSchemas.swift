@@ -11,7 +11,8 @@ package enum DonationSchemas {
             .id("id") { $0.record.id },
             .choice("status", Donation.Status.allCases.map(\.name)) { $0.record.status.name },
             .integer("amount", "The sum of its transactions.") { $0.record.total.amount },
-            .currency("currency") { $0.record.currency }, .flag("anonymous") { $0.record.isAnonymous },
+            .currency("currency") { $0.record.currency },
+            .flag("anonymous") { $0.record.isAnonymous },
             .text("message", .orAbsent) { $0.record.message },
             .time("createdAt", .orAbsent, "Absent in the response to the creating request.") {
                 $0.record.made ?? $0.version?.instant
@@ -48,7 +49,8 @@ package enum DonationSchemas {
     static let options = ResponseSchema<GiftOptions>(
         "DonationOptions",
         [
-            .text("inHonorOf", .orAbsent) { $0.tribute }, .flag("showName") { $0.showsName },
+            .text("inHonorOf", .orAbsent) { $0.tribute },
+            .flag("showName") { $0.showsName },
             .flag("allowContact") { $0.allowsContact },
             .integer("coveredFee", "The part of the amount that covers the card fee.") { $0.coveredFee },
             .flag("fulfillsPledge") { $0.fulfillsPledge },
@@ -81,7 +83,9 @@ package enum DonationSchemas {
     private static let leg = ResponseSchema<Leg>(
         "DonationTransaction",
         [
-            .id("id") { $0.leg.transfer }, .id("eventId") { $0.leg.event }, .integer("amount") { $0.leg.amount },
+            .id("id") { $0.leg.transfer },
+            .id("eventId") { $0.leg.event },
+            .integer("amount") { $0.leg.amount },
             .currency("currency") { $0.currency },
             .choice("status", Donation.Status.allCases.map(\.name)) { $0.status.name },
             .integer("refunded", .orAbsent) { $0.leg.refunded > 0 ? $0.leg.refunded : nil },
@@ -117,7 +121,8 @@ package enum DonationSchemas {
             .id("id") { $0.transfer.id },
             .choice("kind", Transfer.NamedKind.allCases.map(\.name)) { $0.transfer.namedKind.name },
             .choice("status", ["succeeded", "processing", "declined", "expired"]) { status($0.transfer.state) },
-            .integer("amount") { $0.transfer.money.amount }, .currency("currency") { $0.transfer.money.currency },
+            .integer("amount") { $0.transfer.money.amount },
+            .currency("currency") { $0.transfer.money.currency },
             .id("topUpId", .orAbsent) { $0.transfer.kind == .topUp ? TransferID($0.transfer.reference) : nil },
             .id("eventId", .orAbsent) { $0.event },
             .member("anonymous", .flag, .orAbsent) { $0.transfer.kind == .donation ? $0.transfer.isAnonymous : nil },
@@ -149,10 +154,12 @@ package enum DonationSchemas {
     package static let received = ResponseSchema<Received>(
         "Gift",
         [
-            .id("id", "The transaction.") { $0.posting.transfer }, .id("eventId") { $0.event },
+            .id("id", "The transaction.") { $0.posting.transfer },
+            .id("eventId") { $0.event },
             .integer("amount") { $0.posting.entry.money.amount },
             .currency("currency") { $0.posting.entry.money.currency },
-            .flag("anonymous") { $0.posting.entry.isAnonymous }, .time("createdAt") { $0.posting.at.instant },
+            .flag("anonymous") { $0.posting.entry.isAnonymous },
+            .time("createdAt") { $0.posting.at.instant },
             .text("message", .orAbsent, "Visible to the event's organizers only.") {
                 $0.posting.message(for: $0.viewer)
             },
@@ -165,7 +172,8 @@ package enum DonationSchemas {
     package static let totals = ResponseSchema<Causes.Totals>(
         "Totals",
         [
-            .member("raised", .money) { $0.raised }, .integer("count", "The number of donations.") { $0.count },
+            .member("raised", .money) { $0.raised },
+            .integer("count", "The number of donations.") { $0.count },
             .member("matched", .money, .orAbsent, "What sponsors add. Absent if the event has never had a pledge.") {
                 $0.pledges.isEmpty ? nil : Money($0.matched, $0.raised.currency)
             },

@@ -62,11 +62,13 @@ struct DonorPages: PlatformPageGroup {
         let (found, payment) = try await CheckoutView.reading(call) {
             try await platform.donations.status(of: call.id("donation"), by: call.user())
         }
-        let (donation, made) = (found.record, found.paidAt)
+        let donation = found.record
+        let made = found.paidAt
         if let page = try await ResultView(returned: donation, platform) { return page.page() }
         let ids = donation.legs.map(\.event)
         let events = try await platform.events.events(ids)
-        let (first, isSettled) = (ids.first.flatMap { events[$0]?.record }, donation.status == .succeeded)
+        let first = ids.first.flatMap { events[$0]?.record }
+        let isSettled = donation.status == .succeeded
         var totals: Causes.Totals?
         if isSettled, ids.count == 1, let cause = causes.shared(ids[0], including: found.version) {
             totals = cause.totals
@@ -77,7 +79,8 @@ struct DonorPages: PlatformPageGroup {
             try await PageScope.host(ids.compactMap { events[$0]?.record }, platform)
         }
         let names = ids.compactMap { events[$0]?.record.details.name }
-        let (total, to) = (MoneyText.short(donation.total), names.joined(separator: ", "))
+        let total = MoneyText.short(donation.total)
+        let to = names.joined(separator: ", ")
         let what = tr("\(total) for \(to)")
         let now = platform.services.now
         if let page = CheckoutView.page(of: payment, for: what, cancel: tr("Cancel this gift"), at: now, call) {
@@ -145,7 +148,8 @@ struct DonorPages: PlatformPageGroup {
 
     /// Finds a gift by its form's attempt id, which is all that a donor returning from the bank has.
     @Sendable private func find(_ call: PageCall) async throws -> PageReply {
-        let (user, attempt) = (try call.user(), call.part("attempt"))
+        let user = try call.user()
+        let attempt = call.part("attempt")
         guard (1...64).contains(attempt.utf8.count) else { throw Problem.notFound() }
         var id: DonationID?
         switch try await platform.requests.outcome(caller: user, route: call.scope(of: GiftForm.route), key: attempt) {

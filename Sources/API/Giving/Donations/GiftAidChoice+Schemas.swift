@@ -6,7 +6,10 @@ extension GiftAidChoice.Scope: NamedCase {}
 extension GiftAidChoice {
     static let schema = ResponseSchema<GiftAidChoice>(
         "GiftAidChoice",
-        [.id("eventId") { $0.event }, .choice("covers", Scope.allCases.map(\.name)) { $0.scope.name }]
+        [
+            .id("eventId") { $0.event },
+            .choice("covers", Scope.allCases.map(\.name)) { $0.scope.name },
+        ]
     )
 
     /// Reads a payment's `giftAid` into its tax details.

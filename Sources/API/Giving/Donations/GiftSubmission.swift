@@ -22,7 +22,8 @@ struct GiftSubmission: Sendable {
     func routes(event: @escaping @Sendable (PageCall) async throws -> Event) -> [PageRoute] {
         [
             PageRoute("/causes/{event}/total", keeping: GiftForm.names) { call in
-                let (cause, fee) = (try await event(call), platform.cardFee)
+                let cause = try await event(call)
+                let fee = platform.cardFee
                 var form = call.form
                 // Only a guest's form has no source, and a guest pays by card.
                 if platform.acceptsCards { form.suggest("card", for: "source") }

@@ -55,7 +55,8 @@ struct PledgeRoutes: SimpleRouteGroup {
                 for: .optional,
                 reply: .value(PledgeSchemas.pledge)
             ) { call in
-                let (event, id): (EventID, PledgeID) = (try call.id("event"), try call.id("pledge"))
+                let event: EventID = try call.id("event")
+                let id: PledgeID = try call.id("pledge")
                 try await events.event(event, visibleTo: try? call.actor())
                 guard let found = try await pledges.pledges(of: event).first(where: { $0.id == id }) else {
                     throw DomainError.notFound
@@ -124,12 +125,16 @@ package enum PledgeSchemas {
     static let pledge = ResponseSchema<MatchingPledge>(
         "MatchingPledge",
         [
-            .id("id") { $0.id }, .text("sponsor") { $0.sponsor }, .integer("limit") { $0.limit.amount },
+            .id("id") { $0.id },
+            .text("sponsor") { $0.sponsor },
+            .integer("limit") { $0.limit.amount },
             .integer("matched", "The part of the limit that donations have used.") { $0.matched },
-            .currency("currency") { $0.limit.currency }, .time("createdAt") { $0.made },
+            .currency("currency") { $0.limit.currency },
+            .time("createdAt") { $0.made },
             .time("endedAt", .orAbsent) { $0.ended },
             .integer("paid", "What the sponsor has paid, including `markedPaid`.") { $0.paid },
-            .integer("markedPaid") { $0.markedPaid }, .integer("due", "Matched and not yet paid.") { $0.due },
+            .integer("markedPaid") { $0.markedPaid },
+            .integer("due", "Matched and not yet paid.") { $0.due },
         ]
     )
 
@@ -151,8 +156,10 @@ package enum PledgeSchemas {
     static let supporter = ResponseSchema<Supporter>(
         "Supporter",
         [
-            .id("id", "The transaction.") { $0.posting.transfer }, .integer("amount") { $0.posting.entry.money.amount },
-            .currency("currency") { $0.posting.entry.money.currency }, .time("createdAt") { $0.posting.at.instant },
+            .id("id", "The transaction.") { $0.posting.transfer },
+            .integer("amount") { $0.posting.entry.money.amount },
+            .currency("currency") { $0.posting.entry.money.currency },
+            .time("createdAt") { $0.posting.at.instant },
             .text("name", .orAbsent, "Present if the donor chose to show it.") { $0.name },
             .member("options", DonationSchemas.options, .orAbsent, "Visible to the event's organizers only.") {
                 $0.options

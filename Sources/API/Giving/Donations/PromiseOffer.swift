@@ -23,7 +23,8 @@ struct PromiseOffer: Sendable {
                     isOpen = try await snapshot.opens(pass, object) ? snapshot.isValid(pass) : false
                 }
                 guard isOpen else { continue }
-                (path, self.due) = ("/\(object.kind.name)s/\(object.id)/commitments", MoneyText.short(due))
+                path = "/\(object.kind.name)s/\(object.id)/commitments"
+                self.due = MoneyText.short(due)
                 return
             }
         }

@@ -5,9 +5,13 @@ extension TaxDetails {
     package static let schema = ResponseSchema<TaxDetails>(
         "TaxDetails",
         [
-            .text("firstName") { $0.firstName }, .text("lastName") { $0.lastName }, .text("street") { $0.street },
-            .text("town") { $0.town }, .text("postalCode") { $0.postalCode },
-            .text("region", .orAbsent) { $0.region }, .text("country", .orAbsent) { $0.country },
+            .text("firstName") { $0.firstName },
+            .text("lastName") { $0.lastName },
+            .text("street") { $0.street },
+            .text("town") { $0.town },
+            .text("postalCode") { $0.postalCode },
+            .text("region", .orAbsent) { $0.region },
+            .text("country", .orAbsent) { $0.country },
             .text("company", .orAbsent) { $0.company },
         ]
     )

@@ -37,7 +37,10 @@ struct EventInput: Sendable {
 
     private var goal: EventSchemas.Goal? {
         get { details.goal.map { EventSchemas.Goal(amount: $0, currency: goalCurrency) } }
-        set { (details.goal, goalCurrency) = (newValue?.amount, newValue?.currency) }
+        set {
+            details.goal = newValue?.amount
+            goalCurrency = newValue?.currency
+        }
     }
 
     private var suggestedAmounts: [Int64]? {

@@ -7,9 +7,11 @@ package enum EventSchemas {
     package static let event = ResponseSchema<RecordResponse<Event>>(
         "Event",
         [
-            .id("id") { $0.record.id }, .text("name") { $0.record.details.name },
+            .id("id") { $0.record.id },
+            .text("name") { $0.record.details.name },
             .choice("status", ["open", "closed", "cancelled"]) { $0.record.status.name },
-            .currency("currency") { $0.record.currency }, .id("ownerId") { $0.record.owner },
+            .currency("currency") { $0.record.currency },
+            .id("ownerId") { $0.record.owner },
             .id("organizationId", .orAbsent) { $0.record.organization },
             .text("description", .orAbsent) { $0.record.details.description },
             .money("goal", .orAbsent) { response in

@@ -11,9 +11,15 @@ package struct ListingNote: Sendable {
     package init?(_ listing: Listing) {
         switch listing {
         case .listed: return nil
-        case .awaitingApproval: (label, tone) = ("Not listed yet", "wait")
-        case .draft: (label, tone) = ("Draft", "wait")
-        case .hidden: (label, tone) = ("Hidden", "bad")
+        case .awaitingApproval:
+            label = "Not listed yet"
+            tone = "wait"
+        case .draft:
+            label = "Draft"
+            tone = "wait"
+        case .hidden:
+            label = "Hidden"
+            tone = "bad"
         }
         explanation = listing.explanation
     }

@@ -176,7 +176,8 @@ struct ModerationRoutes: PlatformRouteGroup {
     private static let moderated = ResponseSchema<Events.Reviewed>(
         "ModeratedEvent",
         [
-            .id("id") { $0.event.id }, .text("name") { $0.event.details.name },
+            .id("id") { $0.event.id },
+            .text("name") { $0.event.details.name },
             .choice("status", Event.Status.allCases.map(\.name)) { $0.event.status.name },
             .choice("listing", Listing.allCases.map(\.name)) { $0.listing.name },
             .id("organizationId", "The owner's ID for a personal event.") { $0.event.organizationID },
@@ -186,17 +187,29 @@ struct ModerationRoutes: PlatformRouteGroup {
 
     private static let approval = ResponseSchema<OrganizerApproval>(
         "OrganizerApproval",
-        [.id("organizationId") { $0.organization }, .id("approvedBy") { $0.admin }, .time("since") { $0.since }]
+        [
+            .id("organizationId") { $0.organization },
+            .id("approvedBy") { $0.admin },
+            .time("since") { $0.since },
+        ]
     )
 
     private static let hidden = ResponseSchema<HiddenOrganization>(
         "HiddenOrganization",
-        [.id("organizationId") { $0.organization }, .id("hiddenBy") { $0.admin }, .time("since") { $0.since }]
+        [
+            .id("organizationId") { $0.organization },
+            .id("hiddenBy") { $0.admin },
+            .time("since") { $0.since },
+        ]
     )
 
     private static let block = ResponseSchema<UserBlock>(
         "UserBlock",
-        [.id("userId") { $0.user }, .id("blockedBy") { $0.admin }, .time("since") { $0.since }]
+        [
+            .id("userId") { $0.user },
+            .id("blockedBy") { $0.admin },
+            .time("since") { $0.since },
+        ]
     )
 }
 

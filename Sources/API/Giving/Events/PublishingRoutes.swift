@@ -98,7 +98,8 @@ struct PublishingRoutes: SimpleRouteGroup {
             reply: .stored(EventSchemas.event.found()),
             problems: [.illegalTransition, .storageQuotaExceeded, .upgradeNotFinished]
         ) { call in
-            let (event, user): (EventID, UserID) = (try call.id("event"), try call.user())
+            let event: EventID = try call.id("event")
+            let user: UserID = try call.user()
             try await events.requireMaySetPicture(of: event, by: user)
             let picture = try await PictureConverter.shared.cover(call.body.bytes[...])
             return try await events.setPicture(picture, of: event, by: user)

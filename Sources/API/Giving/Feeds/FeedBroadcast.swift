@@ -21,7 +21,9 @@ actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
         var sent = Timestamp.zero
 
         init(_ client: FeedClient, _ language: Language, mayView: @escaping @Sendable (State) async -> Bool) {
-            (self.client, self.language, self.mayView) = (client, language, mayView)
+            self.client = client
+            self.language = language
+            self.mayView = mayView
         }
     }
 
@@ -35,7 +37,10 @@ actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
         init(_ first: Entry) { latest = first }
 
         func note(_ entry: Entry) {
-            if entry.at > latest.at { (latest, updates) = (entry, [:]) }
+            if entry.at > latest.at {
+                latest = entry
+                updates = [:]
+            }
         }
     }
 
@@ -56,7 +61,10 @@ actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
         isPublic: @escaping @Sendable (State) -> Bool,
         pause: @escaping @Sendable () async throws -> Void = { try await Task.sleep(for: FeedUpdate.interval) }
     ) {
-        (self.next, self.render, self.isPublic, self.pause) = (next, render, isPublic, pause)
+        self.next = next
+        self.render = render
+        self.isPublic = isPublic
+        self.pause = pause
     }
 
     /// Sends `first` or a later state at once, and updates until the caller is cancelled.

@@ -28,7 +28,8 @@ package struct ListFeed<Item: Sendable> {
         while !Task.isCancelled, clock.now < end {
             let found = try await news(cursor.after)
             var entries: [(item: Item, cursor: FeedCursor)] = []
-            var (commit, index) = (Timestamp.zero, 0)
+            var commit = Timestamp.zero
+            var index = 0
             for entry in found.entries {
                 index = entry.at == commit ? index + 1 : 0
                 commit = entry.at

@@ -57,13 +57,14 @@ extension FormRejection {
         let (reason, status): (String, Int)
         switch error {
         case let error as DomainError where error.matches(.paymentDeclined):
-            (reason, status) = (ServiceMessages.translation(error.detail) ?? tr("The card was declined."), 402)
+            reason = ServiceMessages.translation(error.detail) ?? tr("The card was declined.")
+            status = 402
         case let error as DomainError where error.faults.first?.code == "unsupported-amount":
-            (reason, status) = (tr("This amount cannot be paid by card."), 422)
+            reason = tr("This amount cannot be paid by card.")
+            status = 422
         case let error as GatewayUnavailable:
-            (reason, status) = (
-                ServiceMessages.translation(error.reason) ?? tr("Our payment provider is unavailable."), 503
-            )
+            reason = ServiceMessages.translation(error.reason) ?? tr("Our payment provider is unavailable.")
+            status = 503
         default: return nil
         }
         var form = form.renewed().withNotice((reason.hasSuffix(".") ? reason : reason + ".") + " " + outcome)

@@ -105,10 +105,12 @@ package struct DebtRoutes: PlatformRouteGroup {
     private static let debt = ResponseSchema<NamedDebt>(
         "Debt",
         [
-            .id("userId", .orAbsent) { $0.debt.debtor.user }, .id("eventId", .orAbsent) { $0.debt.debtor.event },
+            .id("userId", .orAbsent) { $0.debt.debtor.user },
+            .id("eventId", .orAbsent) { $0.debt.debtor.event },
             .flag("earnings", "Whether the user owes it as an associate.") { $0.debt.debtor.isAssociate },
             .text("name", .orAbsent, "The user name or the event's name.") { $0.name },
-            .integer("amount") { $0.debt.money.amount }, .currency("currency") { $0.debt.money.currency },
+            .integer("amount") { $0.debt.money.amount },
+            .currency("currency") { $0.debt.money.currency },
         ]
     )
 
@@ -117,9 +119,11 @@ package struct DebtRoutes: PlatformRouteGroup {
         [
             .id("id", "The transaction.") { $0.id },
             .choice("type", DebtSettlement.Kind.allCases.map(\.name)) { $0.kind.name },
-            .id("userId", .orAbsent) { $0.debtor.user }, .id("eventId", .orAbsent) { $0.debtor.event },
+            .id("userId", .orAbsent) { $0.debtor.user },
+            .id("eventId", .orAbsent) { $0.debtor.event },
             .flag("earnings", "Whether the user owed it as an associate.") { $0.debtor.isAssociate },
-            .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+            .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
             .text("reason", .orAbsent) { $0.reason },
             .id("createdBy", .orAbsent, "The administrator. Absent for a reversal.") { $0.author },
             .time("createdAt") { $0.made },

@@ -45,7 +45,8 @@ struct PaymentRoutes: SimpleRouteGroup {
                 guests: .object(.payment),
                 reply: .value(PaymentSchemas.payment)
             ) { call in
-                let (user, isPrivileged) = (try call.user(), call.context.isAdmin)
+                let user = try call.user()
+                let isPrivileged = call.context.isAdmin
                 let payment = try await payments.payment(call.id("payment"), for: user, isPrivileged: isPrivileged)
                 try await donations.requireVisible(payment, to: user)
                 return payment

@@ -6,8 +6,10 @@ package enum PaymentSchemas {
     package static let payment = ResponseSchema<Payment>(
         "Payment",
         [
-            .id("id") { $0.id }, .choice("status", Payment.Status.allCases.map(\.name)) { $0.status.name },
-            .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+            .id("id") { $0.id },
+            .choice("status", Payment.Status.allCases.map(\.name)) { $0.status.name },
+            .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
             .integer("refunded", "The amount refunded, including pending refunds.") { $0.refunded },
             .integer("disputed", "The amount currently charged back.") { $0.disputed },
             .member("purpose", purpose, "The item paid for.") { $0.purpose },
@@ -44,12 +46,14 @@ package enum PaymentSchemas {
     package static let refund = ResponseSchema<Refunds.Seen>(
         "Refund",
         [
-            .id("id") { $0.refund.id }, .choice("status", Refund.Status.allCases.map(\.name)) { $0.refund.status.name },
+            .id("id") { $0.refund.id },
+            .choice("status", Refund.Status.allCases.map(\.name)) { $0.refund.status.name },
             .choice("to", Refund.Target.allCases.map(\.name), "A failed card refund goes to the wallet.") {
                 $0.refund.target.name
             },
             .integer("amount", "Organizers see only their events' share.") { $0.money.amount },
-            .currency("currency") { $0.money.currency }, .time("createdAt") { $0.refund.begun },
+            .currency("currency") { $0.money.currency },
+            .time("createdAt") { $0.refund.begun },
             .flag("external", "Whether it was made in the gateway's dashboard.") { $0.refund.isExternal },
             .flag("overtaken", "Whether a chargeback or an external refund had already returned the money.") {
                 $0.refund.isWithheld

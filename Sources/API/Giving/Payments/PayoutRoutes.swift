@@ -41,7 +41,8 @@ package struct PayoutRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 reply: .page(Self.payout)
             ) { call in
-                let (event, user): (EventID, UserID) = (try call.id("event"), try call.user())
+                let event: EventID = try call.id("event")
+                let user: UserID = try call.user()
                 let isAdmin = call.context.isAdmin
                 let page = try await payouts.payouts(of: event, for: user, isPrivileged: isAdmin, call.page)
                 return try await payouts.reviews(of: page, withWarnings: isAdmin)
@@ -217,11 +218,14 @@ package struct PayoutRoutes: PlatformRouteGroup {
             .choice("from", Fund.allCases.map(\.name) + ["earnings"]) {
                 $0.payout.associate == nil ? $0.payout.purse.name : "earnings"
             },
-            .integer("amount") { $0.payout.money.amount }, .currency("currency") { $0.payout.money.currency },
+            .integer("amount") { $0.payout.money.amount },
+            .currency("currency") { $0.payout.money.currency },
             .text("bankAccount") { $0.payout.bankAccount },
             .text("reason", .orAbsent, "Why it was rejected or voided, or has failed.") { $0.payout.reason },
-            .text("bankReference", .orAbsent) { $0.payout.bankReference }, .time("createdAt") { $0.payout.made },
-            .text("eventName", .orAbsent) { $0.eventName }, .id("requestedBy") { $0.payout.requester },
+            .text("bankReference", .orAbsent) { $0.payout.bankReference },
+            .time("createdAt") { $0.payout.made },
+            .text("eventName", .orAbsent) { $0.eventName },
+            .id("requestedBy") { $0.payout.requester },
             .text("requestedByName", .orAbsent, "The requester's user name.") { $0.requesterName },
             .id("decidedBy", .orAbsent, "The administrator who approved or rejected it.") { $0.payout.decider },
             .id("overriddenBy", .orAbsent, "The administrator who gave an override.") { $0.payout.overrider },

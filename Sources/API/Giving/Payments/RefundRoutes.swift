@@ -88,7 +88,8 @@ package struct RefundRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 reply: .page(PaymentSchemas.refund)
             ) { call in
-                let (event, user): (EventID, UserID) = (try call.id("event"), try call.user())
+                let event: EventID = try call.id("event")
+                let user: UserID = try call.user()
                 return try await refunds.refunds(
                     of: event,
                     for: user,
@@ -102,7 +103,8 @@ package struct RefundRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 reply: .value(BalanceReport.schema)
             ) { call in
-                let (id, user): (EventID, UserID) = (try call.id("event"), try call.user())
+                let id: EventID = try call.id("event")
+                let user: UserID = try call.user()
                 let balance = try await refunds.balance(of: id, for: user, isPrivileged: call.context.isAdmin)
                 return BalanceReport(balance: balance, outlook: try await payouts.outlook(of: id))
             },

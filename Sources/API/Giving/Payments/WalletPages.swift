@@ -187,7 +187,8 @@ struct WalletPages: SimplePageGroup {
 
     /// Finds a top-up by its form's attempt id, for a user who did not receive the response.
     @Sendable private func find(_ call: PageCall) async throws -> PageReply {
-        let (user, attempt) = (try call.user(), call.part("attempt"))
+        let user = try call.user()
+        let attempt = call.part("attempt")
         guard (1...64).contains(attempt.utf8.count) else { throw Problem.notFound() }
         var id: TransferID?
         switch try await platform.requests.outcome(

@@ -39,7 +39,8 @@ struct WalletRoutes: SimpleRouteGroup {
             ) { call in
                 var filter = Wallets.Filter()
                 let kind = try call.parameter(Self.kind)
-                (filter.kind, filter.label) = (kind?.kind, kind?.label)
+                filter.kind = kind?.kind
+                filter.label = kind?.label
                 filter.currency = try call.parameter(Self.currency)
                 return try await wallets.entries(of: call.user(), call.page, filter, at: call.at)
             },

@@ -24,8 +24,10 @@ package enum WalletSchemas {
     package static let topUp = ResponseSchema<TopUp>(
         "TopUp",
         [
-            .id("id") { $0.id }, .choice("status", ["processing", "succeeded", "declined"]) { $0.status.name },
-            .integer("amount") { $0.money.amount }, .currency("currency") { $0.money.currency },
+            .id("id") { $0.id },
+            .choice("status", ["processing", "succeeded", "declined"]) { $0.status.name },
+            .integer("amount") { $0.money.amount },
+            .currency("currency") { $0.money.currency },
             .member(
                 "nextAction",
                 PaymentSchemas.nextAction,
@@ -44,7 +46,8 @@ package enum WalletSchemas {
             .id("id", "The transaction.") { $0.transfer },
             .choice("kind", Transfer.NamedKind.allCases.map(\.name)) { $0.entry.namedKind.name },
             .integer("amount", "Negative for outgoing money.") { $0.entry.money.amount },
-            .currency("currency") { $0.entry.money.currency }, .time("createdAt") { $0.at.instant },
+            .currency("currency") { $0.entry.money.currency },
+            .time("createdAt") { $0.at.instant },
             .id("topUpId", .orAbsent) { $0.entry.kind == .topUp ? TransferID($0.entry.reference) : nil },
             .id("donationId", .orAbsent) { $0.entry.kind == .donation ? DonationID($0.entry.reference) : nil },
             .id("reservationId", .orAbsent) { posting in

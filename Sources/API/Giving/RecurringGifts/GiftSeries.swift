@@ -17,7 +17,8 @@ struct GiftSeries: Sendable {
         address = RecurringPages.address(of: id, for: donation.donor)
         guard let gift else {
             guard donation.status == .processing else { return nil }
-            (text, due) = (tr("It is part of a recurring gift"), nil)
+            text = tr("It is part of a recurring gift")
+            due = nil
             return
         }
         due = gift.next.map { Moment($0, now: now) }

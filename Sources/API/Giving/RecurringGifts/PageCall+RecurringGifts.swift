@@ -31,9 +31,8 @@ extension PageCall {
     ///
     /// - Throws: 404 if a guest's pass does not open it.
     func donor(of id: RecurringGiftID, _ platform: Platform) async throws -> UserID {
-        let (object, snapshot) = (
-            GuestObject(.recurringGift, id.rawValue), try await platform.services.database.snapshot()
-        )
+        let object = GuestObject(.recurringGift, id.rawValue)
+        let snapshot = try await platform.services.database.snapshot()
         if let pass = context.caller?.guest {
             guard try await snapshot.opens(pass, object) else { throw Problem.notFound() }
             return pass.user

@@ -44,7 +44,8 @@ struct RecurringChangePages: SimplePageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let stored = try await gifts.gift(call.id("gift"), for: call.user())
-        let (gift, currency) = (stored.record, stored.record.gift.currency)
+        let gift = stored.record
+        let currency = stored.record.gift.currency
         let back = RecurringPages.address(of: gift.id, for: gift.gift.donor)
         guard gift.status == .active || gift.status == .paused else { return .redirect(back) }
         let events = try await platform.events.events(gift.gift.allocations.map(\.event))
@@ -92,7 +93,8 @@ struct RecurringChangePages: SimplePageGroup {
         let allocations = try call.read { form in Self.read(&form, gift, platform) }
         var change = RecurringGifts.Change()
         change.allocations = allocations
-        let (user, version) = (try call.user(), Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0))
+        let user = try call.user()
+        let version = Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0)
         do {
             try await call.repeating { _ = try await gifts.change(gift.id, change, seen: version, by: user) }
         } catch let error as DomainError where error == .stale {
@@ -127,7 +129,8 @@ struct RecurringChangePages: SimplePageGroup {
             throw FormRejection(form: call.form.withNotice(fault))
         }
         let path = "/me/recurring/\(gift.id)/card"
-        let (user, key) = (try call.user(), try call.key(for: .changeCard.with(gift.id), nil))
+        let user = try call.user()
+        let key = try call.key(for: .changeCard.with(gift.id), nil)
         do {
             _ = try await call.runIdempotent {
                 try await gifts.changeCard(

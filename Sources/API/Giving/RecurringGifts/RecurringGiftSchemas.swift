@@ -21,11 +21,13 @@ package enum RecurringGiftSchemas {
             .currency("currency") { $0.gift.currency },
             .member("allocations", .list(of: allocation), "Each event's share.") { $0.gift.allocations },
             .member("source", source, "The payment source.") { $0.isFromCard },
-            .flag("anonymous") { $0.gift.isAnonymous }, .text("message", .orAbsent) { $0.gift.message },
+            .flag("anonymous") { $0.gift.isAnonymous },
+            .text("message", .orAbsent) { $0.gift.message },
             .member("options", DonationSchemas.options, .orAbsent, "The options of each donation, if any.") {
                 $0.gift.options.isEmpty ? nil : $0.gift.options
             },
-            .id("donationId", "The last donation.") { $0.lastDonation }, .time("createdAt") { $0.made },
+            .id("donationId", "The last donation.") { $0.lastDonation },
+            .time("createdAt") { $0.made },
             .member(
                 "nextAction",
                 PaymentSchemas.nextAction,
@@ -40,7 +42,10 @@ package enum RecurringGiftSchemas {
 
     package static let allocation = ResponseSchema<Gift.Allocation>(
         "RecurringAllocation",
-        [.id("eventId") { $0.event }, .integer("amount", "Minor units.") { $0.amount }]
+        [
+            .id("eventId") { $0.event },
+            .integer("amount", "Minor units.") { $0.amount },
+        ]
     )
 
     private static let source = ResponseSchema<Bool>(

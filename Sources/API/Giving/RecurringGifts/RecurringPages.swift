@@ -170,7 +170,8 @@ struct RecurringPages: SimplePageGroup {
     }
 
     @Sendable private func end(_ call: PageCall) async throws -> PageReply {
-        let (id, user): (RecurringGiftID, UserID) = (try call.id("gift"), try call.user())
+        let id: RecurringGiftID = try call.id("gift")
+        let user: UserID = try call.user()
         do {
             try await call.repeating { try await gifts.end(id, by: user) }
         } catch TransactionError.unknown, TransactionError.noLeader {

@@ -30,7 +30,8 @@ struct PageDemand {
             let wasBusy = isCrowded(count) || streak >= Self.steadySeconds
             return streak > 0 || wasBusy ? Count(streak: streak, wasBusy: wasBusy) : nil
         }
-        (second, requests) = (now, 0)
+        second = now
+        requests = 0
     }
 
     mutating func count(_ id: EventID, isSignedIn: Bool) {

@@ -33,7 +33,8 @@ struct SharedRendering: Sendable {
     private static func split(_ text: ByteBuffer, at separator: [UInt8]) -> [ByteBuffer] {
         text.withUnsafeReadableBytes { bytes in
             var parts: [ByteBuffer] = []
-            var (start, index) = (0, 0)
+            var start = 0
+            var index = 0
             while !separator.isEmpty, index + separator.count <= bytes.count {
                 guard bytes[index] == separator[0], bytes[index..<index + separator.count].elementsEqual(separator)
                 else {

@@ -88,7 +88,8 @@ struct StartPages: PlatformPageGroup {
 
     private func show(_ call: PageCall) async throws -> PageReply {
         let known = try await front.value(of: 0)
-        let (front, gifts) = (known.value, known.value.gifts)
+        let front = known.value
+        let gifts = known.value.gifts
         let view = View(
             welcome: front.welcome,
             causes: front.causes,
@@ -130,7 +131,8 @@ struct StartPages: PlatformPageGroup {
     }
 
     private func search(_ call: PageCall) async throws -> PageReply {
-        let (words, now) = (call.form.text("q"), platform.services.now)
+        let words = call.form.text("q")
+        let now = platform.services.now
         var filter = Events.Filter.listed(under: platform.policy)
         filter.words = words.map { String($0.prefix(200)) }
         filter.includesCancelled = false

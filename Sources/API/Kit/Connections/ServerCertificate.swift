@@ -68,7 +68,8 @@ final class ServerCertificate: Sendable {
                     return state.identity
                 }
                 state.identity = try Self.identity(found)
-                (state.contents, state.problem) = (found, nil)
+                state.contents = found
+                state.problem = nil
                 logger.notice("reloaded the HTTP certificate files")
             } catch {
                 let problem = "\(error)"

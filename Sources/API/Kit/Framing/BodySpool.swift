@@ -37,7 +37,8 @@ final class BodySpool: ResponseBodyWriter {
     ) async throws -> ResponseBody {
         let spool = BodySpool(budget: budget, hasClientLeft: hasClientLeft)
         try await body.write(spool)
-        let (length, parts) = (spool.length, spool.parts)
+        let length = spool.length
+        let parts = spool.parts
         guard spool.isKept else {
             return ResponseBody(contentLength: length) { writer in
                 try await body.write(ExactLengthWriter(writer, length: length))
@@ -52,7 +53,10 @@ final class BodySpool: ResponseBodyWriter {
 
     @concurrent func write(_ buffer: ByteBuffer) async throws {
         length += buffer.readableBytes
-        if isKept, !keep(buffer) { (parts, isKept) = ([], false) }
+        if isKept, !keep(buffer) {
+            parts = []
+            isKept = false
+        }
         guard length - checkedLength >= Self.bytesPerClientCheck else { return }
         checkedLength = length
         if await hasClientLeft() { throw CancellationError() }

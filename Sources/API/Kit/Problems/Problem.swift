@@ -19,7 +19,10 @@ package struct Problem: Error, Sendable {
             let line: Int
             let column: Int
 
-            package init(line: Int, column: Int) { (self.line, self.column) = (line, column) }
+            package init(line: Int, column: Int) {
+                self.line = line
+                self.column = column
+            }
         }
 
         package let place: Location

@@ -68,7 +68,8 @@ package final class RateLimiter: Sendable {
 
     /// Takes a token from the named bucket, if one is available.
     package func take(_ name: String) -> Allowance {
-        let (now, policy) = (now(), policy)
+        let now = now()
+        let policy = policy
         let nanosecondsEach = policy.nanosecondsEach
         return state.withLockedValue { state in
             // Look up the index once, because hashing strings is slow.
@@ -96,7 +97,8 @@ package final class RateLimiter: Sendable {
 
     /// Returns whether the named bucket has a token, without taking it.
     package func peek(_ name: String) -> Allowance {
-        let (now, policy) = (now(), policy)
+        let now = now()
+        let policy = policy
         let nanosecondsEach = policy.nanosecondsEach
         let missing = max(state.withLockedValue { $0.fullAt[name] } ?? now, now) - now
         guard missing + nanosecondsEach <= windowNanoseconds else {

@@ -11,7 +11,8 @@ package struct RequestIDGenerator: RandomNumberGenerator {
     }
 
     package mutating func next() -> UInt64 {
-        let (low, high) = (state.0, state.1 ^ state.0)
+        let low = state.0
+        let high = state.1 ^ state.0
         let number = Self.rotated(state.0 &+ state.1, by: 17) &+ low
         state = (Self.rotated(low, by: 49) ^ high ^ (high << 21), Self.rotated(high, by: 28))
         return number

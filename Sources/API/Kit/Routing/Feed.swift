@@ -200,7 +200,8 @@ package final class FeedClient: Sendable {
         let (text, reservations) = state.withLockedValue { state in
             let taken = (state.waiting, state.reservations)
             state.beingWritten = state.waiting.readableBytes
-            (state.waiting, state.reservations) = (ByteBuffer(), [])
+            state.waiting = ByteBuffer()
+            state.reservations = []
             return taken
         }
         if text.readableBytes > 0 {

@@ -126,7 +126,9 @@ package final class SecurityMonitor: Service {
     @discardableResult
     private func count(_ tally: SecurityLog.Tally, client: String?) -> UInt64 {
         var tally = tally
-        (tally.count, tally.client, tally.last) = (1, client, services?.now)
+        tally.count = 1
+        tally.client = client
+        tally.last = services?.now
         return merge(tally)
     }
 
@@ -144,7 +146,9 @@ package final class SecurityMonitor: Service {
                 key = Key(action: .furtherAdminWrites, actor: nil)
             }
             var tally = tallies[key] ?? SecurityLog.Tally(key.action, in: new.list, by: key.actor)
-            (tally.client, tally.keyID, tally.last) = (new.client, new.keyID, new.last)
+            tally.client = new.client
+            tally.keyID = new.keyID
+            tally.last = new.last
             tally.count += new.count
             tallies[key] = tally
             return tally.count

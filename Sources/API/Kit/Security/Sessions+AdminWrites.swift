@@ -43,7 +43,9 @@ extension Sessions {
         }
         let phrase = "sent \(endpoint.method.rawValue) \(Self.loggedPath(of: endpoint, context))"
         var tally = SecurityLog.Tally(ActivityAction(AdminWrite.actionName, phrase), in: .actions, by: caller.user)
-        (tally.keyID, tally.client, tally.count) = (caller.key?.id.rawValue, context.remoteAddress, 1)
+        tally.keyID = caller.key?.id.rawValue
+        tally.client = context.remoteAddress
+        tally.count = 1
         return AdminWrite(tally, login, database, mode: mode)
     }
 

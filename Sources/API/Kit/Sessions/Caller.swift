@@ -44,7 +44,10 @@ package struct Caller: Hashable, Sendable {
     /// Returns the caller as the guest user of a pass. They keep their rate limit, and lose their roles.
     package func acting(with pass: GuestPass) -> Caller {
         var caller = self
-        (caller.user, caller.roles, caller.session, caller.guest) = (pass.user, .donor, nil, pass)
+        caller.user = pass.user
+        caller.roles = .donor
+        caller.session = nil
+        caller.guest = pass
         return caller
     }
 

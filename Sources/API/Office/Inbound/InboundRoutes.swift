@@ -88,7 +88,8 @@ struct InboundRoutes: PlatformRouteGroup {
     }
 
     @Sendable private func take(_ call: Call<RequestBodies.Large>) async throws -> Outcome {
-        let (type, bytes) = (call.request.mediaType, call.body.bytes)
+        let type = call.request.mediaType
+        let bytes = call.body.bytes
         guard type == Self.mailType || type == Self.chatType && support.isEnabled else {
             let alternative = support.isEnabled ? "" : " if support.inbound is set"
             throw Problem.mediaType(mustBe: "\(Self.mailType), or \(Self.chatType)\(alternative)")

@@ -95,7 +95,8 @@ struct AttendeePages: MeetingPageGroup {
     }
 
     private static func row(_ attendee: MeetingAttendee, _ mail: MailStatus?, on date: MeetingDate) -> Row {
-        let (meeting, path) = (date.part.meeting, "\(date.part.base)/attendees/\(attendee.id)")
+        let meeting = date.part.meeting
+        let path = "\(date.part.base)/attendees/\(attendee.id)"
         return Row(
             name: attendee.isErased ? "A former user" : attendee.name,
             email: attendee.email == attendee.name ? nil : attendee.email,

@@ -62,7 +62,8 @@ struct AttendeeReplyPages: MeetingPageGroup {
     @Sendable private func enter(_ call: PageCall) async throws -> PageReply {
         let part = try await organizersVisit(call).part(of: call)
         let reply = try AnswerForm.reply(call, for: call.form.text("date").flatMap { LocalDateTime($0) })
-        let (attendee, user): (AttendeeID, UserID) = (try call.id("attendee"), try call.user())
+        let attendee: AttendeeID = try call.id("attendee")
+        let user: UserID = try call.user()
         _ = try await RetryPolicy().run(
             { try await meetings.enter(reply, for: attendee, of: part.meeting.id, by: user, scope: .series) },
             settledBy: \.isAboutState

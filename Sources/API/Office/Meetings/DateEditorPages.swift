@@ -75,7 +75,8 @@ struct DateEditorPages: MeetingPageGroup {
             let stored = try await read(date, call)
             let shown = OccurrenceDetails(showing: stored.found)
             let entered = try call.read(over: shown, merging: stored.fill) { shown.edited(by: &$0) }
-            let (id, user) = (date.part.meeting.id, try call.user())
+            let id = date.part.meeting.id
+            let user = try call.user()
             let saved = try await meetings.change(date.slot, of: id, seen: stored.version, by: user) {
                 $0.applyChanges(from: shown, to: entered)
             }
@@ -90,15 +91,21 @@ extension OccurrenceDetails {
     /// The values that the editor shows, including those that follow the series.
     fileprivate init(showing view: OccurrenceView) {
         self.init()
-        (start, durationMinutes) = (view.occurrence.start, view.occurrence.durationMinutes)
-        (location, link) = (view.occurrence.location, view.occurrence.link)
-        (isCancelled, cancelReason) = (view.occurrence.isCancelled, view.occurrence.cancelReason)
-        (agenda, minutes, attachments) = (view.agenda, view.minutes, view.attachments.sorted())
+        start = view.occurrence.start
+        durationMinutes = view.occurrence.durationMinutes
+        location = view.occurrence.location
+        link = view.occurrence.link
+        isCancelled = view.occurrence.isCancelled
+        cancelReason = view.occurrence.cancelReason
+        agenda = view.agenda
+        minutes = view.minutes
+        attachments = view.attachments.sorted()
     }
 
     fileprivate func edited(by form: inout Form) -> OccurrenceDetails {
         var details = self
-        (details.start, details.durationMinutes) = (form.meetingStart(), form.meetingDuration())
+        details.start = form.meetingStart()
+        details.durationMinutes = form.meetingDuration()
         (details.location, details.link) = form.meetingPlace()
         // Reading trims a text, which must not count as a change.
         if form.isChanged("agenda") { details.agenda = form.meetingNotes("agenda", "Agenda") }
@@ -106,7 +113,8 @@ extension OccurrenceDetails {
         details.attachments = form.attachmentIDs
         let reason = form.meetingCancelReason()
         if let step = form.text("step") {
-            (details.isCancelled, details.cancelReason) = (step == "cancel", reason)
+            details.isCancelled = step == "cancel"
+            details.cancelReason = reason
         } else if reason != nil {
             // Enter in the reason's field presses the form's first button, which is Save.
             form.refuse("reason", "Reason", "Press “Cancel this date”, or delete the reason to keep the date.")

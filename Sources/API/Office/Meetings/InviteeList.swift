@@ -29,7 +29,8 @@ struct InviteeList {
 
     /// Splits a line at the commas and semicolons outside quotation marks, which are dropped.
     private static func entries(in line: Substring) -> [Entry] {
-        var (entries, isQuoted) = ([Entry()], false)
+        var entries = [Entry()]
+        var isQuoted = false
         for character in line {
             let last = entries.count - 1
             if "\"“”„".contains(character) {

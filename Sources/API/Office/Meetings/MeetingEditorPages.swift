@@ -61,7 +61,8 @@ struct MeetingEditorPages: MeetingPageGroup {
             managed.append((organization.id, organization.name))
         }
         var filter = Events.Filter()
-        (filter.status, filter.listings) = (.open, Set(Listing.allCases))
+        filter.status = .open
+        filter.listings = Set(Listing.allCases)
         var options: [(value: String, text: String)] = []
         for (id, name) in managed {
             options.append(("o\(id)", name))
@@ -158,7 +159,8 @@ struct MeetingEditorPages: MeetingPageGroup {
             guard let first = series.date(try call.meetingOccurrence(), call), first.isInRule else {
                 return try confirmMove(of: series, call)
             }
-            let (view, user) = (first.part.view, try call.user())
+            let view = first.part.view
+            let user = try call.user()
             let details = try edited(view.meeting.details(from: first.slot), call)
             let later = try await meetings.change(
                 from: first.slot,

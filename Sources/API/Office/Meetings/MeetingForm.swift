@@ -45,7 +45,9 @@ enum MeetingForm {
     /// Returns `old` with the fields of the editor replaced.
     static func merge(_ entered: MeetingDetails, into old: MeetingDetails, for visitor: Visitor) -> MeetingDetails {
         var new = entered
-        (new.agenda, new.minutes, new.attachments) = (old.agenda, old.minutes, old.attachments)
+        new.agenda = old.agenda
+        new.minutes = old.minutes
+        new.attachments = old.attachments
         // The picker cannot express every rule exactly. If it was not touched, the rule stays as it is.
         var untouched = Form(for: visitor)
         suggest(old, in: &untouched)

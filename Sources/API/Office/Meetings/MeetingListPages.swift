@@ -40,7 +40,8 @@ struct MeetingListPages: MeetingPageGroup {
     }
 
     private static func entry(_ visit: MeetingVisit) -> (start: Instant, row: Row) {
-        let (meeting, next) = (visit.meeting, visit.next)
+        let meeting = visit.meeting
+        let next = visit.next
         let row = Row(
             address: visit.base,
             name: meeting.name,
@@ -53,7 +54,8 @@ struct MeetingListPages: MeetingPageGroup {
 
     /// A search can match any parts of a split series. The page lists the series once.
     private func currentParts(of page: Page<MeetingView>, for user: UserID) async throws -> Page<MeetingView> {
-        var (items, places): ([MeetingView], [[UInt8]]) = ([], [])
+        var items: [MeetingView] = []
+        var places: [[UInt8]] = []
         for (match, place) in zip(page.items, page.places) {
             let isSplit = match.meeting.previous != nil || match.meeting.next != nil
             let view = isSplit ? try await meetings.series(as: .user(user, of: match.meeting.id)).current : match

@@ -26,8 +26,12 @@ struct MeetingModerationPages: MeetingPageGroup {
 
         init(_ meeting: Meeting, creatorName: String) {
             self.creatorName = creatorName
-            (id, name, creator) = (meeting.id.description, meeting.name, meeting.creator.description)
-            (label, isHidden, canCancel) = (MeetingLabel(meeting), meeting.isHidden, meeting.status == .scheduled)
+            id = meeting.id.description
+            name = meeting.name
+            creator = meeting.creator.description
+            label = MeetingLabel(meeting)
+            isHidden = meeting.isHidden
+            canCancel = meeting.status == .scheduled
         }
     }
 
@@ -53,7 +57,8 @@ struct MeetingModerationPages: MeetingPageGroup {
     }
 
     @Sendable private func moderate(_ call: PageCall) async throws -> PageReply {
-        let (id, actor): (MeetingID, Actor) = (try call.id("meeting"), try call.actor())
+        let id: MeetingID = try call.id("meeting")
+        let actor: Actor = try call.actor()
         switch call.form.text("step") {
         case "hide": try await call.repeating { try await meetings.setHidden(true, id, actor) }
         case "show": try await call.repeating { try await meetings.setHidden(false, id, actor) }

@@ -56,7 +56,8 @@ struct MeetingNotesPages: MeetingPageGroup {
             let (agenda, minutes) = try merged.read {
                 ($0.meetingNotes("agenda", "Agenda"), $0.meetingNotes("minutes", "Minutes"))
             }
-            let (form, user) = (merged.form, try call.user())
+            let form = merged.form
+            let user = try call.user()
             _ = try await meetings.change(part.meeting.id, seen: part.view.version, by: user, scope: .series) {
                 details in
                 if form.isChanged("agenda") { details.agenda = agenda }

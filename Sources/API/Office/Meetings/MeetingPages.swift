@@ -55,7 +55,8 @@ struct MeetingPages: MeetingPageGroup {
     }
 
     private func show(_ date: MeetingDate, of series: SeriesVisit, _ call: PageCall) async throws -> PageReply {
-        let (part, meeting) = (date.part, date.part.meeting)
+        let part = date.part
+        let meeting = date.part.meeting
         let notes = try await meetings.occurrence(date.slot, as: part.caller(call)).occurrence
         let isPlanned = !date.occurrence.isCancelled
         let previous = series.dates(before: date.occurrence.startsAt, limit: 1).first
@@ -137,11 +138,16 @@ private struct DateFacts: Sendable {
         let occurrence = date.occurrence
         label =
             series.repeats && date.takesAnswers && occurrence == series.next.occurrence ? tr("Next date") : tr("When")
-        (when, zone, movedFrom) = (date.when, date.part.zone, date.movedFrom)
-        (startsAt, endsAt) = (occurrence.startsAt.description, occurrence.endsAt.description)
+        when = date.when
+        zone = date.part.zone
+        movedFrom = date.movedFrom
+        startsAt = occurrence.startsAt.description
+        endsAt = occurrence.endsAt.description
         zoneName = date.part.meeting.timeZone
-        (location, link) = (occurrence.location, occurrence.link)
-        (isCancelled, cancelReason) = (series.repeats && occurrence.isCancelled, occurrence.cancelReason)
+        location = occurrence.location
+        link = occurrence.link
+        isCancelled = series.repeats && occurrence.isCancelled
+        cancelReason = occurrence.cancelReason
     }
 }
 
@@ -185,7 +191,8 @@ private struct DateActions: Sendable {
         if series.repeats, date.part.meeting.status == .scheduled, date.isInRule, !date.hasBegun {
             links.append(MenuLink(address: date.address + "/following", text: "Change this and following dates"))
         }
-        let (base, whole) = (series.current.base, series.repeats ? "the whole series" : "this meeting")
+        let base = series.current.base
+        let whole = series.repeats ? "the whole series" : "this meeting"
         switch series.current.meeting.status {
         case .scheduled: links.append(MenuLink(address: base + "/cancel", text: "Cancel " + whole))
         case .ended, .cancelled: links.append(MenuLink(address: base + "/archive", text: "Archive " + whole))

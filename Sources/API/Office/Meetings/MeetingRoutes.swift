@@ -309,7 +309,8 @@ struct MeetingRoutes: SimpleRouteGroup {
     }
 
     private static func period(of call: Call<Void>) throws(Problem) -> (Instant?, Instant?) {
-        let (start, end) = (try call.parameter(from), try call.parameter(to))
+        let start = try call.parameter(from)
+        let end = try call.parameter(to)
         if let start, let end, end < start { throw .invalid(parameter: "to", "must not be before from") }
         return (start, end)
     }

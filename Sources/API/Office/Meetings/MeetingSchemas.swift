@@ -18,8 +18,10 @@ package enum MeetingSchemas {
     private static let timed = ResponseSchema<Timed>("Meeting", identity + details + state)
 
     private static let identity: [ResponseSchema<Timed>.Member] = [
-        .id("id") { $0.meeting.id }, .text("name") { $0.meeting.name },
-        .id("organizationId") { $0.meeting.organization }, .id("eventId", .orNull) { $0.meeting.event },
+        .id("id") { $0.meeting.id },
+        .text("name") { $0.meeting.name },
+        .id("organizationId") { $0.meeting.organization },
+        .id("eventId", .orNull) { $0.meeting.event },
         .id("creatorId") { $0.meeting.creator },
         .id("hostId", "Who is notified of answers: the creator, or their successor.") { $0.meeting.host },
     ]
@@ -29,8 +31,10 @@ package enum MeetingSchemas {
         .text("timeZone") { $0.meeting.timeZone },
         .integer("durationMinutes") { Int64($0.meeting.durationMinutes) },
         .text("recurrence", .orNull) { $0.meeting.recurrence?.description },
-        .text("location", .orNull) { $0.meeting.location }, .text("link", .orNull) { $0.meeting.link },
-        .text("agenda", .orNull) { $0.meeting.agenda }, .text("minutes", .orNull) { $0.meeting.minutes },
+        .text("location", .orNull) { $0.meeting.location },
+        .text("link", .orNull) { $0.meeting.link },
+        .text("agenda", .orNull) { $0.meeting.agenda },
+        .text("minutes", .orNull) { $0.meeting.minutes },
         .member("attachmentIds", .list(of: .id)) { $0.meeting.attachments.map(\.rawValue) },
         .integer("capacity", .orNull) { $0.meeting.capacity.map { Int64($0) } },
         .integer("reminderMinutes", .orNull) { $0.meeting.reminderMinutes.map { Int64($0) } },
@@ -49,7 +53,8 @@ package enum MeetingSchemas {
         .id("previousId", .orAbsent, "The meeting that this one continues.") { $0.meeting.previous },
         .id("nextId", .orAbsent, "The meeting that continues this one.") { $0.meeting.next },
         .flag("hidden", "Whether an admin has hidden it from its attendees.") { $0.meeting.isHidden },
-        .time("createdAt") { $0.meeting.createdAt }, .time("updatedAt") { $0.meeting.updatedAt },
+        .time("createdAt") { $0.meeting.createdAt },
+        .time("updatedAt") { $0.meeting.updatedAt },
     ]
 
     static let occurrence = ResponseSchema<OccurrenceView>(
@@ -60,10 +65,12 @@ package enum MeetingSchemas {
             },
             .text("start", "The local time at which it starts.") { $0.occurrence.start.description },
             .integer("durationMinutes") { Int64($0.occurrence.durationMinutes) },
-            .time("startsAt") { $0.occurrence.startsAt }, .time("endsAt") { $0.occurrence.endsAt },
+            .time("startsAt") { $0.occurrence.startsAt },
+            .time("endsAt") { $0.occurrence.endsAt },
             .flag("cancelled") { $0.occurrence.isCancelled },
             .text("cancelReason", .orAbsent) { $0.occurrence.cancelReason },
-            .text("location", .orNull) { $0.occurrence.location }, .text("link", .orNull) { $0.occurrence.link },
+            .text("location", .orNull) { $0.occurrence.location },
+            .text("link", .orNull) { $0.occurrence.link },
             .text("agenda", .orNull, "Its own, and otherwise the meeting's.") { $0.agenda },
             .text("minutes", .orNull) { $0.minutes },
             .member("attachmentIds", .list(of: .id)) { $0.attachments.map(\.rawValue) },
@@ -95,7 +102,8 @@ package enum MeetingSchemas {
     private static let occurrenceAnswer = ResponseSchema<Answered>(
         "OccurrenceAnswer",
         [
-            .text("occurrence") { $0.occurrence?.description ?? "" }, .choice("answer", answers) { $0.answer },
+            .text("occurrence") { $0.occurrence?.description ?? "" },
+            .choice("answer", answers) { $0.answer },
             .flag("outdated") { $0.isOutdated },
         ]
     )
@@ -109,7 +117,8 @@ package enum MeetingSchemas {
         .text("mail", .orAbsent, "In the list: what became of the latest invitation, change or cancellation.") {
             $0.mail?.fate.name
         },
-        .id("userId", .orAbsent) { $0.attendee.user }, .text("email", .orAbsent, "Of a guest.") { $0.attendee.email },
+        .id("userId", .orAbsent) { $0.attendee.user },
+        .text("email", .orAbsent, "Of a guest.") { $0.attendee.email },
         .text("occurrence", .orAbsent, "The occurrence that `answer` is for, if the request named one.") {
             $0.occurrence?.description
         },
@@ -148,7 +157,9 @@ package enum MeetingSchemas {
     static let message = ResponseSchema<(message: AttendeeMessage, author: MeetingAttendee)>(
         "MeetingMessage",
         [
-            .id("attendeeId") { $0.author.id }, .text("name") { $0.author.name }, .text("text") { $0.message.text },
+            .id("attendeeId") { $0.author.id },
+            .text("name") { $0.author.name },
+            .text("text") { $0.message.text },
             .text("from", .orAbsent, "The sender of a mail. It is not verified.") { $0.message.sender },
             .time("createdAt") { $0.message.createdAt },
         ]
@@ -159,7 +170,8 @@ package enum MeetingSchemas {
     static let feedback = ResponseSchema<MeetingFeedback>(
         "MeetingFeedback",
         [
-            .integer("rating") { Int64($0.rating) }, .text("comment", .orNull) { $0.comment },
+            .integer("rating") { Int64($0.rating) },
+            .text("comment", .orNull) { $0.comment },
             .text("occurrence") { $0.occurrence.description },
         ]
     )
@@ -172,7 +184,9 @@ package enum MeetingSchemas {
 
     /// Formats hundredths without trailing zeros: `4`, `4.5`, `4.33`.
     package static func averageText(_ hundredths: Int64) -> String {
-        let (whole, tenths, rest) = (hundredths / 100, hundredths / 10 % 10, hundredths % 10)
+        let whole = hundredths / 100
+        let tenths = hundredths / 10 % 10
+        let rest = hundredths % 10
         return rest != 0 ? "\(whole).\(tenths)\(rest)" : tenths != 0 ? "\(whole).\(tenths)" : "\(whole)"
     }
 

@@ -135,7 +135,8 @@ struct MeetingHead: Sendable {
     /// - Parameter date: The page's date, whose part may have another name than the current one.
     init(_ series: SeriesVisit, on date: MeetingDate? = nil, _ call: PageCall) {
         name = date?.part.meeting.name ?? series.name
-        (base, status) = (series.current.base, MeetingLabel(series.current.meeting))
+        base = series.current.base
+        status = MeetingLabel(series.current.meeting)
         done = call.query["done"].flatMap { Self.confirmations[$0] }.map { tr(key: $0) }
     }
 }

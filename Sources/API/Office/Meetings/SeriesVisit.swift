@@ -77,7 +77,8 @@ struct SeriesVisit: Sendable {
         func prefix(_ part: MeetingVisit) -> [UInt8] {
             withUnsafeBytes(of: part.meeting.id.rawValue.bigEndian) { Array($0) }
         }
-        var (items, places): ([Item], [[UInt8]]) = ([], [])
+        var items: [Item] = []
+        var places: [[UInt8]] = []
         var after = request.after.map { Array($0.dropFirst(MemoryLayout<UInt64>.size)) }
         for part in parts.reversed().drop(while: { request.after?.starts(with: prefix($0)) == false }) {
             if items.count == request.limit { return Page(items: items, places: places, next: places.last) }

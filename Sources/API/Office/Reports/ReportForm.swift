@@ -23,11 +23,21 @@ struct ReportForm: Sendable {
             let (unit, isPrevious): (QueryPeriod, Bool)
             switch self {
             case .all: return nil
-            case .today, .yesterday: (unit, isPrevious) = (.day, self == .yesterday)
-            case .thisWeek, .lastWeek: (unit, isPrevious) = (.week, self == .lastWeek)
-            case .thisMonth, .lastMonth: (unit, isPrevious) = (.month, self == .lastMonth)
-            case .thisQuarter, .lastQuarter: (unit, isPrevious) = (.quarter, self == .lastQuarter)
-            case .thisYear, .lastYear: (unit, isPrevious) = (.year, self == .lastYear)
+            case .today, .yesterday:
+                unit = .day
+                isPrevious = self == .yesterday
+            case .thisWeek, .lastWeek:
+                unit = .week
+                isPrevious = self == .lastWeek
+            case .thisMonth, .lastMonth:
+                unit = .month
+                isPrevious = self == .lastMonth
+            case .thisQuarter, .lastQuarter:
+                unit = .quarter
+                isPrevious = self == .lastQuarter
+            case .thisYear, .lastYear:
+                unit = .year
+                isPrevious = self == .lastYear
             }
             let first = unit.start(containing: today, advancedBy: isPrevious ? -1 : 0)
             return (first, unit.start(containing: first, advancedBy: 1))
@@ -37,7 +47,8 @@ struct ReportForm: Sendable {
     static func read(_ form: inout Form, defaultZone: NamedTimeZone, now: Instant) -> Self {
         let zone = form.reportZone(or: defaultZone)
         let preset = form.optional("period", "Period", .choice(Preset.self)) ?? .all
-        let (first, last) = (day(&form, "from", "First day"), day(&form, "to", "Last day"))
+        let first = day(&form, "from", "First day")
+        let last = day(&form, "to", "Last day")
         if let first, let last, last < first { form.refuse("to", "Last day", "The last day is before the first day.") }
         let days = first == nil && last == nil ? preset.days(at: zone.date(at: now)) : nil
         return Self(
@@ -65,7 +76,9 @@ struct ReportForm: Sendable {
         async throws -> PageReply
     {
         var draft = Reports.Draft(source, format, organization: organization)
-        (draft.from, draft.to, draft.timeZone) = (from, to, zone.name)
+        draft.from = from
+        draft.to = to
+        draft.timeZone = zone.name
         return try await call.create(.requestReport, "We are starting your report", thenOpen: "/reports/") { key in
             try await platform.reports.request(draft, by: call.user(), once: key, answer: ReportSchemas.accepted)
         }

@@ -37,7 +37,8 @@ struct ReportPages: PageGroup {
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let (organization, user): (OrganizationID, _) = (try call.id("organization"), try call.user())
+        let organization: OrganizationID = try call.id("organization")
+        let user = try call.user()
         let isOrganizer = try await lookup.enter(organization, call)
         let saved = isOrganizer ? try await platform.reportDefinitions.all(of: organization, for: user) : []
         let page = try await platform.reports.list(of: organization, for: user, call.page(limit: Self.pageSize))
@@ -83,7 +84,8 @@ struct ReportPages: PageGroup {
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (stored, isOrganizer) = try await platform.reports.report(call.id("report"), for: call.user())
-        let (report, now) = (stored.record, platform.services.now)
+        let report = stored.record
+        let now = platform.services.now
         let isReady = report.status == .ready
         try await lookup.enter(report.organization, call)
         let view = One(

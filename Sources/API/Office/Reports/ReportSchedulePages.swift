@@ -68,7 +68,8 @@ struct ReportSchedulePages: PageGroup {
     }
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
-        let (organization, user): (OrganizationID, _) = (try call.id("organization"), try call.user())
+        let organization: OrganizationID = try call.id("organization")
+        let user = try call.user()
         let all = try await ListCursor { try await schedules.list(of: organization, for: user, $0) }.collect()
         let saved = try await platform.reportDefinitions.all(of: organization, for: user)
         try await lookup.enter(organization, call)
@@ -94,7 +95,8 @@ struct ReportSchedulePages: PageGroup {
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
-        let (user, now) = (try call.user(), platform.services.now)
+        let user = try call.user()
+        let now = platform.services.now
         let schedule = try await schedules.schedule(call.id("schedule"), for: user).record
         let saved = try await platform.reportDefinitions.all(of: schedule.organization, for: user)
         let reports = try await platform.reports.list(
@@ -253,8 +255,12 @@ struct ReportSchedulePages: PageGroup {
         let zone = try await lookup.zone(of: schedule.organization)
         let draft = try call.read { ReportScheduleForm.read(&$0, keeping: schedule.source, defaultZone: zone) }
         var change = ReportSchedules.Change()
-        (change.source, change.format, change.period) = (draft.source, draft.format, draft.period)
-        (change.start, change.timeZone, change.recipients) = (draft.start, draft.timeZone, draft.recipients)
+        change.source = draft.source
+        change.format = draft.format
+        change.period = draft.period
+        change.start = draft.start
+        change.timeZone = draft.timeZone
+        change.recipients = draft.recipients
         if ReportScheduleForm.changesDates(call.form) { change.recurrence = .some(draft.recurrence) }
         return try await ReportScheduleForm.explainingErrors(call) {
             _ = try await schedules.change(schedule.id, change, seen: stored.version, by: call.user())

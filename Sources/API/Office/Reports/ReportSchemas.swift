@@ -11,14 +11,17 @@ package enum ReportSchemas {
     static let report = ResponseSchema<Report>(
         "Report",
         [
-            .id("id") { $0.id }, .id("organizationId") { $0.organization },
+            .id("id") { $0.id },
+            .id("organizationId") { $0.organization },
             .text("report", .orNull, aboutReport) { $0.content.reference },
             .text("query", "The query that it runs.") { $0.content.query },
             .choice("format", ReportFormat.allCases.map(\.name)) { $0.format.name },
             .choice("status", Report.Status.allCases.map(\.name)) { $0.status.name },
             .integer("percent", "An estimate of the progress.") { Int64($0.progress.percent) },
             .member("at", .timestamp, .orNull, "The snapshot that it reads, for use in `?at=`.") { $0.at },
-            .time("from", .orNull) { $0.from }, .time("to", .orNull) { $0.to }, .text("timeZone") { $0.timeZone },
+            .time("from", .orNull) { $0.from },
+            .time("to", .orNull) { $0.to },
+            .text("timeZone") { $0.timeZone },
             .integer("rows", "The rows so far.") { Int64($0.progress.rows) },
             .integer("bytes", "The size of the file so far.") { Int64($0.progress.bytes) },
             .text("reason", .orNull, "Why it failed: " + names(ReportFailure.allCases.map(\.rawValue))) { $0.reason },
@@ -26,7 +29,8 @@ package enum ReportSchemas {
             .id("scheduleId", .orNull) { $0.schedule },
             .text("slot", .orNull, "The local time of the schedule's occurrence.") { $0.slot?.description },
             .member("warnings", .list(of: QuerySchemas.warning), "Also in JSON and PDF files.") { $0.warnings },
-            .time("createdAt") { $0.createdAt }, .time("expiresAt", .orNull) { $0.expiresAt },
+            .time("createdAt") { $0.createdAt },
+            .time("expiresAt", .orNull) { $0.expiresAt },
         ]
     )
 
@@ -37,10 +41,16 @@ package enum ReportSchemas {
         let query: String
         var saved: ReportDefinition?
 
-        init(_ report: DefaultReport) { (id, name, query) = (report.rawValue, report.title, report.query) }
+        init(_ report: DefaultReport) {
+            id = report.rawValue
+            name = report.title
+            query = report.query
+        }
 
         init(_ saved: ReportDefinition) {
-            (id, name, query) = (saved.id.description, saved.name, saved.query)
+            id = saved.id.description
+            name = saved.name
+            query = saved.query
             self.saved = saved
         }
     }
@@ -50,10 +60,12 @@ package enum ReportSchemas {
         [
             .text("id", "The value for `report`: an ID, or the name of a default report.") { $0.id },
             .id("organizationId", .orNull, "Null for a default report.") { $0.saved?.organization },
-            .text("name") { $0.name }, .text("query") { $0.query },
+            .text("name") { $0.name },
+            .text("query") { $0.query },
             .member("warnings", .list(of: QuerySchemas.warning)) { (try? QueryPlan($0.query))?.warnings ?? [] },
             .integer("version", .orNull, "Starts at 1.") { $0.saved.map { Int64($0.version) } },
-            .time("createdAt", .orNull) { $0.saved?.createdAt }, .time("updatedAt", .orNull) { $0.saved?.updatedAt },
+            .time("createdAt", .orNull) { $0.saved?.createdAt },
+            .time("updatedAt", .orNull) { $0.saved?.updatedAt },
         ]
     )
 
@@ -62,11 +74,14 @@ package enum ReportSchemas {
     static let schedule = ResponseSchema<ReportSchedule>(
         "ReportSchedule",
         [
-            .id("id") { $0.id }, .id("organizationId") { $0.organization },
+            .id("id") { $0.id },
+            .id("organizationId") { $0.organization },
             .id("ownerId", "The organizer who last changed it.") { $0.owner },
-            .text("report", .orNull, aboutReport) { $0.source.reference }, .text("query", .orNull) { $0.source.query },
+            .text("report", .orNull, aboutReport) { $0.source.reference },
+            .text("query", .orNull) { $0.source.query },
             .choice("format", ReportFormat.allCases.map(\.name)) { $0.format.name },
-            .text("start", "A local time.") { $0.start.description }, .text("timeZone") { $0.timeZone },
+            .text("start", "A local time.") { $0.start.description },
+            .text("timeZone") { $0.timeZone },
             .text("recurrence", .orNull, "An RRULE.") { $0.recurrence },
             .choice("period", ReportPeriod.allCases.map(\.name)) { $0.period.name },
             .member("recipients", .list(of: .id), "User IDs.") { $0.recipients.map(\.rawValue) },

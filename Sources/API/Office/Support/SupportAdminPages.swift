@@ -131,7 +131,8 @@ struct SupportAdminPages: PlatformPageGroup {
     }
 
     private func saveTeam(_ call: PageCall) async throws -> PageReply {
-        let (actor, existing) = (try call.actor(), call.form.text("team"))
+        let actor = try call.actor()
+        let existing = call.form.text("team")
         let team = try call.read { form in
             let categories = (form.text("categories") ?? "").split(separator: "\n").map { String($0).trimmed }
             return SupportTeam(

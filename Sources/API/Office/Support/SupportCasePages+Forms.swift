@@ -42,7 +42,8 @@ extension SupportCasePages {
     }
 
     private func post(_ call: PageCall, _ reader: SupportCaseReader) async throws {
-        let (actor, id) = (try call.actor(), reader.record.id)
+        let actor = try call.actor()
+        let id = reader.record.id
         let post = try call.read { form in
             SupportCases.Post(
                 text: form.supportText(tr("Your message")),
@@ -79,7 +80,8 @@ extension SupportCasePages {
     }
 
     private func take(_ step: SupportCases.Step, _ id: SupportCaseID, _ call: PageCall) async throws {
-        let (actor, key) = (try call.actor(), try call.key(for: Endpoint.caseStep(step).with(id), nil))
+        let actor = try call.actor()
+        let key = try call.key(for: Endpoint.caseStep(step).with(id), nil)
         do {
             _ = try await call.runIdempotent {
                 try await cases.take(step, in: id, by: actor, once: key, answer: SupportSchemas.changed)
@@ -102,7 +104,8 @@ extension SupportCasePages {
         guard reader.role == .agent, call.form.isTicked("baseline"),
             SupportDeskView.fields.contains(where: call.form.isChanged)
         else { return call }
-        let (id, actor) = (reader.record.id, try call.actor())
+        let id = reader.record.id
+        let actor = try call.actor()
         return try await call.savingChanges {
             let current = try await cases.read(id, for: actor)
             let names = try await SupportNames([current.record.assignee], current.snapshot)
@@ -140,7 +143,8 @@ extension SupportCasePages {
             form.refuse("into", "The other case", "There is no case with this number.")
             throw FormRejection(form: form)
         }
-        let (actor, id) = (try call.actor(), reader.record.id)
+        let actor = try call.actor()
+        let id = reader.record.id
         let fields = JSONInput.supportFields(["into", "changeRequester"], of: call.form)
         let key = try call.key(for: Endpoint.mergeCase.with(id), choosing: fields)
         _ = try await call.runIdempotent {
@@ -180,7 +184,8 @@ extension SupportCasePages {
             )
         }
         let fields = JSONInput.supportFields(["score", "comment"], of: call.form)
-        let (actor, key) = (try call.actor(), try call.key(for: Endpoint.rateCase.with(id), choosing: fields))
+        let actor = try call.actor()
+        let key = try call.key(for: Endpoint.rateCase.with(id), choosing: fields)
         _ = try await call.runIdempotent {
             try await cases.rate(id, rating, by: actor, once: key) { SupportSchemas.rated($0, id) }
         }

@@ -90,7 +90,9 @@ struct SupportCasePages: SimplePageGroup {
         amongFirst end: Int,
         _ reader: SupportCaseReader
     ) async throws -> ([SupportMessage], [UInt8], Int) {
-        var (messages, last, count) = ([SupportMessage](), [UInt8](), 0)
+        var messages = [SupportMessage]()
+        var last = [UInt8]()
+        var count = 0
         var cursor = ListCursor(pageSize: 200, reader.messages)
         while let page = try await cursor.nextPage() {
             let included = page.items.prefix(end - count)
@@ -102,7 +104,8 @@ struct SupportCasePages: SimplePageGroup {
     }
 
     private static func state(_ reader: SupportCaseReader, viewer: UserID, _ form: Form) async throws -> State {
-        let (found, isAgent) = (reader.record, reader.role == .agent)
+        let found = reader.record
+        let isAgent = reader.role == .agent
         let offered: [(SupportCases.Step, String, Bool)] = [
             (.claim, "Take the case", isAgent && found.status.isActive && found.assignee == nil),
             (.wait, "Wait for the requester", isAgent && found.status == .open),
@@ -126,7 +129,8 @@ struct SupportCasePages: SimplePageGroup {
     /// Streams the state, and all messages after those that the page was rendered with. A reconnecting browser gets
     /// them all again, so it misses nothing.
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
-        let (id, actor): (SupportCaseID, Actor) = (try call.id("case"), try call.actor())
+        let id: SupportCaseID = try call.id("case")
+        let actor: Actor = try call.actor()
         _ = try await cases.read(id, for: actor)
         let after = call.query["after"].flatMap { Base64.decodeForAddresses(String($0.prefix(64))) }
         let merged = call.query["merged"].flatMap { Int($0) } ?? 0

@@ -21,7 +21,8 @@ extension SupportCaseRoutes {
             for: .users(foreign: 404),
             reply: Reply.events(SupportSchemas.message)
         ) { call in
-            let (id, actor): (SupportCaseID, Actor) = (try call.id("case"), try call.actor())
+            let id: SupportCaseID = try call.id("case")
+            let actor: Actor = try call.actor()
             let now = try await cases.read(id, for: actor).snapshot.timestamp
             let start = try Self.cursor(call.lastEventID, now: now)
             return Feed { client in try await follow(id, for: actor, after: start, client) }

@@ -51,7 +51,9 @@ struct SupportDeskView: Sendable {
         canChangeRequester = found.canChangeRequester && found.mergedInto == nil
         isMailBlocked = try await platform.supportCases.isMailBlocked(in: found, reader.snapshot)
 
-        let (priority, team, assignee) = (form.text("priority"), form.text("team"), form.text("assigneeId"))
+        let priority = form.text("priority")
+        let team = form.text("team")
+        let assignee = form.text("assigneeId")
         priorities = SupportCase.Priority.allCases.map { KeyedOption($0.name, $0.name, chosen: priority) }
         let all = try await platform.supportTeams.all(actor)
         let teamNames = [SupportTeam.general] + all.map(\.name)

@@ -128,7 +128,8 @@ struct SupportListPages: SimplePageGroup {
         let snapshot = try await platform.services.database.snapshot()
         let ids = try await snapshot.managedOrganizations(of: call.user())
         let organizations = try await snapshot.organizations(ids).compactMap(\.self)
-        let (category, organization) = (call.form.text("category"), call.form.text("organizationId"))
+        let category = call.form.text("category")
+        let organization = call.form.text("organizationId")
         if let id = organization.flatMap({ OrganizationID($0) }) { try await PageScope.enter(id, call, platform) }
         let view = FormView(
             categories: try await platform.supportTeams.categories().map { KeyedOption($0, $0, chosen: category) },
@@ -148,7 +149,8 @@ struct SupportListPages: SimplePageGroup {
             )
         }
         let fields = JSONInput.supportFields(["subject", "text", "category", "organizationId"], of: call.form)
-        let (user, key) = (try call.user(), try call.key(for: .raiseCase, choosing: fields))
+        let user = try call.user()
+        let key = try call.key(for: .raiseCase, choosing: fields)
         let response = try await call.runIdempotent {
             try await platform.supportCases.raise(draft, by: user, once: key, answer: SupportSchemas.raised)
         }

@@ -178,12 +178,18 @@ package enum SupportSchemas {
 
     static let rating = ResponseSchema<SupportRating>(
         "SupportRating",
-        [.integer("score") { Int64($0.score) }, .text("comment", .orNull) { $0.comment }]
+        [
+            .integer("score") { Int64($0.score) },
+            .text("comment", .orNull) { $0.comment },
+        ]
     )
 
     private static let change = ResponseSchema<SupportHistoryEntry.Change>(
         "SupportChange",
-        [.text("field") { $0.field }, .text("value", .orNull) { $0.value }]
+        [
+            .text("field") { $0.field },
+            .text("value", .orNull) { $0.value },
+        ]
     )
 
     static let historyEntry = ResponseSchema<SupportHistoryEntry>(

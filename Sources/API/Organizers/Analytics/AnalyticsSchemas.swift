@@ -62,7 +62,10 @@ enum AnalyticsSchemas {
 
     private static let attendance = ResponseSchema<EventActivity>(
         "EventAttendance",
-        [.integer("sold", aboutSold) { $0.sold }, .integer("used", "Tickets that were checked in.") { $0.used }]
+        [
+            .integer("sold", aboutSold) { $0.sold },
+            .integer("used", "Tickets that were checked in.") { $0.used },
+        ]
     )
 
     private static let ages = ResponseSchema<AgeGroup.Count>(

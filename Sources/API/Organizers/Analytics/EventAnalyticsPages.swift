@@ -42,7 +42,8 @@ struct EventAnalyticsPages: OrganizerPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let analytics = try await platform.analytics.analytics(of: event.id, for: call.user(), zone: event.pageTimeZone)
-        let (path, length) = ("/organize/\(event.id)/analytics", Self.length(call))
+        let path = "/organize/\(event.id)/analytics"
+        let length = Self.length(call)
         let largest = analytics.ages.map(\.people).max() ?? 1
         let view = View(
             filters: Self.lengths.map {
@@ -81,7 +82,9 @@ struct EventAnalyticsPages: OrganizerPageGroup {
     /// The ages are not live: the time of a change could be matched to a named gift.
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let (user, length, analytics) = (try call.user(), Self.length(call), platform.analytics)
+        let user = try call.user()
+        let length = Self.length(call)
+        let analytics = platform.analytics
         let zone = event.pageTimeZone
         return .feed(
             Feed { client in

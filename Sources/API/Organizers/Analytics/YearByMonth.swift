@@ -29,7 +29,8 @@ struct YearByMonth: Sendable {
             MoneyText.short(Money(Int64(clamping: amounts.reduce(Int128(0)) { $0 + Int128($1) }), currency))
         }
         let amounts = books.months.map { month in month.income.first { $0.currency == currency }?.amount ?? 0 }
-        let (earlier, current) = (Array(amounts[..<12]), Array(amounts[12...]))
+        let earlier = Array(amounts[..<12])
+        let current = Array(amounts[12...])
         let hasEarlier = earlier.contains { $0 != 0 }
         let best = Double(max(1, current.max() ?? 1))
         year = "\(books.today.year)"
@@ -45,6 +46,7 @@ struct YearByMonth: Sendable {
                 earlier: text([earlier[index]])
             )
         }
-        (total, earlierTotal) = (text(current), text(earlier))
+        total = text(current)
+        earlierTotal = text(earlier)
     }
 }

@@ -94,7 +94,9 @@ extension DashboardView.Figures {
         sold = MoneyText.grouped(places.capacity.sold.magnitude)
         soldFor = MoneyText.short(money.tickets.total)
         func text(_ money: Money) -> String? { money.amount > 0 ? MoneyText.short(money) : nil }
-        (soldOffline, unpaid, promised) = (text(money.tickets.offline), text(money.unpaid), text(money.promised))
+        soldOffline = text(money.tickets.offline)
+        unpaid = text(money.unpaid)
+        promised = text(money.promised)
         self.inside = inside > 0 ? MoneyText.grouped(inside.magnitude) : nil
         insideOf = sold
     }
@@ -103,7 +105,8 @@ extension DashboardView.Figures {
 extension DashboardView.Sales {
     init(_ places: Availability) {
         rows = places.types.map { type in
-            let (size, sold) = (type.places.size, type.places.sold)
+            let size = type.places.size
+            let sold = type.places.sold
             return Row(
                 name: type.type.details.name,
                 price: MoneyText.price(type.type.price),

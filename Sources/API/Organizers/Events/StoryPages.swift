@@ -58,7 +58,8 @@ struct StoryPages: OrganizerPageGroup {
 
     /// The picture is converted before anything is written, so a refused form changes nothing.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (event, user) = (try await lookup.event(call).record, try call.user())
+        let event = try await lookup.event(call).record
+        let user = try call.user()
         var picture: NewEventPicture?
         do {
             try await call.savingChanges {

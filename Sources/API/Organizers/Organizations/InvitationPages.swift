@@ -39,7 +39,8 @@ struct InvitationPages: PlatformPageGroup {
     }
 
     @Sendable private func accept(_ call: PageCall) async throws -> PageReply {
-        let (token, actor) = (call.form.text("code") ?? "", try call.actor())
+        let token = call.form.text("code") ?? ""
+        let actor = try call.actor()
         let key = try call.key(for: .acceptInvitation, choosing: .string(token))
         _ = try await call.runIdempotent {
             try await platform.teams.accept(

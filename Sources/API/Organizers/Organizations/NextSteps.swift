@@ -18,7 +18,8 @@ struct NextSteps: Sendable {
     init?(hasGifts: Bool, _ platform: Platform) async throws {
         let scope = PageScope.current
         guard scope.workspace?.role == .owner, let identity = scope.workspace?.identity else { return nil }
-        let (profile, home) = (identity.profile, "/organizations/\(identity.id)")
+        let profile = identity.profile
+        let home = "/organizations/\(identity.id)"
         let snapshot = try await platform.services.database.snapshot()
         async let start = snapshot.startPage(of: identity.id)
         let receipts = try await snapshot.receiptSettings(of: identity.id)

@@ -42,7 +42,8 @@ struct OrganizationForm: Sendable {
         draft.country = form.text("country")
         draft.currency = form.optional("currency", "Currency", .currency)
         draft.language = form.optional("language", "Donors’ language", .choice(Language.self))
-        let (month, day) = (Int(form.text("taxYearMonth") ?? "1"), Int(form.text("taxYearDay") ?? "1"))
+        let month = Int(form.text("taxYearMonth") ?? "1")
+        let day = Int(form.text("taxYearDay") ?? "1")
         if let month, let day, let start = TaxYearStart(month: month, day: day) {
             draft.taxYearStart = start
         } else {

@@ -50,7 +50,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
 
     /// The form has no slug, so nothing that the user typed can fail once the organization exists.
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
-        let (input, actor) = (try call.read(OrganizationForm.read), try call.actor())
+        let input = try call.read(OrganizationForm.read)
+        let actor = try call.actor()
         guard platform.services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         if platform.policy.hasStrictStaffLogins, input.bankAccount != nil {
             var form = call.form
@@ -108,7 +109,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         of id: OrganizationID,
         _ call: PageCall
     ) async throws {
-        let (profiles, actor) = (platform.profiles, try call.actor())
+        let profiles = platform.profiles
+        let actor = try call.actor()
         do {
             try await call.repeating { _ = try await profiles.save(input.draft, of: id, actor) }
         } catch let error as DomainError where error.kind == .invalid {

@@ -117,7 +117,8 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
     private static let profile = ResponseSchema<OrganizationProfiles.Details>(
         "OrganizationProfile",
         [
-            .id("organizationId") { $0.identity.id }, .text("name") { $0.identity.name },
+            .id("organizationId") { $0.identity.id },
+            .text("name") { $0.identity.name },
             .text("path", "The path of its public page.") { $0.identity.path },
             .text("slug", .orNull) { $0.identity.profile.slug },
             .text("legalName", .orNull) { $0.identity.profile.legalName },
@@ -126,7 +127,8 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
             .text("contactEmail", .orNull) { $0.identity.profile.contactEmail },
             .text("timeZone", .orNull) { $0.identity.profile.timeZone },
             .text("taxYearStart") { $0.identity.profile.taxYearStart.description },
-            .text("privacyNotice", .orNull) { $0.texts.privacyNotice }, .text("terms", .orNull) { $0.texts.terms },
+            .text("privacyNotice", .orNull) { $0.texts.privacyNotice },
+            .text("terms", .orNull) { $0.texts.terms },
             .text("refundPolicy", .orNull) { $0.texts.refundPolicy },
             .text("color", .orNull) { $0.identity.profile.color?.description },
             .text("country", .orNull) { $0.identity.profile.country },

@@ -160,8 +160,11 @@ package struct TeamRoutes: PlatformRouteGroup {
     private static let invitation = ResponseSchema<TeamInvitation>(
         "TeamInvitation",
         [
-            .id("id") { $0.id }, .id("organizationId") { $0.organization }, .text("email") { $0.email },
-            .choice("role", OrganizationRole.allCases.map(\.name)) { $0.role.name }, .id("invitedBy") { $0.inviter },
+            .id("id") { $0.id },
+            .id("organizationId") { $0.organization },
+            .text("email") { $0.email },
+            .choice("role", OrganizationRole.allCases.map(\.name)) { $0.role.name },
+            .id("invitedBy") { $0.inviter },
             .text("token", "The mail links to `/invitation?code={token}`.") { $0.token },
             .time("expiresAt") { $0.expiresAt },
         ]
@@ -171,10 +174,13 @@ package struct TeamRoutes: PlatformRouteGroup {
         "ActivityEntry",
         [
             .text("action", "Such as `gift-refunded`. Later releases add more.") { $0.action.name },
-            .text("description", "The action in English.") { $0.action.phrase }, .id("userId") { $0.actor },
-            .time("at") { $0.at }, .id("eventId", .orAbsent) { $0.event },
+            .text("description", "The action in English.") { $0.action.phrase },
+            .id("userId") { $0.actor },
+            .time("at") { $0.at },
+            .id("eventId", .orAbsent) { $0.event },
             .member("subjectId", .id, .orAbsent, "The record that the action concerns.") { $0.subject },
-            .money("amount", .orAbsent) { $0.amount }, .integer("count", .orAbsent) { $0.count.map { Int64($0) } },
+            .money("amount", .orAbsent) { $0.amount },
+            .integer("count", .orAbsent) { $0.count.map { Int64($0) } },
             .member("apiKeyId", .id, .orAbsent, "The API key through which the user acted.") { $0.keyID },
             .text("apiKeyName", .orAbsent) { $0.keyName },
         ]

@@ -55,7 +55,8 @@ struct SiteKindPages: PlatformPageGroup {
     }
 
     private func save(_ call: PageCall) async throws -> PageReply {
-        let (kind, typed) = (call.form.text("kind"), call.form.text("organization"))
+        let kind = call.form.text("kind")
+        let typed = call.form.text("organization")
         let owner = try await platform.profiles.find(String(typed?.split(separator: "/").last ?? ""))?.id
         try call.read { form in
             if kind != "charity", kind != "platform" { form.refuse("kind", "Kind of site", "Please choose one.") }
@@ -70,7 +71,8 @@ struct SiteKindPages: PlatformPageGroup {
     }
 
     private func set(_ setting: Setting<String>, to owner: OrganizationID?, _ call: PageCall) async throws {
-        let (store, value) = (platform.configuration, owner.map { SettingValue.text($0.description) })
+        let store = platform.configuration
+        let value = owner.map { SettingValue.text($0.description) }
         try await call.repeating {
             let current = try await store.status(of: setting.name)
             guard current.value != value ?? setting.encodedDefault else { return }

@@ -58,7 +58,10 @@ struct SiteRoutes: PlatformRouteGroup {
 
     private static let link = ResponseSchema<FirstRun.Link>(
         "SetupLink",
-        [.text("path", "Append it to the site's URL.") { $0.path }, .time("expiresAt") { $0.expiresAt }]
+        [
+            .text("path", "Append it to the site's URL.") { $0.path },
+            .time("expiresAt") { $0.expiresAt },
+        ]
     )
 }
 

@@ -87,7 +87,9 @@ package enum AttachmentSchemas {
     package static let file = ResponseSchema<AttachedFile>(
         "Attachment",
         [
-            .id("id") { $0.id }, .text("name") { $0.name }, .text("mediaType") { $0.mediaType },
+            .id("id") { $0.id },
+            .text("name") { $0.name },
+            .text("mediaType") { $0.mediaType },
             .integer("bytes") { Int64($0.bytes) },
         ]
     )

@@ -13,7 +13,8 @@ extension DonorExport {
     }
 
     private static func cells(of line: GiftAidLine) -> [String?] {
-        let (date, amount) = (GiftAidSchedule.cell(line.date), GiftAidSchedule.cell(pence: line.amount))
+        let date = GiftAidSchedule.cell(line.date)
+        let amount = GiftAidSchedule.cell(pence: line.amount)
         return [nil, line.firstName, line.lastName, line.house, line.postcode, nil, nil, date, amount]
     }
 }

@@ -64,7 +64,8 @@ package struct DonorExport: Sendable {
     }
 
     private static func row(_ row: DonorSummary) -> [String?] {
-        let (donor, sums) = (row.donor, row.given.all)
+        let donor = row.donor
+        let sums = row.given.all
         var cells: [String?] = [donor.name, donor.email, donor.address, word(donor.allowsContact), "\(row.giftCount)"]
         cells += [sums.first.map(number) ?? "0", sums.first?.currency.code]
         cells.append(sums.dropFirst().map { "\(number($0)) \($0.currency)" }.joined(separator: " + "))
@@ -108,7 +109,8 @@ package struct DonorExport: Sendable {
                 {
                     try await writer.write(chunk)
                 }
-                (rest, cursor) = (ByteBuffer(), page.next)
+                rest = ByteBuffer()
+                cursor = page.next
             } while cursor != nil
             try await writer.finish(nil)
             withExtendedLifetime(reservation) {}

@@ -15,7 +15,8 @@ enum CellFormat: Equatable {
     }
 
     init(code: String) {
-        var (rest, symbols) = (code.lowercased()[...], "")
+        var rest = code.lowercased()[...]
+        var symbols = ""
         while let character = rest.popFirst() {
             switch character {
             case "\"": rest = rest.drop { $0 != "\"" }.dropFirst()

@@ -54,12 +54,14 @@ struct SheetText {
             let number = attributes["r"].flatMap { Int($0) } ?? rows.count + 1
             guard number > rows.count, number <= Self.maxRows else { throw DomainError.unreadableWorkbook }
             rows += repeatElement((end: bytes.count, commas: 0), count: number - 1 - rows.count)
-            (column, commas) = (0, 0)
+            column = 0
+            commas = 0
         case .end("row"): rows.append((bytes.count, commas))
         case .start("c", let attributes):
             let number = attributes["r"].map(Self.column(of:)) ?? column + 1
             guard number > column else { throw DomainError.unreadableWorkbook }
-            (column, self.attributes) = (number, attributes)
+            column = number
+            self.attributes = attributes
         case .end("c"): try write(value())
         case .start("mergeCell", let attributes): try merged.add(attributes["ref"] ?? "")
         default: break
@@ -94,7 +96,8 @@ struct SheetText {
         guard !value.isEmpty, column > commas else { return }
         let quote = UInt8(ascii: "\"")
         bytes += repeatElement(UInt8(ascii: ","), count: column - 1 - commas)
-        (commas, width) = (column - 1, max(width, column))
+        commas = column - 1
+        width = max(width, column)
         bytes.append(quote)
         for byte in value {
             bytes.append(max(byte, 32))
@@ -106,7 +109,8 @@ struct SheetText {
 
     /// Gives all rows that have cells the same width, as a spreadsheet does.
     func csv() throws -> [UInt8] {
-        var (csv, start) = ([UInt8](), 0)
+        var csv = [UInt8]()
+        var start = 0
         for row in rows where start < bytes.count {
             csv += bytes[start..<row.end]
             if row.end > start { csv += repeatElement(UInt8(ascii: ","), count: width - 1 - row.commas) }

@@ -29,7 +29,8 @@ struct Workbook {
         archive = try WorkbookArchive(bytes, limitBytes: limitBytes)
         let main = try relationships(of: "").first { $0.type.hasSuffix("/officeDocument") }?.path ?? "xl/workbook.xml"
         let parts = try relationships(of: main)
-        var (sheets, epoch) = (sheets, tables.epoch)
+        var sheets = sheets
+        var epoch = tables.epoch
         try archive.parse(main) { event in
             guard case .start(let name, let attributes) = event else { return }
             if name == "workbookPr", ["1", "true"].contains(attributes["date1904"]) { epoch = 24_107 }
@@ -40,7 +41,8 @@ struct Workbook {
             sheets.append((String((attributes["name"] ?? "").unicodeScalars.prefix(100)), part.path))
         }
         guard !sheets.isEmpty else { throw DomainError.unreadableWorkbook }
-        (self.sheets, tables.epoch) = (sheets, epoch)
+        self.sheets = sheets
+        tables.epoch = epoch
         if let part = parts.first(where: { $0.type.hasSuffix("/styles") }) { try readFormats(part.path) }
         if let part = parts.first(where: { $0.type.hasSuffix("/sharedStrings") }) { try readStrings(part.path) }
     }
@@ -79,7 +81,9 @@ struct Workbook {
     }
 
     private mutating func readFormats(_ path: String) throws {
-        var (custom, formats, isInCellFormats) = ([Int: CellFormat](), [CellFormat](), false)
+        var custom = [Int: CellFormat]()
+        var formats = [CellFormat]()
+        var isInCellFormats = false
         try archive.parse(path) { event in
             switch event {
             case .start("cellXfs", _), .end("cellXfs"): isInCellFormats.toggle()
@@ -95,7 +99,8 @@ struct Workbook {
     }
 
     private mutating func readStrings(_ path: String) throws {
-        var (tables, text) = (tables, CellText())
+        var tables = tables
+        var text = CellText()
         try archive.parse(path) { event in
             text.read(event)
             guard case .end("si") = event else { return }

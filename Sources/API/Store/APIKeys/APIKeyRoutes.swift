@@ -70,7 +70,8 @@ package struct APIKeyRoutes: CoreRouteGroup {
     }
 
     @Sendable private func create(_ call: Call<NewKey>) async throws -> APIKeys.Issued {
-        let (new, actor) = (call.body, try call.actor())
+        let new = call.body
+        let actor = try call.actor()
         if let id = new.organization { return try await keys.create(new.draft, of: .organization(id), actor) }
         if let name = new.namespace { return try await namespaceKeys.create(new.draft, in: name, actor) }
         return try await keys.create(new.draft, of: .cluster, actor)
@@ -138,11 +139,14 @@ package struct APIKeyRoutes: CoreRouteGroup {
     private static func members<Value>(of key: @escaping @Sendable (Value) -> APIKey) -> [ResponseSchema<Value>.Member]
     {
         [
-            .id("id") { key($0).id }, .text("name") { key($0).name },
+            .id("id") { key($0).id },
+            .text("name") { key($0).name },
             .text("namespace", .orAbsent) { key($0).namespace?.name },
-            .id("organizationId", .orAbsent) { key($0).organization }, .text("prefix") { key($0).prefix },
+            .id("organizationId", .orAbsent) { key($0).organization },
+            .text("prefix") { key($0).prefix },
             .member("scopes", .list(of: .text)) { key($0).scopes.map(\.rawValue) },
-            .time("createdAt") { key($0).createdAt }, .id("createdBy") { key($0).creator },
+            .time("createdAt") { key($0).createdAt },
+            .id("createdBy") { key($0).creator },
             .time("expiresAt", .orNull) { key($0).expiresAt },
             .time("lastUsedAt", .orAbsent, "Accurate to about an hour.") { key($0).lastUsedAt },
         ]

@@ -126,7 +126,8 @@ package struct BackupRoutes: CoreRouteGroup {
     private static let status = ResponseSchema<Status>(
         "BackupStatus",
         [
-            .text("cluster") { $0.cluster }, .integer("level", "The feature level.") { Int64($0.level.rawValue) },
+            .text("cluster") { $0.cluster },
+            .integer("level", "The feature level.") { Int64($0.level.rawValue) },
             .member("timestamp", .timestamp, "A new timestamp, for use in `?at=`.") { $0.reading.now },
             .time("time") { $0.reading.now.instant },
             .time("latest", .orAbsent, "The time of the latest complete backup.") {
@@ -162,7 +163,8 @@ package struct BackupRoutes: CoreRouteGroup {
     private static let follower = ResponseSchema<ContinuousBackupRecord>(
         "BackupFollower",
         [
-            .text("follower", "Identifies the process.") { $0.follower }, .text("history") { $0.history },
+            .text("follower", "Identifies the process.") { $0.follower },
+            .text("history") { $0.history },
             .member("checkpoint", .timestamp, "The latest one that the destination may have.") { $0.checkpoint },
         ]
     )
@@ -173,7 +175,9 @@ package struct BackupRoutes: CoreRouteGroup {
         let health: BackupHealth
 
         init(_ destination: BackupDestination, at now: Timestamp) {
-            (record, continues, health) = (destination.record, destination.continues, destination.health(at: now))
+            record = destination.record
+            continues = destination.continues
+            health = destination.health(at: now)
         }
     }
 
@@ -182,7 +186,8 @@ package struct BackupRoutes: CoreRouteGroup {
         [
             .text("id") { $0.record.id },
             .text("destination", "Empty if its follower is of an earlier release.") { $0.record.destination ?? "" },
-            .text("follower", "Identifies the process.") { $0.record.follower }, .text("history") { $0.record.history },
+            .text("follower", "Identifies the process.") { $0.record.follower },
+            .text("history") { $0.record.history },
             .member("checkpoint", .timestamp, "The latest one that it may have.") { $0.record.checkpoint },
             .member("restorable", .timestamp, .orAbsent, "As last reported. Rely on it only if `state` is `verified`.")
             {

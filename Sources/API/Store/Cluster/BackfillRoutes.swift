@@ -14,7 +14,8 @@ package struct BackfillRoutes: CoreRouteGroup {
     private static let backfill = ResponseSchema<BackfillStatus>(
         "Backfill",
         [
-            .text("name") { $0.backfill.name }, .integer("level") { Int64($0.backfill.level.rawValue) },
+            .text("name") { $0.backfill.name },
+            .integer("level") { Int64($0.backfill.level.rawValue) },
             .choice("state", Backfill.State.allCases.map(\.rawValue)) { $0.state.rawValue },
             .integer("percent") { Int64($0.percent) },
             .integer("rows", .orAbsent) { $0.rows.map(Int64.init(clamping:)) },

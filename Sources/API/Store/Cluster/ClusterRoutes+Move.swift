@@ -8,7 +8,8 @@ extension ClusterRoutes {
     /// `{"from": "1", "to": "4"}` → 204 once the order is recorded. `/v1/cluster` shows its progress.
     func move(_ request: Request, _ context: APIContext) async throws -> Response {
         let body = try await bodies.read(request, limitBytes: Self.bodyBytesLimit)
-        let (partition, nodes) = (try id(context), try Self.endpoints(ofMove: request, body.buffer))
+        let partition = try id(context)
+        let nodes = try Self.endpoints(ofMove: request, body.buffer)
         try await perform(request) { () throws(ClusterOperationError) in
             try await cluster.moveReplica(of: partition, from: nodes[0], to: nodes[1])
         }

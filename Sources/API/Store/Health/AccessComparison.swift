@@ -39,7 +39,8 @@ package struct AccessComparison: Service {
     }
 
     @discardableResult func publish(as node: UInt64) async throws -> AccessSettings {
-        let (settings, key) = (current(), AccessSettings.key(ofNode: node))
+        let settings = current()
+        let key = AccessSettings.key(ofNode: node)
         _ = try await database.transact { txn in
             guard try await txn.record(AccessSettings.self, at: key)?.record != settings else { return }
             // Passwords are also changed while the disks are full.

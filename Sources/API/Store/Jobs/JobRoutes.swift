@@ -20,9 +20,11 @@ package struct JobRoutes: CoreRouteGroup {
     static let job = ResponseSchema<Jobs.Item>(
         "Job",
         [
-            .text("id") { $0.id.description }, .text("kind") { $0.kind },
+            .text("id") { $0.id.description },
+            .text("kind") { $0.kind },
             .choice("status", Jobs.Status.allCases.map(\.rawValue)) { $0.status.rawValue },
-            .time("dueAt", .orAbsent) { $0.due }, .integer("tries") { Int64($0.tries) },
+            .time("dueAt", .orAbsent) { $0.due },
+            .integer("tries") { Int64($0.tries) },
             .text("lastError", .orAbsent) { $0.lastError },
             .member("held", .flag, .orAbsent, "True if the job is paused until `effects` is set to `run`.") {
                 $0.isHeld ? true : nil

@@ -53,7 +53,8 @@ extension IteratorProtocol<JSONPiece> {
 
     /// Returns the length of the remaining text, without encoding its values.
     fileprivate mutating func measure() -> Int {
-        var (length, scratch) = (0, ByteBuffer())
+        var length = 0
+        var scratch = ByteBuffer()
         while let piece = next() {
             if case .base64(let bytes) = piece {
                 length += (bytes.count + 2) / 3 * 4

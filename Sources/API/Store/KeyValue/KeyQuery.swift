@@ -43,7 +43,9 @@ struct KeyQuery {
 
     /// Reads the requested page. All pages of a list have the timestamp of the first.
     func page(of keys: KeyStore, _ timestamps: TimestampResolver, keysOnly: Bool = false) async throws -> KeyPage {
-        let (limit, cursor, isReversed) = try (limit, cursor, flag("reverse"))
+        let limit = try limit
+        let cursor = try cursor
+        let isReversed = try flag("reverse")
         let at = if let timestamp = cursor?.timestamp { timestamp } else { try await timestamps.timestamp(query) }
         return try await keys.list(
             selection,

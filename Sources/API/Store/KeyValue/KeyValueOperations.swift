@@ -18,10 +18,11 @@ package struct KeyValueOperations: CoreRouteGroup {
     init?(_ services: CoreServices) { hasTransactions = services.hasTransactions }
 
     var routes: [Route] {
-        var (list, value) = (
-            Self.list("/v1/kv", KeySchemas.page(of: KeySchemas.operatorItem, KeySchemas.optional("at", .string()))),
-            Self.value("/v1/kv")
+        var list = Self.list(
+            "/v1/kv",
+            KeySchemas.page(of: KeySchemas.operatorItem, KeySchemas.optional("at", .string()))
         )
+        var value = Self.value("/v1/kv")
         list.query = list.query.filter { $0.name != "keysOnly" } + [Self.consistency]
         list.problems.append(.upgradeNotFinished)
         value.query.append(Self.consistency)

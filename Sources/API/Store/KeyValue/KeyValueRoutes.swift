@@ -87,7 +87,9 @@ package struct KeyValueRoutes: Sendable {
     private func page(_ request: Request) async throws -> Response {
         try Self.ofPage.check(request)
         let range = try KeyQuery(request)
-        let (limit, cursor, consistency) = try (range.limit, range.cursor, consistency(range.query))
+        let limit = try range.limit
+        let cursor = try range.cursor
+        let consistency = try consistency(range.query)
         if let database = try database(for: range.query, if: ["start", "end", "reverse", "at"]) {
             let page = try await range.page(of: KeyStore(operatorsOf: database), TimestampResolver(database: database))
             return try KeyValuePageResponse(page).response(in: bodies.budget)

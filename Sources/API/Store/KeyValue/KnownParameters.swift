@@ -43,11 +43,14 @@ struct KnownParameters: Sendable {
 
     /// Whether the names have a word in common, as `leaseId` and `lease`, or differ by a typing error.
     private static func resembles(_ name: String, _ known: String) -> Bool {
-        let (given, wanted) = (words(of: name), words(of: known))
+        let given = words(of: name)
+        let wanted = words(of: known)
         if given.contains(where: wanted.contains) { return true }
-        let (typed, meant) = (Array(given.joined()), Array(wanted.joined()))
+        let typed = Array(given.joined())
+        let meant = Array(wanted.joined())
         let common = zip(typed, meant).prefix { $0 == $1 }.count
-        let (a, b) = (typed[common...], meant[common...])
+        let a = typed[common...]
+        let b = meant[common...]
         let isTransposed = a.prefix(2).elementsEqual(b.prefix(2).reversed()) && a.dropFirst(2) == b.dropFirst(2)
         if isTransposed || a.dropFirst() == b { return true }
         // The cache busters `t` and `rnd` are one letter from `at` and `end`.

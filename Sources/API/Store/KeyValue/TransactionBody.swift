@@ -124,7 +124,8 @@ struct TransactionBody {
             return request.lockChecks.append((Array(name.utf8), token))
         }
         if element.hasRange {
-            let (selection, since) = (try element.selection(), try element.timestamp("unchangedSince"))
+            let selection = try element.selection()
+            let since = try element.timestamp("unchangedSince")
             guard try element.flag("empty") != (since != nil) else {
                 throw .invalid(
                     pointer: element.pointer("empty"),

@@ -47,7 +47,9 @@ struct TransactionEndpoint: Sendable {
 
     /// - Parameter outcomes: The path below which outcomes are looked up.
     init(_ store: KeyStore, outcomes: String, _ bodies: RequestBodies) {
-        (self.store, self.outcomes, self.bodies) = (store, outcomes, bodies)
+        self.store = store
+        self.outcomes = outcomes
+        self.bodies = bodies
     }
 
     /// - Parameter authorize: Throws if the caller may not send the transaction.

@@ -9,7 +9,8 @@ import NIOCore
 /// Keys and transactions. They behave like those of `/v1/kv`.
 extension NamespaceRoutes {
     var keyRoutes: [Route] {
-        let (keys, transactions) = (Self.root + "/kv", Self.root + "/transactions")
+        let keys = Self.root + "/kv"
+        let transactions = Self.root + "/transactions"
         let page = KeySchemas.page(
             KeySchemas.required("at", .string().described("The timestamp of the snapshot.")),
             KeySchemas.required("watchCursor", .string().described("Watch from here to follow the snapshot."))
@@ -93,7 +94,8 @@ extension NamespaceRoutes {
     }
 
     private func put(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
-        let (key, lifetime) = try (key(request), lifetime(Query(of: request)))
+        let key = try key(request)
+        let lifetime = try lifetime(Query(of: request))
         let condition = try Conditions.ofWrite(request.headers)
         let body = try await view.bodies.read(request, limitBytes: view.maxValueBytes)
         defer { withExtendedLifetime(body.reservation) {} }
@@ -104,7 +106,8 @@ extension NamespaceRoutes {
     }
 
     private func delete(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
-        let (key, condition) = try (key(request), Conditions.ofWrite(request.headers))
+        let key = try key(request)
+        let condition = try Conditions.ofWrite(request.headers)
         if condition == .isAbsent { throw Problem.invalid(parameter: "If-None-Match", "is not allowed with DELETE") }
         try await write(key, if: condition, view) { try await view.keys.delete(key, if: $0) }
         return Response(status: .noContent)

@@ -18,7 +18,8 @@ extension NamespaceRoutes {
     private static func members<Value>(_ lease: @escaping @Sendable (Value) -> Lease) -> [ResponseSchema<Value>.Member]
     {
         [
-            .member("id", .id) { lease($0).id.rawValue }, .integer("ttlSeconds") { lease($0).ttlSeconds },
+            .member("id", .id) { lease($0).id.rawValue },
+            .integer("ttlSeconds") { lease($0).ttlSeconds },
             .time("expiresAt", "For display. Count the TTL from sending the request, on your own monotonic clock.") {
                 lease($0).expiresAt.instant
             },
@@ -41,7 +42,8 @@ extension NamespaceRoutes {
     }
 
     var leaseRoutes: [Route] {
-        let (all, one) = (Self.root + "/leases", Self.root + "/leases/{lease}")
+        let all = Self.root + "/leases"
+        let one = Self.root + "/leases/{lease}"
         let notFound = ProblemKind.of(.leaseNotFound)
         @Sendable func id(_ call: Call<Void>) throws -> LeaseID {
             guard let id = call.context.parameters.get("lease").flatMap(LeaseID.init) else {
@@ -129,7 +131,8 @@ extension NamespaceRoutes {
             .member("token", .timestamp, "The fencing token. Each grant of a lock has a greater one.") {
                 request($0).token
             },
-            .member("lease", .id) { request($0).lease.rawValue }, .member("value", base64) { request($0).value },
+            .member("lease", .id) { request($0).lease.rawValue },
+            .member("value", base64) { request($0).value },
         ]
     }
 
@@ -200,7 +203,8 @@ extension NamespaceRoutes {
     }
 
     var lockRoutes: [Route] {
-        let (all, one) = (Self.root + "/locks", Self.root + "/locks/{lock}")
+        let all = Self.root + "/locks"
+        let one = Self.root + "/locks/{lock}"
         @Sendable func name(_ request: Request) throws -> [UInt8] {
             try KeyInPath.name(inNamespace: request.uri.path) ?? []
         }
@@ -216,7 +220,9 @@ extension NamespaceRoutes {
             body: LockBody.init,
             reply: .value(Self.grant)
         ) { call in
-            let (name, body, context) = (try name(call.request), call.body, call.context)
+            let name = try name(call.request)
+            let body = call.body
+            let context = call.context
             return try await cancelWhenGracefulShutdown { try await waitForLock(name, body, context) }
         }
         let read = Route(

@@ -126,7 +126,8 @@ extension NamespaceRoutes {
         // The response names keys, and the request copies values.
         guard context.caller?.key?.scopes.contains(.read) != false else { throw Problem.forbidden }
         var members = try BodyMembers(of: request, try await view.bodies.read(request, limitBytes: 64 << 10).buffer)
-        let (time, isPreview) = try (members.string("at", bytes: 1...64), members.flag("preview"))
+        let time = try members.string("at", bytes: 1...64)
+        let isPreview = try members.flag("preview")
         let selection = members.hasRange ? try members.selection() : KeySelection()
         let cursorText = try members.optionalString("cursor", bytes: 1...(8 << 10))
         try members.end()

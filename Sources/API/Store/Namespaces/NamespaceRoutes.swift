@@ -150,7 +150,8 @@ package struct NamespaceRoutes: CoreRouteGroup {
             .integer("bytes", "The size that counts towards the quota: keys, values and their retained history.") {
                 $0.bytes
             },
-            .integer("liveBytes", "Without history.") { $0.liveBytes }, .integer("keys") { $0.keys },
+            .integer("liveBytes", "Without history.") { $0.liveBytes },
+            .integer("keys") { $0.keys },
             .integer("keyBytes", "The part of `liveBytes` for keys and values.") { $0.keyBytes },
             .integer("leaseBytes", "The part for leases and TTLs.") { $0.leaseBytes },
             .integer("lockBytes", "The part for holders and waiters of locks.") { $0.lockBytes },
@@ -160,7 +161,8 @@ package struct NamespaceRoutes: CoreRouteGroup {
             .integer("outcomeBytes", "The outcomes of transactions, which count towards `outcomeQuotaBytes` instead.") {
                 $0.outcomeBytes
             },
-            .integer("leases") { $0.leases }, .integer("lockRequests", "Holders and waiters.") { $0.lockRequests },
+            .integer("leases") { $0.leases },
+            .integer("lockRequests", "Holders and waiters.") { $0.lockRequests },
             .time("measuredAt", .orNull, "When rows were counted. `bytes` and `outcomeBytes` are current.") {
                 $0.measuredAt == .zero ? nil : $0.measuredAt.instant
             },
@@ -170,8 +172,11 @@ package struct NamespaceRoutes: CoreRouteGroup {
     private static let namespace = ResponseSchema<Namespace>(
         "Namespace",
         [
-            .member("id", .id) { $0.id.rawValue }, .text("name") { $0.name }, .integer("quotaBytes") { $0.quotaBytes },
-            .integer("maxLeaseSeconds") { $0.maxLeaseSeconds }, .flag("keyMetadata") { $0.hasKeyMetadata },
+            .member("id", .id) { $0.id.rawValue },
+            .text("name") { $0.name },
+            .integer("quotaBytes") { $0.quotaBytes },
+            .integer("maxLeaseSeconds") { $0.maxLeaseSeconds },
+            .flag("keyMetadata") { $0.hasKeyMetadata },
             .integer("outcomeQuotaBytes", "As much as `quotaBytes`, and at least 1 MiB.") { $0.outcomeQuotaBytes },
             .time("createdAt") { $0.id.createdAt.instant },
             .time("waitsUntil", .orNull, "After a restore or recovery, no lease or lock is granted until about then.") {

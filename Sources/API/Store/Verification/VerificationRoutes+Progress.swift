@@ -29,7 +29,8 @@ extension VerificationRoutes {
     }
 
     func progressResponse(at timestamp: Timestamp?, _ context: APIContext) -> Response {
-        let (logger, requestID) = (context.logger, context.requestID)
+        let logger = context.logger
+        let requestID = context.requestID
         return Response(
             status: .ok,
             headers: [.contentType: Self.progressType, .cacheControl: "no-store", .accelBuffering: "no"],

@@ -27,7 +27,8 @@ extension DoorPages {
     }
 
     @Sendable private func undo(_ call: PageCall) async throws -> PageReply {
-        let (id, event) = (try await ticket(call), try call.id("event", as: EventID.self))
+        let id = try await ticket(call)
+        let event = try call.id("event", as: EventID.self)
         guard let usedAt = call.form.text("usedAt").flatMap({ Instant(rfc3339: $0) }) else { throw Problem.notFound() }
         try await call.repeating { try await platform.tickets.doors.undoAdmission(id, usedAt: usedAt, by: call.user()) }
         return .redirect("/events/\(event)/door/guests?q=\(id)&gate=\(URLText.encoded(Self.gate(call)))&undone=1")

@@ -43,7 +43,9 @@ struct EventView: Sendable {
     }
 
     init(_ state: EventState, _ form: Form, own: OwnPlaces, isSignedIn: Bool, isOrganizer: Bool, _ platform: Platform) {
-        let (event, places, now) = (state.event, state.places, state.timestamp.instant)
+        let event = state.event
+        let places = state.places
+        let now = state.timestamp.instant
         let details = event.details
         path = "/events/\(event.id)"
         // The table illustration, in the same palette as the event's cover image.
@@ -182,7 +184,9 @@ struct PlaceView: Sendable {
         own: OwnPlaces,
         isOnly: Bool
     ) {
-        let (event, details, now) = (page.event, places.type.details, page.timestamp.instant)
+        let event = page.event
+        let details = places.type.details
+        let now = page.timestamp.instant
         let valueReceived = page.statesDeductibleParts && details.price > 0 ? details.valueReceived : nil
         deductible = valueReceived.map { MoneyText.short(Money(max(0, details.price - $0), event.currency)) }
         name = details.name
@@ -219,7 +223,8 @@ struct PlaceView: Sendable {
 extension Availability {
     /// Returns how many of a type a visitor can choose in place of their hold, or nil if there is no limit.
     fileprivate func available(of offered: OfType, releasing hold: Reservation?) -> Int64? {
-        let (type, places) = (offered.type, offered.places)
+        let type = offered.type
+        let places = offered.places
         guard let hold else { return places.available }
         let taken = places.sold + places.held + places.blocked + places.returned - hold.quantity(of: type.id)
         let ofType = places.size.map { $0 - taken }

@@ -153,7 +153,8 @@ struct GuestFields: Sendable {
 
     /// A whole name may be typed into the first field.
     private static func name(_ prefix: String, _ form: Form) -> GuestName? {
-        let (first, last) = (form.text(prefix + "first"), form.text(prefix + "last"))
+        let first = form.text(prefix + "first")
+        let last = form.text(prefix + "last")
         return last.map { GuestName(first: first ?? "", last: $0) } ?? first.map(GuestName.init)
     }
 
@@ -188,10 +189,15 @@ struct GuestFields: Sendable {
             var form = call.form.renewed()
             for (index, path, detail) in error.faultsOfGuests where changes.indices.contains(index) {
                 let (key, change) = changes[index]
-                var (field, label) = (path[0], CountText.capital(path[0]))
-                if field == "lastName" || field == "ticketId" { (field, label) = ("last", tr("Last name")) }
+                var field = path[0]
+                var label = CountText.capital(path[0])
+                if field == "lastName" || field == "ticketId" {
+                    field = "last"
+                    label = tr("Last name")
+                }
                 if field == "answers", let position = path.dropFirst().first.flatMap({ Int($0) }) {
-                    (field, label) = ("answer\(change.answers[position].question)", tr("Answer"))
+                    field = "answer\(change.answers[position].question)"
+                    label = tr("Answer")
                 }
                 form.refuse("guest\(key)-\(field)", label, Form.sentence(detail))
             }

@@ -46,7 +46,8 @@ struct GuestListPages: PageGroup {
     private func query(_ call: PageCall, _ event: EventID, edited: TicketID?) async throws -> String {
         var form = call.form
         if let edited, case let search = Self.search(form), !search.isEmpty {
-            let (guests, user) = (platform.tickets.guests, try call.user())
+            let guests = platform.tickets.guests
+            let user = try call.user()
             let found = try await guests.entries(of: event, matching: search, for: user, PageRequest(limit: 1))
             if found.items.isEmpty, found.next == nil,
                 let guest = try await guests.entry(edited, of: event, for: user)
@@ -80,10 +81,13 @@ struct GuestListPages: PageGroup {
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (event, guests, isAtDoor) = (try await event(call), platform.tickets.guests, Self.isAtDoor(call))
+        let event = try await event(call)
+        let guests = platform.tickets.guests
+        let isAtDoor = Self.isAtDoor(call)
         let isOrganizer = try await isAtDoor ? guests.isOrganizer(call.user(), of: event) : true
         let questions = try await platform.tickets.attendees.questions(of: event.id)
-        let (search, table) = (Self.search(call.form), call.form.text("table"))
+        let search = Self.search(call.form)
+        let table = call.form.text("table")
         let filter = GuestFilter(
             arrival: call.form.text("arrival").flatMap(GuestFilter.Arrival.init),
             table: table.map { Int64($0) }
@@ -193,7 +197,8 @@ struct GuestListPages: PageGroup {
         of entries: [GuestListEntry],
         _ form: inout Form
     ) -> [(key: String, change: GuestChange)] {
-        let (step, selected) = (form.text("step"), selected(form))
+        let step = form.text("step")
+        let selected = selected(form)
         if step != nil, selected.isEmpty { form.refuse("all", "Guests", "Tick at least one guest first.") }
         let table = step == "seat" ? form.requiredNumber("seat", "Seat at table", DiningTable.numbers) : nil
         let guests = entries.map { ("\($0.ticket.id)", $0.ticket.id, $0.ticket.guestNumber) }
@@ -206,7 +211,8 @@ struct GuestListPages: PageGroup {
 
     /// Reads only the rows that may change, because most submissions just let a guest in.
     private func saveChanges(at event: Event, _ call: PageCall) async throws -> [(key: String, change: GuestChange)] {
-        let (guests, user) = (platform.tickets.guests, try call.user())
+        let guests = platform.tickets.guests
+        let user = try call.user()
         let edited = call.form.changedNames.filter { !$0.hasSuffix("-shown") }
         let seated = call.form.text("step") == "seat" ? Self.selected(call.form) : []
         let ids = Self.rows(call.form).filter { id in
@@ -228,7 +234,8 @@ struct GuestListPages: PageGroup {
 
     @Sendable private func act(_ call: PageCall) async throws -> PageReply {
         let found = try await event(call)
-        let (event, form) = (found.id, call.form)
+        let event = found.id
+        let form = call.form
         let changes = try await saveChanges(at: found, call)
         var results = changes.isEmpty ? [] : ["saved=\(changes.count)"]
         let paddles = Set(changes.compactMap { $0.change.paddle ?? nil }).sorted().map(String.init)

@@ -70,7 +70,10 @@ struct GuestListParty: Sendable {
         let questions = context.questions?.questions(for: ticket.type) ?? []
         let email = entry.hasOwnAddress ? entry.email : nil
         var details = GuestFields.Details(entry, context.questions)
-        if !context.hasSeats { (details.table, details.paddle) = (nil, nil) }
+        if !context.hasSeats {
+            details.table = nil
+            details.paddle = nil
+        }
         let buyer = entry.buyerName.flatMap { $0 == entry.name || entry.name == nil ? nil : "bought by \($0)" }
         let lines: [String?] = [
             [entry.typeName, buyer, entry.company].compactMap(\.self).joined(separator: ", "),
@@ -114,7 +117,9 @@ extension GuestFields.Details {
         self.init(name: entry.guestName, attendee: ticket.attendee)
         guard let questions else { return }
         self.questions = questions.questions(for: ticket.type)
-        (email, note) = (entry.hasOwnAddress ? entry.email ?? "" : "", ticket.note ?? "")
-        (table, paddle) = (.some(ticket.tableNumber), .some(entry.paddle))
+        email = entry.hasOwnAddress ? entry.email ?? "" : ""
+        note = ticket.note ?? ""
+        table = .some(ticket.tableNumber)
+        paddle = .some(entry.paddle)
     }
 }

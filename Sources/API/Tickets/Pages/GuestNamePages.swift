@@ -47,7 +47,8 @@ struct GuestNamePages: OrganizerPageGroup {
     }
 
     @Sendable private func save(_ call: PageCall) async throws -> PageReply {
-        let (event, order) = (try await lookup.event(call).record.id, call.form.text("order"))
+        let event = try await lookup.event(call).record.id
+        let order = call.form.text("order")
         let file = call.uploads.first.map { Array($0.content) } ?? []
         let pasted = PastedGuests(
             file.isEmpty ? Array((call.form.text("names") ?? "").utf8) : file,

@@ -26,7 +26,8 @@ struct OfflineSalePages: OrganizerPageGroup {
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (event, user) = (try await lookup.event(call).record, try call.user())
+        let event = try await lookup.event(call).record
+        let user = try call.user()
         let all = try await ListCursor { try await platform.staffOrders.offlineSales(of: event.id, for: user, $0) }
             .collect()
         let due = all.filter(\.isDueBack)

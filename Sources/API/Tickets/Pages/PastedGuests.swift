@@ -72,7 +72,8 @@ struct PastedGuests {
             errors.append("Line \(number): “\(cells[column] ?? "")” is not a number.")
         }
         line.ticket = cells["ticketnumber"].flatMap { TicketID($0) }
-        (line.table, line.paddle) = (cells["table"].flatMap { Int64($0) }, cells["paddle"].flatMap { Int64($0) })
+        line.table = cells["table"].flatMap { Int64($0) }
+        line.paddle = cells["paddle"].flatMap { Int64($0) }
         if line.names.isEmpty, line.ticket == nil {
             errors.append("Line \(number) has no name.")
         } else {

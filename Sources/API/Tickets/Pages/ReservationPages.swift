@@ -30,7 +30,8 @@ struct ReservationPages: SimplePageGroup {
     // MARK: Status
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let (id, user): (ReservationID, UserID) = (try call.id("reservation"), try call.user())
+        let id: ReservationID = try call.id("reservation")
+        let user: UserID = try call.user()
         let shown = try await CheckoutView.reading(call) {
             try await platform.tickets.reservations.reservation(id, for: user)
         }
@@ -80,7 +81,8 @@ struct ReservationPages: SimplePageGroup {
             if view.unpaid == nil { view.links.append(.init(path + "/receipt.pdf", tr("Receipt"))) }
             view.links.append(.init(path + "/invoice", tr("Invoice")))
         }
-        let (id, snapshot) = (shown.reservation.id, try await platform.services.database.snapshot())
+        let id = shown.reservation.id
+        let snapshot = try await platform.services.database.snapshot()
         let own = tickets.map(\.ticket).first { $0.guestUser(soldBy: shown.reservation) == shown.reservation.holder }
         if !shown.reservation.isKeptByStaff, let paddle = try await snapshot.paddle(of: id, at: event.id, orOn: own) {
             view.links.insert(.init("/reservations/\(id)/commitments", tr("Your paddle: \(paddle)")), at: 0)
@@ -133,7 +135,8 @@ struct ReservationPages: SimplePageGroup {
         _ catalog: EventCatalog,
         _ money: MoneyStatement
     ) -> PageReply {
-        let (reservation, now) = (shown.reservation, platform.services.now)
+        let reservation = shown.reservation
+        let now = platform.services.now
         let when = event.details.starts.map {
             TimeText.span($0, event.details.ends, in: event.details.timeZone, now: now)
         }

@@ -51,7 +51,8 @@ struct SalePages: OrganizerPageGroup {
         let clock = EventTimeFormatter(event, platform.services.now)
         let snapshot = try await platform.services.database.snapshot()
         let rows = try await snapshot.addingOwedRefunds(to: page.items).map { sale in
-            let (reservation, kept) = (sale.reservation, KeptAmount(sale))
+            let reservation = sale.reservation
+            let kept = KeptAmount(sale)
             let (state, tone) = sale.label(at: platform.services.now)
             return Row(
                 id: reservation.id.description,

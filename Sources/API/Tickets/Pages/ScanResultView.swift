@@ -49,20 +49,37 @@ struct ScanResultView: Sendable {
         id = result
         next = "/events/\(event)/door"
         switch result {
-        case "valid": (title, tone, icon) = ("Come in", "yes", "tick")
-        case "already-redeemed": (title, tone, icon) = ("Already in", "seen", "exclamation")
-        case "cancelled": (title, tone, icon) = ("Not valid", "no", "cross")
+        case "valid":
+            title = "Come in"
+            tone = "yes"
+            icon = "tick"
+        case "already-redeemed":
+            title = "Already in"
+            tone = "seen"
+            icon = "exclamation"
+        case "cancelled":
+            title = "Not valid"
+            tone = "no"
+            icon = "cross"
         case "wrong-event":
-            (title, tone, icon) = ("Other event", "no", "cross")
+            title = "Other event"
+            tone = "no"
+            icon = "cross"
             detail = "This ticket is not for this event."
         case "sold-after-backup":
-            (title, tone, icon) = ("Sold after the backup", "seen", "exclamation")
+            title = "Sold after the backup"
+            tone = "seen"
+            icon = "exclamation"
             detail = Self.soldAfterBackup
         case "unchecked":
-            (title, tone, icon) = ("Please wait", "seen", "offline")
+            title = "Please wait"
+            tone = "seen"
+            icon = "offline"
             detail = "There is no connection, and this phone cannot check this code. Scan the QR code, or try again."
         default:
-            (title, tone, icon) = ("No ticket", "no", "cross")
+            title = "No ticket"
+            tone = "no"
+            icon = "cross"
             detail = Self.unknown
         }
     }
@@ -73,7 +90,8 @@ struct ScanResultView: Sendable {
             "valid", "already-redeemed", "cancelled", "wrong-event", "unknown", "unchecked", "sold-after-backup",
         ]
         var all = results.map { ScanResultView($0, of: event) }
-        (all[0].warning, all[0].undo) = (warning, Undo(of: event))
+        all[0].warning = warning
+        all[0].undo = Undo(of: event)
         all[2].reasons = CheckIn.Reason.allCases.map { Reason(name: $0.name, text: $0.words) }
         return all
     }

@@ -72,7 +72,8 @@ struct SeatingPages: OrganizerPageGroup {
             )
         }
         let overfull = chart.tables.filter(\.isOverfull).map { "table \($0.table.number)" }
-        let (guests, missing) = (chart.guests.count, chart.guests.count { $0.paddle == nil })
+        let guests = chart.guests.count
+        let missing = chart.guests.count { $0.paddle == nil }
         let view = View(
             summary: "\(guests - chart.unseated.count) of \(DonorsText.count(guests, "guest")) seated",
             opensTables: tables.isEmpty || call.form.text("step") == "tables",
@@ -90,7 +91,9 @@ struct SeatingPages: OrganizerPageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let (event, user, seating) = (try await lookup.event(call).record.id, try call.user(), platform.seating)
+        let event = try await lookup.event(call).record.id
+        let user = try call.user()
+        let seating = platform.seating
         switch call.form.text("step") {
         case "tables":
             let tables = try call.read(Self.tables)
@@ -115,7 +118,8 @@ struct SeatingPages: OrganizerPageGroup {
     /// Guests who are already seated keep their seats.
     private static func seats(_ form: inout Form, _ chart: SeatingChart) -> [(ticket: TicketID, table: Int64?)] {
         chart.parties.flatMap { party -> [(ticket: TicketID, table: Int64?)] in
-            let (field, label) = ("table-\(party.id)", party.name ?? "Table")
+            let field = "table-\(party.id)"
+            let label = party.name ?? "Table"
             guard let number = form.number(field, label, DiningTable.numbers) else { return [] }
             if !chart.tables.contains(where: { $0.table.number == number }) {
                 form.refuse(field, label, "There is no table \(number). Add it first, or enter another.")

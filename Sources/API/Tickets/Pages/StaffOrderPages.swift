@@ -123,7 +123,8 @@ struct StaffOrderPages: OrganizerPageGroup {
             issuesTickets = order.tickets.isEmpty && !order.isLapsedOrder
             currency = order.currency.code
             back = "/organize/\(order.event)/sales/\(order.id)"
-            (isUnpaid, hasAddress) = (order.isUnpaid, !order.isKeptByStaff)
+            isUnpaid = order.isUnpaid
+            hasAddress = !order.isKeptByStaff
         }
     }
 

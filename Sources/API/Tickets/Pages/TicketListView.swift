@@ -138,7 +138,8 @@ struct PurchaseView: Sendable {
     ) async throws {
         try await PageScope.host([event], platform)
         self.headline = headline
-        let (details, now) = (event.details, platform.services.now)
+        let details = event.details
+        let now = platform.services.now
         let when = details.starts.map { TimeText.span($0, details.ends, in: details.timeZone, now: now) }
         lead = [details.name, when, details.location].compactMap(\.self).joined(separator: ", ") + "."
         var links = [ResultView.Link("/events/\(event.id)", tr("Back to the event"))]

@@ -66,7 +66,8 @@ struct TicketPages: SimplePageGroup {
         let catalog = try await EventCatalog([shown.ticket.event], platform)
         guard let event = catalog.events[shown.ticket.event] else { throw Problem.notFound() }
         var view = try await PurchaseView(tr("Your ticket"), [shown], event, catalog, call, platform)
-        let (ticket, snapshot) = (shown.ticket, try await platform.services.database.snapshot())
+        let ticket = shown.ticket
+        let snapshot = try await platform.services.database.snapshot()
         if let paddle = try await snapshot.paddle(on: ticket),
             try await ticket.guestUser(soldBy: snapshot.sale(ticket.reservation, of: event.id)) == ticket.holder
         {

@@ -49,7 +49,8 @@ struct TicketQuestionPages: OrganizerPageGroup {
                 let error = form.faults.first { $0.name == name }?.detail
                 return FormField(name: name, value: form.text(name) ?? "", error: error)
             }
-            let (isNew, type) = (field("id").value.isEmpty, field("type"))
+            let isNew = field("id").value.isEmpty
+            let type = field("type")
             return Row(
                 legend: isNew ? "New question" : "Question \(index + 1)",
                 isNew: isNew,

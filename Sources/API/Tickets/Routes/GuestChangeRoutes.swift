@@ -114,7 +114,8 @@ struct GuestChangeRoutes: SimpleRouteGroup {
         "HostedGuest",
         about: "A place at a table. It has no details if somebody else has named its guest.",
         [
-            .id("ticketId") { $0.ticket }, .integer("guestNumber", "See `replaces`.") { Int64($0.guestNumber) },
+            .id("ticketId") { $0.ticket },
+            .integer("guestNumber", "See `replaces`.") { Int64($0.guestNumber) },
             .flag("withHost", "Whether the host holds the ticket.") { $0.isWithHost },
             .text("firstName", .orAbsent) { $0.entry?.attendee.guestName?.first },
             .text("lastName", .orAbsent) { $0.entry?.attendee.guestName?.last },

@@ -15,7 +15,8 @@ package struct OpenSSLTicketSigner: TicketSigner {
     }
 
     func sign(_ message: [UInt8], with secret: [UInt8]) -> [UInt8] {
-        let (key, context) = (Self.key(of: secret), EVP_MD_CTX_new())
+        let key = Self.key(of: secret)
+        let context = EVP_MD_CTX_new()
         defer {
             EVP_MD_CTX_free(context)
             EVP_PKEY_free(key)

@@ -97,7 +97,8 @@ package struct PromoCodeRoutes: PlatformRouteGroup {
             .member("ticketTypeIds", .list(of: .id), .orAbsent, "All types if absent.") {
                 $0.code.types.isEmpty ? nil : $0.code.types.map(\.rawValue)
             },
-            .time("startsAt", .orAbsent) { $0.code.starts }, .time("endsAt", .orAbsent) { $0.code.ends },
+            .time("startsAt", .orAbsent) { $0.code.starts },
+            .time("endsAt", .orAbsent) { $0.code.ends },
             .member("discounted", .money, "The sum of all discounts so far.") { Money($0.discount, $0.currency) },
             .integer("tickets", "The number of places discounted so far.") { $0.tickets },
             .time("createdAt") { $0.code.made },

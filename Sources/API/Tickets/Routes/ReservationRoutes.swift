@@ -60,7 +60,8 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 let location = "/v1/reservations/\(result.reservation.id)"
                 return ReservationSchemas.reservation.recorded(result, location: location)
             }
-            let (draft, key) = (call.body.draft, call.requiredKey)
+            let draft = call.body.draft
+            let key = call.requiredKey
             if call.body.isComplimentary {
                 return try await reservations.giveAway(draft, to: call.body.receiver, once: key, answer: answer)
             }
@@ -90,7 +91,8 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 Self.limitReached, ProblemKind.addressNotConfirmed,
             ] + ProblemKind.cardProblems
         ) { call in
-            let (id, key): (ReservationID, RequestKey) = (try call.id("reservation"), call.requiredKey)
+            let id: ReservationID = try call.id("reservation")
+            let key: RequestKey = call.requiredKey
             guard case .card(let source) = call.body else {
                 let hasSource = call.body != nil
                 return try await reservations.pay(

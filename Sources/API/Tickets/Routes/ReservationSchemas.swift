@@ -8,7 +8,8 @@ package enum ReservationSchemas {
         "Reservation",
         about: "Places that a user holds temporarily or has bought.",
         [
-            .id("id") { $0.reservation.id }, .id("eventId") { $0.reservation.event },
+            .id("id") { $0.reservation.id },
+            .id("eventId") { $0.reservation.event },
             .choice("status", Reservation.Status.allCases.map(\.name)) { $0.status.name },
             .time("expiresAt", "When the hold on unpaid places expires.") { $0.reservation.expires },
             .member("items", .list(of: item)) { response in
@@ -20,7 +21,8 @@ package enum ReservationSchemas {
             },
             .integer("gift", .orAbsent, "The donation that the buyer adds to the total.") { $0.reservation.addedGift },
             .id("giftDonationId", .orAbsent, "That donation, once it has begun.") { $0.reservation.addedDonation },
-            .id("userId", "The holder.") { $0.reservation.holder }, .time("createdAt") { $0.reservation.made },
+            .id("userId", "The holder.") { $0.reservation.holder },
+            .time("createdAt") { $0.reservation.made },
             .member("complimentary", .flag, .orAbsent, "Present if an organizer gave the places away.") {
                 $0.reservation.isComplimentary ? true : nil
             },
@@ -51,7 +53,8 @@ package enum ReservationSchemas {
     private static let item = ResponseSchema<Item>(
         "ReservationItem",
         [
-            .id("ticketTypeId") { $0.item.type }, .integer("quantity") { $0.item.quantity },
+            .id("ticketTypeId") { $0.item.type },
+            .integer("quantity") { $0.item.quantity },
             .member("price", .money, "Per place, before the discount.") { Money($0.item.price, $0.currency) },
             .integer("discount", "The discount per place, in minor units.") { $0.item.discount },
             .integer("admits", .orAbsent, "For tables: their places. The other members are then per table.") {
@@ -66,14 +69,17 @@ package enum ReservationSchemas {
         "ReservationRefund",
         about: "A refund to the buyer, and the tickets that it invalidates.",
         [
-            .id("id") { $0.part.id }, .id("reservationId") { $0.reservation },
+            .id("id") { $0.part.id },
+            .id("reservationId") { $0.reservation },
             .choice("status", Refund.Status.allCases.map(\.name)) { ($0.money?.status ?? .succeeded).name },
             .choice("to", Refund.Target.allCases.map(\.name), "A failed card refund goes to the wallet.") {
                 ($0.money?.target ?? .wallet).name
             },
-            .integer("amount") { $0.part.amount }, .currency("currency") { $0.currency },
+            .integer("amount") { $0.part.amount },
+            .currency("currency") { $0.currency },
             .member("ticketIds", .list(of: .id)) { $0.part.tickets.map(\.rawValue) },
-            .text("reason", .orAbsent) { $0.part.reason }, .time("createdAt") { $0.part.at },
+            .text("reason", .orAbsent) { $0.part.reason },
+            .time("createdAt") { $0.part.at },
         ]
     )
 

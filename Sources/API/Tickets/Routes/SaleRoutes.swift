@@ -89,11 +89,13 @@ package struct SaleRoutes: PlatformRouteGroup {
     private static let sale = ResponseSchema<Sale>(
         "Sale",
         [
-            .id("id") { $0.reservation.id }, .id("eventId") { $0.reservation.event },
+            .id("id") { $0.reservation.id },
+            .id("eventId") { $0.reservation.event },
             .choice("status", Reservation.Status.allCases.map(\.name), "An unpaid order with tickets is `paid`.") {
                 $0.reservation.status.name
             },
-            .integer("places") { $0.reservation.places }, .member("price", .money) { $0.price },
+            .integer("places") { $0.reservation.places },
+            .member("price", .money) { $0.price },
             .member("paid", .money, "All that has arrived, by any method.") { $0.paid },
             .member("returned", .money, "Refunds, chargebacks, and what staff have given back.") { $0.returned },
             .member("due", .money, "What an unpaid order still owes.") { $0.due },
@@ -111,9 +113,11 @@ package struct SaleRoutes: PlatformRouteGroup {
     private static let payment = ResponseSchema<OfflineSale>(
         "SalePayment",
         [
-            .id("id") { $0.id }, .integer("amount") { $0.money.amount },
+            .id("id") { $0.id },
+            .integer("amount") { $0.money.amount },
             .choice("method", OfflineSale.Method.allCases.map(\.name)) { $0.method.name },
-            .member("date", .date) { $0.date }, .date("returnedOn", .orAbsent) { $0.returnedOn },
+            .member("date", .date) { $0.date },
+            .date("returnedOn", .orAbsent) { $0.returnedOn },
             .flag("void") { $0.isVoid },
         ]
     )

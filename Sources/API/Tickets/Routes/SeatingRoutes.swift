@@ -105,7 +105,8 @@ package struct SeatingRoutes: PlatformRouteGroup {
                 "Gives each party or guest without a paddle the next unused number, in the order of their names.",
                 body: Self.readFirstPaddle
             ) { call in
-                let (first, event): (Int64, EventID) = (call.body.first, try call.id("event"))
+                let first: Int64 = call.body.first
+                let event: EventID = try call.id("event")
                 if call.body.isPerGuest {
                     return try await seating.assignGuestPaddles(from: first, at: event, by: call.user())
                 }
@@ -195,15 +196,18 @@ package struct SeatingRoutes: PlatformRouteGroup {
     private static let table = ResponseSchema<SeatingChart.SeatedTable>(
         "DiningTable",
         [
-            .integer("number") { $0.table.number }, .integer("size") { $0.table.size },
-            .integer("seated") { Int64($0.guests.count) }, .flag("overfull") { $0.isOverfull },
+            .integer("number") { $0.table.number },
+            .integer("size") { $0.table.size },
+            .integer("seated") { Int64($0.guests.count) },
+            .flag("overfull") { $0.isOverfull },
         ]
     )
 
     private static let party = ResponseSchema<SeatingChart.SeatedParty>(
         "Party",
         [
-            .id("reservationId") { $0.id }, .text("name", .orAbsent) { $0.name },
+            .id("reservationId") { $0.id },
+            .text("name", .orAbsent) { $0.name },
             .integer("paddle", .orAbsent) { $0.paddle },
             .member("guests", .list(of: TicketGuestSchemas.guest)) { $0.guests },
         ]

@@ -180,11 +180,15 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         "OfflineSale",
         [
             .id("id", "For an order's first payment, the reservation's id.") { $0.sale.id },
-            .id("reservationId") { $0.sale.order }, .text("name", .orAbsent) { $0.name },
-            .integer("amount") { $0.sale.money.amount }, .currency("currency") { $0.sale.money.currency },
+            .id("reservationId") { $0.sale.order },
+            .text("name", .orAbsent) { $0.name },
+            .integer("amount") { $0.sale.money.amount },
+            .currency("currency") { $0.sale.money.currency },
             .choice("method", OfflineSale.Method.allCases.map(\.name)) { $0.sale.method.name },
-            .member("date", .date) { $0.sale.date }, .text("reference", .orAbsent) { $0.sale.reference },
-            .date("returnedOn", .orAbsent) { $0.sale.returnedOn }, .flag("void") { $0.sale.isVoid },
+            .member("date", .date) { $0.sale.date },
+            .text("reference", .orAbsent) { $0.sale.reference },
+            .date("returnedOn", .orAbsent) { $0.sale.returnedOn },
+            .flag("void") { $0.sale.isVoid },
             .flag("dueBack", "Whether staff must return some, as when the event or tickets were cancelled.") {
                 $0.isDueBack
             },

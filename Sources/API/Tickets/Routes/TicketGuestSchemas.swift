@@ -17,9 +17,11 @@ enum TicketGuestSchemas {
     private static let question = ResponseSchema<TicketQuestion>(
         "TicketQuestion",
         [
-            .integer("id") { Int64($0.id) }, .text("label") { $0.label },
+            .integer("id") { Int64($0.id) },
+            .text("label") { $0.label },
             .choice("kind", TicketQuestion.Kind.allCases.map(\.name)) { $0.kind.name },
-            .member("choices", .list(of: .text)) { $0.choices }, .flag("required") { $0.isRequired },
+            .member("choices", .list(of: .text)) { $0.choices },
+            .flag("required") { $0.isRequired },
             .id("ticketTypeId", .orAbsent, "The only type for which it is asked.") { $0.type },
         ]
     )
@@ -27,27 +29,36 @@ enum TicketGuestSchemas {
     static let attendee = ResponseSchema<TicketAttendee>(
         "TicketAttendee",
         about: "The person that a ticket is for.",
-        [.text("name", .orAbsent) { $0.name }, .member("answers", .list(of: answer)) { $0.answers }]
+        [
+            .text("name", .orAbsent) { $0.name },
+            .member("answers", .list(of: answer)) { $0.answers },
+        ]
     )
 
     static let answer = ResponseSchema<TicketAttendee.Answer>(
         "TicketAnswer",
-        [.integer("questionId") { Int64($0.question) }, .text("answer") { $0.text }]
+        [
+            .integer("questionId") { Int64($0.question) },
+            .text("answer") { $0.text },
+        ]
     )
 
     static let guest = ResponseSchema<GuestListEntry>(
         "GuestListEntry",
         about: "A ticket with what the event's team may know about its holder.",
         [
-            .id("ticketId") { $0.ticket.id }, .id("reservationId") { $0.ticket.reservation },
+            .id("ticketId") { $0.ticket.id },
+            .id("reservationId") { $0.ticket.reservation },
             .id("ticketTypeId") { $0.ticket.type },
             .choice("status", Ticket.Status.allCases.map(\.name)) { $0.ticket.status.name },
             .text("name", .orAbsent, "The name on the ticket, or that of a holder who bought or accepted it.") {
                 $0.name
             },
-            .text("firstName", .orAbsent) { $0.guestName?.first }, .text("lastName", .orAbsent) { $0.guestName?.last },
+            .text("firstName", .orAbsent) { $0.guestName?.first },
+            .text("lastName", .orAbsent) { $0.guestName?.last },
             .integer("guestNumber", "Rises when another person takes the place.") { Int64($0.ticket.guestNumber) },
-            .text("buyerName", .orAbsent) { $0.buyerName }, .text("company", .orAbsent) { $0.company },
+            .text("buyerName", .orAbsent) { $0.buyerName },
+            .text("company", .orAbsent) { $0.company },
             .text("email", .orAbsent, "The holder's. For organizers.") { $0.email },
             .flag("ownEmail", "Whether the address is the guest's, and not their host's.") { $0.hasOwnAddress },
             .text("note", .orAbsent, "What staff have noted.") { $0.ticket.note },

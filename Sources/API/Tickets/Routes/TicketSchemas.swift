@@ -6,7 +6,9 @@ package enum TicketSchemas {
     package static let ticket = ResponseSchema<VisibleTicket>(
         "Ticket",
         [
-            .id("id") { $0.ticket.id }, .id("eventId") { $0.ticket.event }, .id("ticketTypeId") { $0.ticket.type },
+            .id("id") { $0.ticket.id },
+            .id("eventId") { $0.ticket.event },
+            .id("ticketTypeId") { $0.ticket.type },
             .id("reservationId") { $0.ticket.reservation },
             .choice("status", Ticket.Status.allCases.map(\.name)) { $0.ticket.status.name },
             .member("price", .money, "The price paid.") { $0.ticket.price },
@@ -34,7 +36,8 @@ package enum TicketSchemas {
         "ScanResult",
         about: "The result of a scan. Only `valid` grants admission.",
         [
-            .choice("result", results) { $0.name }, .id("ticketId", .orAbsent) { $0.checkIn?.ticket },
+            .choice("result", results) { $0.name },
+            .id("ticketId", .orAbsent) { $0.checkIn?.ticket },
             .id("ticketTypeId", .orAbsent) { $0.checkIn?.type },
             .text("gate", .orAbsent, "The gate where the ticket was redeemed.") { $0.checkIn?.use?.gate },
             .time("at", .orAbsent, "When the ticket was redeemed.") { $0.checkIn?.use?.at },
@@ -54,11 +57,15 @@ package enum TicketSchemas {
         "CheckIn",
         about: "A scan at a door.",
         [
-            .id("id") { $0.id }, .id("eventId") { $0.event }, .id("ticketId") { $0.ticket },
+            .id("id") { $0.id },
+            .id("eventId") { $0.event },
+            .id("ticketId") { $0.ticket },
             .id("ticketTypeId") { $0.type },
             .choice("result", ["valid", "already-redeemed", "cancelled"]) { $0.result.name },
-            .member("reason", .choice(reasons), .orAbsent) { $0.reason }, .text("gate") { $0.gate },
-            .text("nonce") { $0.nonce }, .id("userId", "The user who scanned it.") { $0.user },
+            .member("reason", .choice(reasons), .orAbsent) { $0.reason },
+            .text("gate") { $0.gate },
+            .text("nonce") { $0.nonce },
+            .id("userId", "The user who scanned it.") { $0.user },
             .time("at", "When the server received the scan.") { $0.at },
             .time("scannedAt", .orAbsent, "The scanner's time, for an offline scan.") { $0.scannedAt },
             .flag("flagged", "True if an offline scan admitted an invalid ticket.") { $0.isFlagged },
@@ -69,7 +76,8 @@ package enum TicketSchemas {
     static let listed = ResponseSchema<Ticket>(
         "DoorTicket",
         [
-            .id("ticketId") { $0.id }, .integer("revision", "The revision of the valid code.") { Int64($0.revision) },
+            .id("ticketId") { $0.id },
+            .integer("revision", "The revision of the valid code.") { Int64($0.revision) },
             .choice("status", Ticket.Status.allCases.map(\.name)) { $0.status.name },
             .integer("table", .orAbsent, "Where the guest is seated.") { $0.tableNumber },
         ]
@@ -106,7 +114,8 @@ package enum TicketSchemas {
                 email: body.alternative("email", .bytes(1...320, example: "ada@example.org"), "Or their mail address."),
                 name: body.alternative("name", .text(1...TicketAttendee.nameLimit), "With `email`: the new name.")
             )
-            let (hasUser, hasAddress) = (receiver.username != nil, receiver.email != nil)
+            let hasUser = receiver.username != nil
+            let hasAddress = receiver.email != nil
             body.check(hasUser || hasAddress, at: "username", code: "missing", "is required")
             body.check(!hasUser || !hasAddress, at: "email", code: "either-or", "cannot be used with username")
             body.check(receiver.name == nil || hasAddress, at: "name", code: "either-or", "requires email")

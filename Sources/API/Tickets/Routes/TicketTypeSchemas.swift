@@ -7,7 +7,9 @@ package enum TicketTypeSchemas {
     package static let type = ResponseSchema<RecordResponse<TicketType>>(
         "TicketType",
         [
-            .id("id") { $0.record.id }, .id("eventId") { $0.record.event }, .text("name") { $0.record.details.name },
+            .id("id") { $0.record.id },
+            .id("eventId") { $0.record.event },
+            .text("name") { $0.record.details.name },
             .member("price", .money) { $0.record.price },
             .integer("quantity", .orNull, "null: only the event's capacity limits it.") { $0.record.details.quantity },
             .integer("blocked", "Places that are kept off sale.") { $0.record.details.blocked },
@@ -17,7 +19,8 @@ package enum TicketTypeSchemas {
             .time("refundableUntil", .orAbsent, "Absent: only organizers refund.") {
                 $0.record.details.refundableUntil
             },
-            .flag("transferable") { $0.record.details.isTransferable }, .time("createdAt") { $0.record.made },
+            .flag("transferable") { $0.record.details.isTransferable },
+            .time("createdAt") { $0.record.made },
             .integer("valueReceived", .orAbsent) { $0.record.details.valueReceived },
             .integer("admits", .orAbsent, "The guests per unit, such as a table. Absent: 1.") {
                 $0.record.details.admits > 1 ? $0.record.details.admits : nil
@@ -29,7 +32,8 @@ package enum TicketTypeSchemas {
         "Availability",
         about: "A snapshot of an event's available places.",
         [
-            .time("at") { $0.at.instant }, .member("capacity", places) { $0.capacity },
+            .time("at") { $0.at.instant },
+            .member("capacity", places) { $0.capacity },
             .member("ticketTypes", .list(of: ofType)) { $0.types },
         ]
     )
@@ -39,7 +43,8 @@ package enum TicketTypeSchemas {
     private static let ofType = ResponseSchema<Availability.OfType>(
         "TicketTypeAvailability",
         [
-            .id("id") { $0.type.id }, .text("name") { $0.type.details.name },
+            .id("id") { $0.type.id },
+            .text("name") { $0.type.details.name },
             .member("price", .money) { $0.type.price },
             .flag("onSale", "Whether it can be reserved now, as long as there are places.") { $0.isOnSale },
             .integer("admits", .orAbsent, "The places per unit, in which the counts are. Absent: 1.") {
@@ -52,7 +57,8 @@ package enum TicketTypeSchemas {
         _ places: @escaping @Sendable (Value) -> Availability.Places
     ) -> [ResponseSchema<Value>.Member] {
         [
-            .integer("size", .orNull, "null: not limited.") { places($0).size }, .integer("sold") { places($0).sold },
+            .integer("size", .orNull, "null: not limited.") { places($0).size },
+            .integer("sold") { places($0).sold },
             .integer("held", "Reserved, and not paid yet.") { places($0).held },
             .integer("blocked", "Kept off sale.") { places($0).blocked },
             .integer("returned", "Returned, and reserved for the waitlist.") { places($0).returned },

@@ -77,13 +77,16 @@ package struct WaitlistRoutes: PlatformRouteGroup {
     package static let entry = ResponseSchema<Waitlist.Shown>(
         "WaitlistEntry",
         [
-            .id("id") { $0.entry.id }, .id("eventId") { $0.entry.event }, .id("ticketTypeId") { $0.entry.type },
+            .id("id") { $0.entry.id },
+            .id("eventId") { $0.entry.event },
+            .id("ticketTypeId") { $0.entry.type },
             .integer("quantity") { $0.entry.quantity },
             .choice("status", WaitlistEntry.Status.allCases.map(\.name)) { $0.status.name },
             .id("reservationId", .orAbsent, "The reservation that holds the offered places.") {
                 $0.entry.reservation
             },
-            .id("userId") { $0.entry.user }, .time("createdAt") { $0.entry.made },
+            .id("userId") { $0.entry.user },
+            .time("createdAt") { $0.entry.made },
         ]
     )
 

@@ -49,14 +49,18 @@ package struct BackupHistory: Sendable {
         // The header's cluster counts unless every manifest contradicts it.
         let confirmed = manifests.first { $0.cluster == header?.cluster } ?? manifests.first
         guard let cluster = confirmed?.cluster ?? header?.cluster else { return nil }
-        (self.storage, self.id, self.cluster) = (storage, id, cluster)
+        self.storage = storage
+        self.id = id
+        self.cluster = cluster
         encryptions = (header.map { [$0.encryption] } ?? []) + manifests.map(\.encryption)
         needsNewerRelease = header?.format ?? 0 > Self.latestFormat
     }
 
     /// Opens a history for its continuous backup. Nothing that it writes creates the history's folder again.
     init(_ id: String, in destination: any BackupStorage, cluster: String) {
-        (self.id, self.cluster, encryptions) = (id, cluster, [])
+        self.id = id
+        self.cluster = cluster
+        encryptions = []
         storage = destination.folder(Self.folderName(id)).requiringFolder()
     }
 

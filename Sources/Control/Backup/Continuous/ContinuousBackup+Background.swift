@@ -103,7 +103,8 @@ extension ContinuousBackup {
     /// - Parameter includingFullData: False if the full backup's writer has just read its files back.
     private func readBack(began: UInt64, includingFullData: Bool) async {
         guard let known = session, known.isCovered, let cursor = known.cursor else { return }
-        let (history, full) = (known.history, known.newestFull)
+        let history = known.history
+        let full = known.newestFull
         let planner = RestorePlanner(history, key: key)
         do {
             let plan: HistoryIndex.Plan

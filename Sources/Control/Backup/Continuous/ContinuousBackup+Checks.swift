@@ -74,7 +74,8 @@ extension ContinuousBackup {
     /// Requires every file from the newest full backup to the cursor.
     private func requireFiles(_ reading: Reading) async throws {
         guard let known = session else { return }
-        let (history, level) = (known.history, reading.status.level)
+        let history = known.history
+        let level = reading.status.level
         if try await blocking({ [key] in try history.repairHeader(level: level, key: key) }) {
             notice("\(known.history.storage.path(of: BackupHistory.headerName)) was damaged, and is written again.")
         }

@@ -22,10 +22,12 @@ extension ContinuousBackup {
             began = .now
             do {
                 if try await step(), hasFailed { notice("The backup goes on.") }
-                (delay, hasFailed) = (options.interval, false)
+                delay = options.interval
+                hasFailed = false
             } catch  where !Task.isCancelled {
                 notice("No checkpoint was stored: \(error)")
-                (delay, hasFailed) = (min(delay * 2, options.interval * Self.maxBackoff), true)
+                delay = min(delay * 2, options.interval * Self.maxBackoff)
+                hasFailed = true
             } catch {}
         }
         await finish()

@@ -114,7 +114,8 @@ package actor ContinuousBackup {
             throw Failure.failed("the cluster has feature level \(status.level): run galactl upgrade finalize")
         }
         // After the timestamp, so that nothing in a checkpoint happened after its clock time.
-        let (clock, clusterTime) = (options.clockMilliseconds(), BackupTime.milliseconds(of: now))
+        let clock = options.clockMilliseconds()
+        let clusterTime = BackupTime.milliseconds(of: now)
         let agree = max(clock, clusterTime) - min(clock, clusterTime) <= Self.clockToleranceMilliseconds
         let hasClock = status.level >= BackupStatus.destinationsLevel
         return Reading(status: status, now: now, clockMilliseconds: hasClock ? agree ? clusterTime : clock : nil)
@@ -173,7 +174,8 @@ package actor ContinuousBackup {
         )
         if reading.status.level >= BackupStatus.destinationsLevel {
             let shortened = { (text: String) in String(text.unicodeScalars.prefix(Self.maxTextScalars)) }
-            (progress.id, progress.destination) = (known.recordID, name)
+            progress.id = known.recordID
+            progress.destination = name
             progress.intervalSeconds = max(1, Int(options.interval.components.seconds))
             let problem = failure ?? Obstacle.allCases.compactMap { obstacles[$0] }.first
             progress.verified = isLast || problem != nil ? nil : known.verified.map { String($0.began) }
@@ -204,7 +206,8 @@ package actor ContinuousBackup {
         let idleKeys = reading.status.idleKeys?.compactMap { [UInt8](hexadecimal: $0) }
         let (start, buffer) = known.unstored ?? (cursor, ChangeBuffer())
         var changes = Changes(after: cursor, buffer: buffer, isIdle: idleKeys != nil)
-        let (ranges, now) = (reading.status.ranges(limit: Self.maxRequests), reading.now)
+        let ranges = reading.status.ranges(limit: Self.maxRequests)
+        let now = reading.now
         do {
             try await source.readChanges(in: ranges, after: start, through: now, concurrency: options.concurrency) {
                 page in
@@ -213,7 +216,8 @@ package actor ContinuousBackup {
                     if changes.buffer.bytes >= options.fileBytes {
                         let name = Checkpoint.name(ofPart: changes.parts, through: now)
                         try await store(changes.buffer.take(), as: name, reading, in: known.history)
-                        (changes.parts, changes.isIdle) = (changes.parts + 1, false)
+                        changes.parts = changes.parts + 1
+                        changes.isIdle = false
                     }
                     changes.buffer.add(row)
                     changes.isIdle = changes.isIdle && idleKeys?.contains { row.key.starts(with: $0) } == true

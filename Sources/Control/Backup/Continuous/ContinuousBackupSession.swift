@@ -44,7 +44,9 @@ struct ContinuousBackupSession {
     var missingSince: UInt64?
 
     init(_ history: BackupHistory, _ index: HistoryIndex, recordID: String, record: BackupStatus.Progress?) {
-        (self.history, self.recordID, self.record) = (history, recordID, record)
+        self.history = history
+        self.recordID = recordID
+        self.record = record
         cursor = index.end == 0 ? nil : index.end
         inherited = record.flatMap { UInt64($0.checkpoint) } ?? 0
         logStart = index.latest == index.end ? 0 : max(1, index.end)
@@ -64,22 +66,31 @@ struct ContinuousBackupSession {
     }
 
     mutating func advance(to timestamp: UInt64, isLogged: Bool, afterGap: Bool) {
-        if afterGap { (restorableBeforeGap, logStart, verified) = (restorable, timestamp, nil) }
-        (cursor, isCursorLogged, attempted) = (timestamp, isLogged, [])
+        if afterGap {
+            restorableBeforeGap = restorable
+            logStart = timestamp
+            verified = nil
+        }
+        cursor = timestamp
+        isCursorLogged = isLogged
+        attempted = []
         unstored = nil
         logLength += 1
     }
 
     /// Nothing counts as restorable until a full backup after the cursor has been read back.
     mutating func noteDamage(_ text: String) {
-        (damage, verified, restorableBeforeGap) = (text, nil, nil)
+        damage = text
+        verified = nil
+        restorableBeforeGap = nil
         logStart = (cursor ?? 0) + 1
     }
 
     /// Returns false if damage or a gap has overtaken the read-back.
     mutating func noteReadBack(of full: UInt64, began: UInt64) -> Bool {
         guard full >= logStart else { return false }
-        (verified, damage) = ((began, full), nil)
+        verified = (began, full)
+        damage = nil
         return true
     }
 }

@@ -93,7 +93,8 @@ package struct HistoryIndex: Sendable {
         guard let time else { return times.keys.max() }
         guard let limit = time.milliseconds else { return times.keys.filter { $0 <= time.timestamp }.max() }
         // A clock may have been wrong for a while. This is the earliest cut that the most checkpoints agree with.
-        var (best, agreeing) = ((timestamp: UInt64?.none, agreeing: 0), 0)
+        var best = (timestamp: UInt64?.none, agreeing: 0)
+        var agreeing = 0
         for (timestamp, clock) in times.sorted(by: { $0.key < $1.key }) {
             agreeing += clock <= limit ? 1 : -1
             if agreeing > best.agreeing { best = (timestamp, agreeing) }
@@ -111,7 +112,8 @@ package struct HistoryIndex: Sendable {
     /// Returns the way to the last restorable timestamp at or before another.
     package func plan(at time: UInt64) -> Plan? {
         guard let last = starts.keys.filter({ $0 <= time }).max() else { return nil }
-        var (timestamp, checkpoints) = (last, [Checkpoint]())
+        var timestamp = last
+        var checkpoints = [Checkpoint]()
         let complete = Set(fulls)
         while !complete.contains(timestamp), let checkpoint = links[timestamp] {
             checkpoints.append(checkpoint)

@@ -17,7 +17,9 @@ package struct HistoryReader {
     package var keysProgress: (_ keys: Int) -> Void = { _ in }
 
     package init(history: BackupHistory, key: SymmetricKey?, runBytes: Int = 64 << 20) {
-        (self.history, self.key, self.runBytes) = (history, key, runBytes)
+        self.history = history
+        self.key = key
+        self.runBytes = runBytes
     }
 
     package func chain(for plan: HistoryIndex.Plan) throws -> BackupChain {
@@ -25,7 +27,8 @@ package struct HistoryReader {
         var level = full.manifest.level
         var runs: [(folder: BackupFolder, size: Int)] = []
         var buffer = ChangeBuffer()
-        var (files, bytes) = (0, 0)
+        var files = 0
+        var bytes = 0
         for names in plan.checkpoints.flatMap(\.fileNames).batches(of: Self.concurrentReads) {
             for result in names.mapOnThreads({ [history, key] name in Result { try history.read(name, key: key) } }) {
                 let file = try result.get()

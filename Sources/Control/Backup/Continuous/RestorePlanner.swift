@@ -14,7 +14,10 @@ package struct RestorePlanner: Sendable {
     let history: BackupHistory
     let key: SymmetricKey?
 
-    package init(_ history: BackupHistory, key: SymmetricKey?) { (self.history, self.key) = (history, key) }
+    package init(_ history: BackupHistory, key: SymmetricKey?) {
+        self.history = history
+        self.key = key
+    }
 
     /// Reads the last intact checkpoint at or before a timestamp.
     ///
@@ -26,7 +29,8 @@ package struct RestorePlanner: Sendable {
         reader: HistoryReader,
         approve: (HistoryIndex.Plan, _ damage: [String]) throws -> Void
     ) throws -> BackupChain {
-        var (index, problems) = (listed, [String]())
+        var index = listed
+        var problems = [String]()
         while let plan = index.plan(at: timestamp) {
             try approve(plan, problems)
             do {

@@ -149,7 +149,8 @@ final class BackupClient: FollowedCluster {
     }
 
     private static func batch(from reader: inout ChainReader) throws -> (body: [UInt8], count: Int)? {
-        var (body, count) = ([UInt8](), 0)
+        var body = [UInt8]()
+        var count = 0
         while body.count < batchBytes, let row = try reader.next() {
             row.encode(into: &body)
             count += 1

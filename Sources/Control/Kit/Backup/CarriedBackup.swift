@@ -13,7 +13,8 @@ struct CarriedBackup: BackupSource {
 
     init(of rehearsal: BackupChain, capabilities: [any Capability.Type] = Galactl.capabilities) throws {
         precondition(!capabilities.isEmpty, "without the capabilities, nothing would be carried over")
-        var (reader, carryOver) = (ChainReader(rehearsal), CarryOver(capabilities))
+        var reader = ChainReader(rehearsal)
+        var carryOver = CarryOver(capabilities)
         while let row = try reader.next() {
             let content: StoredEntry.Content
             switch row.content {

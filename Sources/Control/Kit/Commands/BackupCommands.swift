@@ -126,7 +126,8 @@ struct BackupCreate: AsyncParsableCommand {
 
     func run() async throws {
         let storage = try BackupOptions.storage(backup.directory)
-        let (key, base) = (try backup.key(), try base.map(backup.chain))
+        let key = try backup.key()
+        let base = try base.map(backup.chain)
         try writing.check(key)
         if let warning = self.base.flatMap(Self.warning(aboutBase:)) { printError(warning) }
         let manifest = try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in
@@ -140,7 +141,8 @@ struct BackupCreate: AsyncParsableCommand {
             var writer = BackupWriter(source: client, storage: storage, base: base, key: key)
             writer.progress = BackupProgress("Read").report
             writer.notice = printError
-            (writer.timestamp, writer.concurrency) = (at?.timestamp, writing.parallel)
+            writer.timestamp = at?.timestamp
+            writer.concurrency = writing.parallel
             return try await writer.run()
         }
         try BackupSummary(manifest).write("Backed up", connection.output)
@@ -300,7 +302,10 @@ struct BackupSummary: Encodable {
     var applications: RestoredApplications?
 
     init(_ manifest: BackupManifest) {
-        (timestamp, time, keys, bytes) = (manifest.timestamp, manifest.time, manifest.keys, manifest.bytes)
+        timestamp = manifest.timestamp
+        time = manifest.time
+        keys = manifest.keys
+        bytes = manifest.bytes
     }
 
     init(_ chain: BackupChain) {

@@ -82,7 +82,8 @@ struct BackupDrill: AsyncParsableCommand {
     private func checkSpace(for chain: BackupChain) throws {
         var disk = statvfs()
         guard statvfs(workDirectory, &disk) == 0 else { return }
-        let (free, needed) = (Int(disk.f_bavail * disk.f_frsize), Self.spaceFactor * chain.rowBytes)
+        let free = Int(disk.f_bavail * disk.f_frsize)
+        let needed = Self.spaceFactor * chain.rowBytes
         guard free < needed else { return }
         throw Failure.failed(
             "the drill needs \(needed >> 20) MiB, but \(workDirectory) has \(free >> 20): choose another --work-directory"

@@ -67,7 +67,9 @@ struct BackupFollow: AsyncParsableCommand {
         options.fullInterval = .hours(fullEvery)
         options.verifyInterval = .seconds(verifyEverySeconds ?? verifyHours * 3_600)
         if let listEverySeconds { options.listInterval = .seconds(listEverySeconds) }
-        (options.keep, options.concurrency, options.settingsFolder) = (keep, writing.parallel, writing.settings)
+        options.keep = keep
+        options.concurrency = writing.parallel
+        options.settingsFolder = writing.settings
         try await connection.withCluster(defaultTimeout: BackupCommands.defaultTimeout) { cluster in
             let continuousBackup = ContinuousBackup(BackupClient(cluster), to: destination, key: key, options) {
                 printError($0)

@@ -47,7 +47,8 @@ extension PartitionCommands {
             while idlePolls < Self.maxIdlePolls {
                 let view = try? ClusterView(await cluster.request(.GET, "/v1/cluster"))
                 let found = view?.partitions.first { $0.id == "\(partition)" }
-                let (voters, learners) = (found?.replicas ?? [], found?.learners ?? [])
+                let voters = found?.replicas ?? []
+                let learners = found?.learners ?? []
                 if voters.contains("\(to)"), !(voters + learners).contains("\(from)") { return }
                 // Rebalancing may give the source a new replica between two polls.
                 let isListed = view?.underWay?.contains {

@@ -42,7 +42,8 @@ struct RestorePointOptions: ParsableArguments {
         var reader = HistoryReader(history: history, key: key)
         reader.progress = BackupProgress("Read", unit: "files of changes").report
         reader.keysProgress = BackupProgress("Verified").report
-        var (approved, isDamaged) = (wanted, false)
+        var approved = wanted
+        var isDamaged = false
         var hasShownPlan = false
         func approve(_ plan: HistoryIndex.Plan, damage: [String]) throws {
             for problem in damage { dialogue.say(problem) }
@@ -75,7 +76,8 @@ struct RestorePointOptions: ParsableArguments {
         _ dialogue: PlanDialogue
     ) throws -> BackupChain {
         let chain = try backup.chain(at: backup.directory)
-        let (manifest, timestamp) = (chain.manifest, UInt64(chain.manifest.timestamp) ?? 0)
+        let manifest = chain.manifest
+        let timestamp = UInt64(chain.manifest.timestamp) ?? 0
         if let at, timestamp > at.timestamp {
             throw Failure.failed("\(storage.location) is a single backup of \(manifest.time), after --at")
         }
@@ -154,7 +156,8 @@ struct RestorePointOptions: ParsableArguments {
     // MARK: Confirmation
 
     private static func text(_ milliseconds: UInt64, _ timestamp: UInt64) -> String {
-        let (now, time) = (BackupTime.clockMilliseconds, BackupTime.text(milliseconds: milliseconds))
+        let now = BackupTime.clockMilliseconds
+        let time = BackupTime.text(milliseconds: milliseconds)
         let age =
             milliseconds > now + 1_000
             ? "\(PlanDialogue.text(from: now, to: milliseconds)) ahead of this clock"

@@ -68,7 +68,8 @@ struct Top: AsyncParsableCommand {
             }
         )
         func rank(_ partition: ClusterView.Partition) -> (Int, Int) {
-            let (load, bytes) = (partition.requestsPerSecond ?? 0, partition.bytes ?? 0)
+            let load = partition.requestsPerSecond ?? 0
+            let bytes = partition.bytes ?? 0
             return order == .load ? (load, bytes) : (bytes, load)
         }
         let partitions = Table(

@@ -14,15 +14,20 @@ extension Verify {
 
     /// Returns the last time that passes before one that fails, in milliseconds; nil if none that is readable does.
     static func lastPassing(before failing: UInt64, verdict: (UInt64) async throws -> Verdict) async throws -> UInt64? {
-        var (low, high) = (UInt64?.none, failing)
+        var low = UInt64?.none
+        var high = failing
         var passing: UInt64?
         var step: UInt64 = 1_000
         while high - (low ?? 0) > precisionMilliseconds {
             let time = low.map { $0 + (high - $0) / 2 } ?? high - min(step, high)
             switch try await verdict(time) {
-            case .passes: (low, passing) = (time, time)
+            case .passes:
+                low = time
+                passing = time
             case .expired: low = time
-            case .fails: (high, step) = (time, step * 2)
+            case .fails:
+                high = time
+                step = step * 2
             }
         }
         return passing

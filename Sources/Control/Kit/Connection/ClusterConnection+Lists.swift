@@ -46,13 +46,15 @@ extension ClusterConnection {
         limit: Int = .max,
         _ body: ([Item]) -> Void
     ) async throws {
-        var (remaining, position) = (limit, "")
+        var remaining = limit
+        var position = ""
         while remaining > 0 {
             let target = "\(path)?limit=\(min(remaining, Self.maxPageItems))\(query)\(position)"
             let page = try await request(.GET, target).decoded(ListPage<Item>.self)
             body(page.items)
             guard let cursor = page.nextCursor else { return }
-            (remaining, position) = (remaining - page.items.count, "&cursor=\(cursor)")
+            remaining = remaining - page.items.count
+            position = "&cursor=\(cursor)"
         }
     }
 }

@@ -26,7 +26,9 @@ extension BackupTime {
     private func warnOfSkew(_ list: () async throws -> [UInt8]) async throws {
         struct Page: Decodable { let at: Timestamp? }
         guard let milliseconds else { return }
-        let (before, body, after) = (Self.clockMilliseconds, try await list(), Self.clockMilliseconds)
+        let before = Self.clockMilliseconds
+        let body = try await list()
+        let after = Self.clockMilliseconds
         guard let at = try JSONDecoder().decode(Page.self, from: Data(body)).at else { return }
         let now = Self.milliseconds(of: at.rawValue)
         if let text = Self.warning(about: milliseconds, clusterTime: now, clock: min(before, after)...after) {

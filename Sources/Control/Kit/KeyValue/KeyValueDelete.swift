@@ -81,11 +81,13 @@ struct KeyValueDelete: AsyncParsableCommand {
     /// Returns the first key after each full batch.
     private static func batchEnds(of entries: [Entry], maxKeys: Int) -> [ByteString] {
         var ends: [ByteString] = []
-        var (keys, bytes) = (0, 0)
+        var keys = 0
+        var bytes = 0
         for entry in entries {
             if keys == maxKeys || bytes >= batchBytes {
                 ends.append(entry.key)
-                (keys, bytes) = (0, 0)
+                keys = 0
+                bytes = 0
             }
             keys += 1
             bytes += entry.omittedBytes
@@ -104,7 +106,9 @@ struct KeyValueDelete: AsyncParsableCommand {
     }
 
     private func deleteInBatches(_ range: KeyRange, _ client: KeyValueClient) async throws -> Int {
-        var (rest, count, maxKeys) = (range, 0, Self.batchKeys)
+        var rest = range
+        var count = 0
+        var maxKeys = Self.batchKeys
         var lastDeletion = ContinuousClock.now
         var hasWaited = false
         let progress = BackupProgress("Deleted")

@@ -26,11 +26,13 @@ struct ExportFile {
 
     /// Checks the whole file.
     init(_ data: Data) throws {
-        let (all, decoder) = (Self.nonEmptyLines(of: data), JSONDecoder())
+        let all = Self.nonEmptyLines(of: data)
+        let decoder = JSONDecoder()
         guard let header = try? decoder.decode(Header.self, from: all.first ?? Data()),
             header.format == Header(namespace: "", at: header.at).format
         else { throw Failure.failed("the file is not from galactl kv export of this release; nothing was imported") }
-        (self.header, lines) = (header, all.dropFirst().dropLast())
+        self.header = header
+        lines = all.dropFirst().dropLast()
         guard (try? decoder.decode(Trailer.self, from: all[all.count - 1]))?.keys == lines.count else {
             throw Failure.failed("the file is truncated: its last line must count its keys; nothing was imported")
         }
@@ -43,7 +45,8 @@ struct ExportFile {
     /// This module is not optimized, so a generic loop over each byte would take minutes for a large file.
     private static func nonEmptyLines(of data: Data) -> [Data] {
         data.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) in
-            var (lines, start) = ([Data](), 0)
+            var lines = [Data]()
+            var start = 0
             while start < bytes.count, let base = bytes.baseAddress {
                 let newline = memchr(base + start, Int32(UInt8(ascii: "\n")), bytes.count - start)
                 let end = newline.map { UnsafeRawPointer($0) - base } ?? bytes.count
@@ -187,7 +190,8 @@ struct KeyValueImport: AsyncParsableCommand {
             let export = try ExportFile(data)
             printError("Importing \(export.count) keys. This is not atomic; if it is interrupted, repeat it.")
             let progress = BackupProgress("Imported", of: export.count)
-            var (summary, count) = (TransferSummary(), 0)
+            var summary = TransferSummary()
+            var count = 0
             try await export.forEachBatch(maxKeys: inOrder ? 1 : ExportFile.batchKeys) { body, keys in
                 summary.add(try await client.transport.send(.init("POST", "/imports", body: body)).decoded())
                 count += keys
@@ -253,7 +257,8 @@ struct KeyValueRevert: AsyncParsableCommand {
         _ members: JSONObject,
         _ body: (TransferPage, TransferSummary) throws -> Void
     ) async throws -> TransferSummary {
-        var (summary, cursor) = (TransferSummary(), String?.none)
+        var summary = TransferSummary()
+        var cursor = String?.none
         repeat {
             let request =
                 bounds.range(prefix: prefix).members + members + ["at": String(at.timestamp), "cursor": cursor]

@@ -18,7 +18,8 @@ struct Amount: Codable, Equatable {
 
     /// In major units with all decimal places, such as `12.50`.
     var decimal: String {
-        let (decimals, digits) = (Self.decimals(of: currency), String(amount.magnitude))
+        let decimals = Self.decimals(of: currency)
+        let digits = String(amount.magnitude)
         let sign = amount < 0 ? "-" : ""
         guard decimals > 0 else { return sign + digits }
         let padded = String(repeating: "0", count: max(0, decimals + 1 - digits.count)) + digits

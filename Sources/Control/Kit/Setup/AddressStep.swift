@@ -30,7 +30,8 @@ struct AddressStep: ParsableArguments {
 
     /// Returns the site's URL, and what Caddy must serve once the node has its settings.
     func run(_ dialogue: Dialogue, _ installation: Installation) async throws -> (url: String, caddy: Caddy.Site?) {
-        let (settings, state) = (try installation.settings(), try installation.state())
+        let settings = try installation.settings()
+        let state = try installation.state()
         let url = try dialogue.ask(
             "Address of the site",
             "--site",

@@ -108,7 +108,8 @@ struct BackupServices {
         try installation.run("systemctl", "disable", "--now", continuous, drill)
         unfollowFormer(unless: kept)
         try installation.run("rm", "-f", installation.root + file)
-        (settings, former) = (EnvironmentFile(""), nil)
+        settings = EnvironmentFile("")
+        former = nil
     }
 
     /// The former destination's continuous backup must have stopped, or it would make the cluster expect it again.

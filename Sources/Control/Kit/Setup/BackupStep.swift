@@ -177,7 +177,8 @@ struct BackupStep: ParsableArguments {
         _ flag: String,
         _ given: (endpoint: String?, region: String?, keyID: String?, secretFile: String?)
     ) throws {
-        let (dialogue, saved) = (services.dialogue, services.settings)
+        let dialogue = services.dialogue
+        let saved = services.settings
         let endpoint = try dialogue.ask(
             "URL of the S3 service",
             flag + "-endpoint",

@@ -77,7 +77,8 @@ struct Machines {
         let file = settings["node", "authority"]?.argument
         let roots = file.map { installation.root + $0 }
         let client = ClusterConnection(endpoints: [], token: nil, authorities: roots, timeoutSeconds: 10)
-        let (path, headers) = ("/livez?client=\(Caddy.checkedClient)", [("X-Forwarded-For", Caddy.checkedClient)])
+        let path = "/livez?client=\(Caddy.checkedClient)"
+        let headers = [("X-Forwarded-For", Caddy.checkedClient)]
         var lines: [String] = []
         for node in nodes.dropFirst() {
             do {
@@ -102,7 +103,8 @@ struct Machines {
         defer { freeaddrinfo(first) }
         return sequence(first: first) { $0.pointee.ai_next }.compactMap { entry in
             var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-            let (address, length) = (entry.pointee.ai_addr, entry.pointee.ai_addrlen)
+            let address = entry.pointee.ai_addr
+            let length = entry.pointee.ai_addrlen
             guard getnameinfo(address, length, &text, socklen_t(NI_MAXHOST), nil, 0, NI_NUMERICHOST) == 0 else {
                 return nil
             }

@@ -98,7 +98,8 @@ struct Setup: AsyncParsableCommand {
 
     /// The node has its settings even if Caddy gets no certificate, so that is only a warning.
     private func follow(_ shared: SharedSettings, _ installation: Installation) async throws {
-        let (say, start) = (Dialogue(terminal: nil).say, Date())
+        let say = Dialogue(terminal: nil).say
+        let start = Date()
         guard let site = try shared.apply(to: installation, say: say) else { return }
         for line in try await Machines(installation).report() { say(line) }
         if address.skipAddressCheck { return }

@@ -23,9 +23,8 @@ struct StripeAccess: Codable, Equatable {
         guard let url = settings["gateway", "url"]?.argument, let file = settings["gateway", "secrets"]?.argument,
             let secrets: Secrets = try installation.read(file)
         else { return nil }
-        let (currencies, endpoint) = (
-            settings["gateway", "currencies"]?.argument, try installation.state().webhookEndpoint
-        )
+        let currencies = settings["gateway", "currencies"]?.argument
+        let endpoint = try installation.state().webhookEndpoint
         return Self(url: url, secrets: secrets, currencies: currencies, endpoint: endpoint)
     }
 

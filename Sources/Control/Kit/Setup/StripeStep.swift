@@ -193,7 +193,8 @@ struct StripeStep: ParsableArguments {
         guard let secrets = kept == nil ? endpoint.secret.map({ [$0] }) : known?.secrets.callbackSecrets else {
             throw Failure.failed("Stripe has returned no signing secret. Use --webhook-secret-file.")
         }
-        (access.endpoint, access.secrets.callbackSecrets) = (endpoint.id, secrets)
+        access.endpoint = endpoint.id
+        access.secrets.callbackSecrets = secrets
         // Stripe shows a secret only once, so the endpoint of an interrupted run is of no use.
         for other in endpoints where other.id != endpoint.id && (kept == nil || known?.endpoint != nil) {
             guard other.url == url || other.id == own?.id else { continue }

@@ -78,7 +78,8 @@ package struct Invitations: Sendable {
 
     /// A cursor is the index of a kind, followed by the cursor of its source.
     private func entries(of user: UserID, _ page: PageRequest, _ snapshot: Snapshot) async throws -> Page<Entry> {
-        let (index, inner) = (page.after?.first ?? 0, Array(page.after?.dropFirst() ?? []))
+        let index = page.after?.first ?? 0
+        let inner = Array(page.after?.dropFirst() ?? [])
         guard let kind = Invitation.Kind.allCases.filter(sources.keys.contains).dropFirst(Int(index)).first else {
             return Page(items: [], places: [], next: nil)
         }

@@ -51,8 +51,10 @@ package struct DisclosedUser: Hashable, Sendable {
     package let email: String?
 
     fileprivate init(_ named: NamedUser, _ account: User?) {
-        (id, consent) = (named.id, named.consent)
-        (name, email) = (account?.profile.name, account?.profile.email)
+        id = named.id
+        consent = named.consent
+        name = account?.profile.name
+        email = account?.profile.email
     }
 
     /// The name, or an English placeholder.

@@ -70,7 +70,8 @@ extension Transaction {
         _ secrets: any SecretMaker
     ) async throws(TransactionError) -> (id: UserID, isNew: Bool) {
         let folded = FoldedAddress(address)
-        let (key, now) = (GuestEntry.key(of: folded), try await now())
+        let key = GuestEntry.key(of: folded)
+        let now = try await now()
         let reservedKey = ReservedGuestID.key(of: folded, secrets)
         expect([key])
         let reserved = try await record(ReservedGuestID.self, at: reservedKey)?.record

@@ -46,7 +46,8 @@ package struct ActivityEntry: Record, Hashable {
         self.subject = subject
         self.amount = amount
         self.count = count
-        (keyID, keyName) = (ActingKey.current?.id, ActingKey.current?.name)
+        keyID = ActingKey.current?.id
+        keyName = ActingKey.current?.name
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

@@ -4,7 +4,11 @@ package struct BrandColor: Hashable, Sendable, LosslessStringConvertible {
     package let green: UInt8
     package let blue: UInt8
 
-    package init(red: UInt8, green: UInt8, blue: UInt8) { (self.red, self.green, self.blue) = (red, green, blue) }
+    package init(red: UInt8, green: UInt8, blue: UInt8) {
+        self.red = red
+        self.green = green
+        self.blue = blue
+    }
 
     package init?(_ text: String) {
         let digits = text.dropFirst()
@@ -19,7 +23,9 @@ package struct BrandColor: Hashable, Sendable, LosslessStringConvertible {
 
     /// The contrast ratio of WCAG 2, from 1 to 21.
     package var contrastWithWhite: Double {
-        let (red, green, blue) = (Self.linear(red), Self.linear(green), Self.linear(blue))
+        let red = Self.linear(red)
+        let green = Self.linear(green)
+        let blue = Self.linear(blue)
         let luminance: Double = 0.2126 * red + 0.7152 * green + 0.0722 * blue
         return 1.05 / (luminance + 0.05)
     }

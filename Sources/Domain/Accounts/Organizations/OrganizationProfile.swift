@@ -85,7 +85,10 @@ package struct TaxYearStart: Hashable, Sendable, LosslessStringConvertible {
 
     package static let january = TaxYearStart(valid: 1, 1)
 
-    private init(valid month: Int, _ day: Int) { (self.month, self.day) = (month, day) }
+    private init(valid month: Int, _ day: Int) {
+        self.month = month
+        self.day = day
+    }
 
     /// Returns nil unless every year has this day.
     package init?(month: Int, day: Int) {

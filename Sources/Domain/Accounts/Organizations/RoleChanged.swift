@@ -26,13 +26,19 @@ package struct RoleChanged: Job {
     package var endsOwnership: Bool { oldRole == .owner && newRole != .owner }
 
     init(added member: Membership, by actor: UserID) {
-        (organization, user, self.actor) = (member.organization, member.user, actor)
-        (oldRole, newRole) = (nil, member.role)
+        organization = member.organization
+        user = member.user
+        self.actor = actor
+        oldRole = nil
+        newRole = member.role
     }
 
     init(_ member: Membership, to role: OrganizationRole?, by actor: UserID) {
-        (organization, user, self.actor) = (member.organization, member.user, actor)
-        (oldRole, newRole) = (member.role, role)
+        organization = member.organization
+        user = member.user
+        self.actor = actor
+        oldRole = member.role
+        newRole = role
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

@@ -19,7 +19,8 @@ extension Quotas {
 
     /// - Throws: `storage-quota-exceeded`, unless the user may store this many more bytes.
     package func requireStorage(_ bytes: Int, for user: UserID, in view: some RecordView) async throws {
-        let (used, tier) = (try await view.storedBytes(of: user), try await tier(of: user, in: view))
+        let used = try await view.storedBytes(of: user)
+        let tier = try await tier(of: user, in: view)
         guard used + bytes > self[tier].storageBytes else { return }
         throw DomainError(
             .conflict,
@@ -48,7 +49,8 @@ extension Transaction {
     }
 
     fileprivate func addStoredBytes(_ bytes: Int, of user: UserID) async throws(TransactionError) {
-        let (key, total) = (Table.storageUsage.rows(of: user), try await storedBytes(of: user) + bytes)
+        let key = Table.storageUsage.rows(of: user)
+        let total = try await storedBytes(of: user) + bytes
         if total > 0 { put(StorageCharge(user, bytes: total), at: key) } else { delete(key) }
     }
 }

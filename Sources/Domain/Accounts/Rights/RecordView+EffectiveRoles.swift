@@ -12,11 +12,17 @@ package struct EffectiveRole: Hashable, Sendable {
     package var isAccepted: Bool { addedBy == nil }
 
     fileprivate init(_ member: Membership) {
-        (organization, user, role, addedBy) = (member.organization, member.user, member.role, member.addedBy)
+        organization = member.organization
+        user = member.user
+        role = member.role
+        addedBy = member.addedBy
     }
 
     fileprivate init(personal user: UserID) {
-        (organization, self.user, role, addedBy) = (.personal(user), user, .owner, nil)
+        organization = .personal(user)
+        self.user = user
+        role = .owner
+        addedBy = nil
     }
 }
 

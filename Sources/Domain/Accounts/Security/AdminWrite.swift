@@ -69,7 +69,10 @@ package final class AdminWrite: CommitHook {
     }
 
     private func didAuthorize() async {
-        state.withLock { ($0.usesRole, $0.isAuthorized) = (true, true) }
+        state.withLock {
+            $0.usesRole = true
+            $0.isAuthorized = true
+        }
         if mode == .usual, !login.isSession, await !isLogAvailable() { state.withLock { $0.logsInCommit = false } }
     }
 

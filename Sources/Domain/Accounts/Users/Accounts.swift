@@ -234,7 +234,8 @@ public struct Accounts: Sendable {
             try await transaction.save(user, replacing: old)
             var credentials = try await Self.credentials(id, transaction)
             if roles.subtracting(old.roles).contains(.admin), transaction.level >= .staffLogins {
-                (credentials.promotedAt, credentials.promotedBy) = (user.updatedAt, actor.user)
+                credentials.promotedAt = user.updatedAt
+                credentials.promotedBy = actor.user
             }
             credentials.beginEpoch()
             transaction.put(credentials, at: .credentials(id))

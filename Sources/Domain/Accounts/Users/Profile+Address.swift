@@ -27,12 +27,15 @@ extension Profile {
     private static func isPlainAddress(_ text: String) -> Bool {
         // The limit of a label, so that no part can be too long.
         guard text.utf8.count <= 63 else { return false }
-        var (isAfterWord, hasAt) = (false, false)
+        var isAfterWord = false
+        var hasAt = false
         for byte in text.utf8 {
             switch Unicode.Scalar(byte) {
             case "a"..."z", "A"..."Z", "0"..."9": isAfterWord = true
             case "." where isAfterWord, "-" where isAfterWord, "_" where isAfterWord && !hasAt: isAfterWord = false
-            case "@" where isAfterWord && !hasAt: (isAfterWord, hasAt) = (false, true)
+            case "@" where isAfterWord && !hasAt:
+                isAfterWord = false
+                hasAt = true
             default: return false
             }
         }

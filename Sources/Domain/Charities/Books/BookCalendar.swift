@@ -16,7 +16,8 @@ struct BookCalendar: Sendable {
 
     /// - Parameter firstDay: The first day that the caller needs, or nil for all days.
     init(of organization: OrganizationID, from firstDay: CalendarDate?, in snapshot: Snapshot) async throws {
-        var (newestFirst, request) = ([ClosedMonth](), PageRequest(limit: firstDay == nil ? PageRequest.usualLimit : 2))
+        var newestFirst = [ClosedMonth]()
+        var request = PageRequest(limit: firstDay == nil ? PageRequest.usualLimit : 2)
         while true {
             let page = try await snapshot.records(
                 ClosedMonth.self,
@@ -48,7 +49,8 @@ struct BookCalendar: Sendable {
     /// Returns the last timestamp up to `end` that is booked on or before `day`, or zero if there is none. `day` is
     /// counted from 1970.
     func lastCommit(throughDay day: Int, upTo end: Timestamp) -> Timestamp {
-        var (low, high) = (UInt64(0), end.rawValue + 1)
+        var low = UInt64(0)
+        var high = end.rawValue + 1
         while day >= 0, high - low > 1 {
             let middle = low + (high - low) / 2
             if days(of: Timestamp(middle)).bookedOn.daysSince1970 <= day { low = middle } else { high = middle }

@@ -134,7 +134,10 @@ package struct BookLine: Record, Hashable {
     /// Returns a line about the same subject that takes an amount out of an asset.
     func deducting(_ amount: Int64, as kind: Kind, from asset: BookAccount, on date: CalendarDate) -> BookLine {
         var line = BookLine(kind, Money(-amount, money.currency), in: asset, on: date)
-        (line.event, line.subject, line.method, line.reference) = (event, subject, method, reference)
+        line.event = event
+        line.subject = subject
+        line.method = method
+        line.reference = reference
         line.isSale = isSale
         return line
     }

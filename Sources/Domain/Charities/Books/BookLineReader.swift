@@ -28,15 +28,19 @@ package struct BookLineReader: Sendable {
             guard entry.origin != nil else { return entry.line }
             var line = entry.line
             let found = references.removeFirst()
-            (line.subject, line.method) = (found.subject, found.method)
-            (line.gatewayID, line.reference) = (found.gatewayID, found.bankReference)
+            line.subject = found.subject
+            line.method = found.method
+            line.gatewayID = found.gatewayID
+            line.reference = found.bankReference
             return line
         }
     }
 
     private mutating func readBatch() async throws {
-        var (kept, isComplete) = ([BookPeriod.Entry](), true)
-        let (cursor, batchSize) = (cursor, batchSize)
+        var kept = [BookPeriod.Entry]()
+        var isComplete = true
+        let cursor = cursor
+        let batchSize = batchSize
         func compact() {
             kept.sort { $0.position.lexicographicallyPrecedes($1.position) }
             kept = kept.reduce(into: []) { merged, entry in
@@ -55,7 +59,8 @@ package struct BookLineReader: Sendable {
             if kept.count >= 2 * batchSize { compact() }
         }
         compact()
-        (batch, isExhausted) = (kept[...], isComplete)
+        batch = kept[...]
+        isExhausted = isComplete
         self.cursor = kept.last?.position ?? cursor
     }
 }

@@ -55,7 +55,9 @@ package struct BookPeriod: Sendable {
         self.days = days
         switch extent {
         case .commits(let accounts, let after, let through):
-            (base, offline, commits) = (nil, nil, (after, through))
+            base = nil
+            offline = nil
+            commits = (after, through)
             ledger = try await LedgerHistory.all(accounts, of: calendar.events, in: snapshot)
         case .days:
             base = calendar.closed.last { $0.lastDay < days.lowerBound }
@@ -102,7 +104,8 @@ package struct BookPeriod: Sendable {
 
     /// Returns the totals of the lines between ``base`` and the period, and the totals of the period's own lines.
     func totals() async throws -> (earlier: BookTotals, own: BookTotals) {
-        var (earlier, own) = (BookTotals(), BookTotals())
+        var earlier = BookTotals()
+        var own = BookTotals()
         let cutoff = base?.cutoff ?? .zero
         for history in ledger {
             let opening = try await history.totals(through: commits.after)
@@ -155,7 +158,8 @@ package struct BookPeriod: Sendable {
             )
         }
         for history in ledger {
-            var (start, positions) = (first, Set<[UInt64]>())
+            var start = first
+            var positions = Set<[UInt64]>()
             while start < commits.through, positions.count < count {
                 start = try await history.visit(after: start, through: commits.through, about: count - positions.count)
                 {
@@ -173,7 +177,8 @@ package struct BookPeriod: Sendable {
     }
 
     private func entry(_ posting: Posting, at account: LedgerAccount) -> Entry {
-        let (origin, days) = (TransferOrigin(posting, at: account), calendar.days(of: posting.at))
+        let origin = TransferOrigin(posting, at: account)
+        let days = calendar.days(of: posting.at)
         var line = BookLine(posting.entry, at: account, on: days.date)
         line.bookedOn = days.bookedOn
         let position = [

@@ -72,10 +72,14 @@ struct BookTotals: Record, Hashable {
         let sum: Sum
         var unknownFields = UnknownFields()
 
-        init(_ key: Key, _ sum: Sum) { (self.key, self.sum) = (key, sum) }
+        init(_ key: Key, _ sum: Sum) {
+            self.key = key
+            self.sum = sum
+        }
 
         init(from reader: inout RecordReader) throws(RecordError) {
-            let (category, low) = (try reader.number(1), try reader.money(2))
+            let category = try reader.number(1)
+            let low = try reader.money(2)
             key = try Key(category: category, low.currency, event: try reader.id(ifPresent: 3))
             let count = try reader.signed(4)
             sum = Sum(count: count, amount: Int128(try reader.signed(ifPresent: 5) ?? 0) << 64 &+ Int128(low.amount))
@@ -95,8 +99,12 @@ struct BookTotals: Record, Hashable {
 
 extension BookTotals.Key {
     init(_ line: BookLine) {
-        (kind, asset, isNegative) = (line.kind, line.asset, line.money.amount < 0)
-        (currency, event, isTicketRefund) = (line.money.currency, line.event, line.isTicketRefund)
+        kind = line.kind
+        asset = line.asset
+        isNegative = line.money.amount < 0
+        currency = line.money.currency
+        event = line.event
+        isTicketRefund = line.isTicketRefund
     }
 
     init(category: UInt64, _ currency: Currency, event: EventID?) throws(RecordError) {

@@ -87,10 +87,12 @@ final class Bookkeeper {
             old.isVoid || new.isVoid || old.inHand != new.inHand,
             let before = try await txn.deposit(holding: id, of: organization)
         else { return new }
-        var (payment, deposit) = (new, before)
+        var payment = new
+        var deposit = before
         if payment.status == .removed, txn.level < .paymentMovements {
             let today = try await txn.bookZone(of: organization).date(at: txn.now())
-            (payment.status, payment.refunds) = (.bounced(on: max(before.date, today)), [])
+            payment.status = .bounced(on: max(before.date, today))
+            payment.refunds = []
         }
         deposit.follow(payment, of: id)
         if deposit != before { try await book(deposit, replacing: before) }

@@ -40,7 +40,8 @@ extension Books {
         let snapshot = try await snapshot()
         guard let firstDay = try await snapshot.firstDayOfBooks(of: organization) else { return [] }
         var filter = ReceivedGiftFilter()
-        (filter.source, filter.to) = (.offline, firstDay.adding(days: -1))
+        filter.source = .offline
+        filter.to = firstDay.adding(days: -1)
         let reader = try await GiftReader(of: organization, in: snapshot, details: .donor)
         return try await reader.page(filter, PageRequest(limit: Deposit.giftCounts.upperBound)).items.filter {
             guard let gift = $0.offline, gift.isHistory, !gift.isVoid else { return false }
@@ -121,7 +122,8 @@ extension Books {
             let gifts = try await gifts(of: draft, replacing: old, in: txn)
             try await admit(gifts, on: draft.date, offlineGifts, in: txn)
             var deposit = old
-            (deposit.date, deposit.reference) = (draft.date, draft.reference)
+            deposit.date = draft.date
+            deposit.reference = draft.reference
             // Keep the items with an amount of 0. Each is a removed payment, which returns to the deposit if it is
             // restored.
             for item in old.items where item.amount > 0 && !draft.gifts.contains(item.gift) { deposit.remove(item) }
@@ -197,7 +199,8 @@ extension Books {
         }
         var gifts: [Deposit.Undeposited] = []
         for (index, id) in draft.gifts.enumerated() {
-            let (found, isKept) = (try await depositable(id, in: txn), old?.holds(id) == true)
+            let found = try await depositable(id, in: txn)
+            let isKept = old?.holds(id) == true
             if isKept, let bounced = found?.payment.bouncedOn, bounced < draft.date {
                 throw DomainError.invalid(
                     "/date",

@@ -32,8 +32,13 @@ package struct VisibleGatewayPayout: Sendable {
 
     init(_ found: Snapshot.SharedPayout, isApproved: Bool) {
         let payout = found.payout
-        (id, currency, created, arrival) = (payout.id, payout.money.currency, payout.created, payout.arrival)
-        (isAutomatic, isReturned, share) = (payout.state == .itemized, payout.isReturned, found.share)
+        id = payout.id
+        currency = payout.money.currency
+        created = payout.created
+        arrival = payout.arrival
+        isAutomatic = payout.state == .itemized
+        isReturned = payout.isReturned
+        share = found.share
         guard payout.organizations == 1, isApproved || payout.unassigned == 0 else { return }
         whole = Whole(
             amount: payout.money.amount,

@@ -115,7 +115,8 @@ package struct Books: Sendable {
     package func setCodes(_ codes: [BookAccount: String]) async throws {
         _ = try await services.database.transact { txn in
             try await authorizeChange(in: txn)
-            var (labels, errors) = (BookLabels(), ValidationErrorCollector())
+            var labels = BookLabels()
+            var errors = ValidationErrorCollector()
             for account in BookAccount.allCases {
                 guard let code = codes[account] else { continue }
                 labels.texts[account.rawValue] = code

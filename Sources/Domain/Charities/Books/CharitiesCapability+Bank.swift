@@ -104,7 +104,8 @@ extension CharitiesCapability: BankAccountKeeper {
         )
         let own = zip(paid, bookings).filter { $1 == nil }.map(\.0)
         return zip(own, try await snapshot.transfers(own.map { $0.transfers[0] })).map { payout, transfer in
-            let (id, date) = (MoneyReference(.payout, payout.id.rawValue), zone.date(at: transfer.version.instant))
+            let id = MoneyReference(.payout, payout.id.rawValue)
+            let date = zone.date(at: transfer.version.instant)
             return MoneyItem(id, payout.money, on: date, reference: payout.bankReference)
         }
     }
@@ -195,7 +196,8 @@ extension CharitiesCapability: BankAccountKeeper {
         let old = try await txn.giftAidSchedule(id, of: clerk.organization)
         guard old.claim.paidOn == clerk.date, old.claim.paid == amount else { return old.claim.paidOn == nil }
         var new = old
-        (new.claim.paidOn, new.claim.paid) = (nil, nil)
+        new.claim.paidOn = nil
+        new.claim.paid = nil
         try await txn.save(new, replacing: old)
         try await txn.book(new)
         return true

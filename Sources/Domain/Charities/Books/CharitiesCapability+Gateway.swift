@@ -46,7 +46,9 @@ extension CharitiesCapability: AccountKeeper {
         let calendar = try await BookCalendar(of: charity, from: nil, in: snapshot)
         let items = zip(due, try await snapshot.transfers(due.map { $0.transfers[0] })).map { payout, transfer in
             var line = BookLine(.payout, payout.money, in: .online, on: calendar.days(of: transfer.version).bookedOn)
-            (line.event, line.subject, line.reference) = (payout.event, payout.id.rawValue, "Recorded by hand")
+            line.event = payout.event
+            line.subject = payout.id.rawValue
+            line.reference = "Recorded by hand"
             return GatewayLine(id: payout.transfers[0], line: line, madeAt: transfer.version.instant)
         }
         for start in stride(from: 0, to: items.count, by: payoutsPerCommit) {

@@ -92,7 +92,8 @@ struct BookLabels: Record, Hashable {
     init() {}
 
     init(from reader: inout RecordReader) throws(RecordError) {
-        let (numbers, values) = (try reader.numbers(1), try reader.texts(2))
+        let numbers = try reader.numbers(1)
+        let values = try reader.texts(2)
         for (number, text) in zip(numbers, values) { texts[number] = text }
     }
 

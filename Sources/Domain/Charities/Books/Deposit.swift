@@ -36,7 +36,10 @@ package struct Deposit: Record, Hashable {
         package internal(set) var returnedOn: CalendarDate?
         package var unknownFields = UnknownFields()
 
-        init(_ found: Undeposited) { (gift, isSale) = (found.id, found.isSale) }
+        init(_ found: Undeposited) {
+            gift = found.id
+            isSale = found.isSale
+        }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
             gift = try reader.id(1)
@@ -93,8 +96,10 @@ package struct Deposit: Record, Hashable {
     init(_ id: DepositID, _ draft: Draft, of gifts: [Undeposited], for organization: OrganizationID) {
         self.id = id
         self.organization = organization
-        (date, reference) = (draft.date, draft.reference)
-        (total, items) = (.zero(gifts[0].payment.money.currency), [])
+        date = draft.date
+        reference = draft.reference
+        total = .zero(gifts[0].payment.money.currency)
+        items = []
         for gift in gifts { add(gift) }
     }
 
@@ -134,7 +139,8 @@ package struct Deposit: Record, Hashable {
     var bookLines: [BookLine] {
         if isCancelled { return [] }
         var line = BookLine(.deposit, Money(-total.amount, total.currency), in: .undeposited, on: date)
-        (line.subject, line.reference) = (id.rawValue, reference)
+        line.subject = id.rawValue
+        line.reference = reference
         var lines = [line]
         for item in items {
             guard let day = item.returnedOn else { continue }

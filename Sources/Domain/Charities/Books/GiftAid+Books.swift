@@ -29,7 +29,8 @@ extension GiftAid {
         let old = try await txn.giftAidSchedule(id, of: organization)
         if old.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
         let zone = try await txn.bookZone(of: organization)
-        let (claimed, today) = (zone.date(at: old.claim.createdAt), zone.date(at: try await txn.now()))
+        let claimed = zone.date(at: old.claim.createdAt)
+        let today = zone.date(at: try await txn.now())
         if let day, day < claimed || day > today.adding(days: 1) {
             throw DomainError.invalid(
                 "/date",
@@ -43,7 +44,8 @@ extension GiftAid {
             throw DomainError.invalid("/amount", "out-of-range", rule)
         }
         var new = old
-        (new.claim.paidOn, new.claim.paid) = (day, day == nil ? nil : amount ?? old.claim.due)
+        new.claim.paidOn = day
+        new.claim.paid = day == nil ? nil : amount ?? old.claim.due
         if new == old { return old.claim }
         try await txn.save(new, replacing: old)
         try await txn.book(new)
@@ -76,7 +78,8 @@ extension GiftAidClaim {
 extension Transaction {
     /// Books a claim. A claim that was made below feature level 5 enters the books only when its payment is recorded.
     func book(_ schedule: GiftAidSchedule) async throws {
-        let (claim, organization) = (schedule.claim, schedule.claim.organization)
+        let claim = schedule.claim
+        let organization = schedule.claim.organization
         // A node learns of a new feature level late, so another node may already have booked the claim.
         if level < .wholeBooks, try await get(BookKeys.booking(claim.id.rawValue, of: organization).bytes) == nil {
             return

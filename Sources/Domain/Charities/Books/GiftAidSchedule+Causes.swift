@@ -12,7 +12,8 @@ extension GiftAidSchedule {
         guard let income = lines.first else { return [] }
         let parts = taxByCause.map { event, tax in
             var line = income
-            (line.event, line.money) = (event, Money(tax, income.money.currency))
+            line.event = event
+            line.money = Money(tax, income.money.currency)
             return line
         }
         return parts + lines.dropFirst()

@@ -32,7 +32,8 @@ struct LateCredit {
                 time.milliseconds / quarter != now.milliseconds / quarter
             else { return [] }
             return change.parts.map(\.leg).map { leg in
-                let (id, money) = (leg.transfer, Money(leg.amount, donation.currency))
+                let id = leg.transfer
+                let money = Money(leg.amount, donation.currency)
                 return Self(
                     kind: .gift,
                     transfer: id,
@@ -80,7 +81,9 @@ struct LateCredit {
             let credited = try await snapshot.transfer(transfer)?.version.instant, day < zone.date(at: credited)
         else { return [] }
         var line = BookLine(kind, money, in: .online, on: day)
-        (line.event, line.subject, line.isSale) = (event, subject, kind == .tickets)
+        line.event = event
+        line.subject = subject
+        line.isSale = kind == .tickets
         line.reference = "Charged on \(day)"
         return [line, line.reversed(on: zone.date(at: credited))]
     }

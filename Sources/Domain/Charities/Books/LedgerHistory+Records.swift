@@ -42,14 +42,19 @@ extension LedgerHistory {
         /// A segment of one entry.
         init(entryAt key: [UInt8], committed: Timestamp) {
             let id = ~key.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
-            (first, last, lowestID, highestID) = (committed, committed, id, id)
+            first = committed
+            last = committed
+            lowestID = id
+            highestID = id
         }
 
         static func keys(of account: LedgerAccount) -> DomainKey { prefix(.ledgerSegments, account) }
 
         mutating func include(_ other: Segment) {
-            (first, last) = (min(first, other.first), max(last, other.last))
-            (lowestID, highestID) = (min(lowestID, other.lowestID), max(highestID, other.highestID))
+            first = min(first, other.first)
+            last = max(last, other.last)
+            lowestID = min(lowestID, other.lowestID)
+            highestID = max(highestID, other.highestID)
             count += other.count
         }
 
@@ -136,11 +141,13 @@ struct LedgerHistoryRule: GlobalVerificationRule {
             }
             return add(entry, at: entry.postedAt ?? item.version, to: account)
         case .ledgerCheckpoints:
-            let (account, checkpoint) = (try LedgerKeys.account(&key), try item.record(LedgerHistory.Checkpoint.self))
+            let account = try LedgerKeys.account(&key)
+            let checkpoint = try item.record(LedgerHistory.Checkpoint.self)
             differences.add(BookTotals() - checkpoint.totals, to: account)
             cover(-checkpoint.totals.count, of: account)
         case .ledgerSegments:
-            let (account, segment) = (try LedgerKeys.account(&key), try item.record(LedgerHistory.Segment.self))
+            let account = try LedgerKeys.account(&key)
+            let segment = try item.record(LedgerHistory.Segment.self)
             let earlier = covered?.account == account ? covered?.entries ?? 0 : 0
             if segment.before.count != earlier {
                 report.breach("books", "the segment of \(account) at \(segment.last) does not follow the one before it")
@@ -157,7 +164,8 @@ struct LedgerHistoryRule: GlobalVerificationRule {
             run.add(entry, at: commit)
             return []
         }
-        let (new, key) = (Run(account, differences), LedgerHistory.Checkpoint.key(account))
+        let new = Run(account, differences)
+        let key = LedgerHistory.Checkpoint.key(account)
         new.add(entry, at: commit)
         run = new
         // An unreadable checkpoint is reported when the scan reaches it.

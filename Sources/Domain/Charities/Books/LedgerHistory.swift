@@ -104,7 +104,8 @@ struct LedgerHistory: Sendable {
         _ body: (Posting) -> Void
     ) async throws -> Timestamp {
         let limit = min(count / Int(Self.segmentEntries) + 1, PageRequest.limits.upperBound)
-        var (chosen, entries) = ([Segment](), 0)
+        var chosen = [Segment]()
+        var entries = 0
         for segment in try await segments(after: start, limit: limit) where segment.first <= end && entries < count {
             chosen.append(segment)
             entries += Int(segment.count)
@@ -153,7 +154,9 @@ struct LedgerHistory: Sendable {
     /// stored among older ones. The scan therefore continues until it is well before the checkpoint and its totals
     /// agree with the account's counters.
     private mutating func readRecent() async throws {
-        var (slices, expected, isPast) = (TimeSlices(), Sums?.none, false)
+        var slices = TimeSlices()
+        var expected = Sums?.none
+        var isPast = false
         var request = PageRequest(limit: checkpoint.through == .zero ? PageRequest.limits.upperBound : 4)
         while true {
             let page = try await snapshot.entries(under: lists, request)
@@ -180,7 +183,10 @@ struct LedgerHistory: Sendable {
         let balance: Int64
         let income: Int64
 
-        init(balance: Int64, income: Int64) { (self.balance, self.income) = (balance, income) }
+        init(balance: Int64, income: Int64) {
+            self.balance = balance
+            self.income = income
+        }
 
         init(_ totals: BookTotals) {
             let received = totals.sums.filter { $0.key.kind == .gift || $0.key.kind == .tickets }
@@ -209,7 +215,8 @@ struct LedgerHistory: Sendable {
     func store(in database: Database, timeout: Duration) async throws {
         guard entriesRead >= Self.segmentEntries, database.level >= .storedSums else { return }
         let key = Checkpoint.key(account)
-        var (rest, stored) = (recent[...], checkpoint.through)
+        var rest = recent[...]
+        var stored = checkpoint.through
         repeat {
             let part = rest.prefix(Self.segmentsPerCommit)
             rest = rest.dropFirst(part.count)
@@ -253,7 +260,8 @@ struct LedgerHistory: Sendable {
             insert((entry, totals))
             while slices.count > maxNewSegments {
                 let narrow = slices.values
-                (slices, shift) = ([:], shift + 2)
+                slices = [:]
+                shift = shift + 2
                 for slice in narrow { insert(slice) }
             }
         }
@@ -269,7 +277,8 @@ struct LedgerHistory: Sendable {
         }
 
         func segments(after earlier: BookTotals) -> [Segment] {
-            var (segments, totals) = ([Segment](), earlier)
+            var segments = [Segment]()
+            var totals = earlier
             for (_, slice) in slices.sorted(by: { $0.key < $1.key }) {
                 if let last = segments.last, last.count < segmentEntries {
                     segments[segments.count - 1].include(slice.segment)

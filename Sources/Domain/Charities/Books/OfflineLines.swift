@@ -70,7 +70,8 @@ struct OfflineLines: Sendable {
         guard let sums = sums?.filter({ days.contains($0.day) }) else { return try await scan(days, events, body) }
         let counts = Dictionary(sums.map { ($0.day, $0.sum.count) }, uniquingKeysWith: +).filter { $0.value != 0 }
         guard let first = counts.keys.min() else { return }
-        var (last, lines) = (first, Int64(0))
+        var last = first
+        var lines = Int64(0)
         for day in counts.keys.sorted() where lines < count {
             last = day
             if day != skipped { lines += counts[day, default: 0] }

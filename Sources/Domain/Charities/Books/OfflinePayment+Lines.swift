@@ -18,9 +18,13 @@ extension OfflinePayment {
     var isDepositable: Bool { !isVoid && inHand > 0 }
 
     fileprivate func line(_ movement: Movement, as income: BookLine.Kind, _ id: UInt64, _ event: EventID) -> BookLine {
-        let (kind, change) = (movement.kind == .refunded ? .refund : income, Money(movement.amount, money.currency))
+        let kind = movement.kind == .refunded ? .refund : income
+        let change = Money(movement.amount, money.currency)
         var line = BookLine(kind, change, in: BookAccount(movement.account), on: movement.date)
-        (line.event, line.subject, line.method, line.reference) = (event, id, method.name, reference)
+        line.event = event
+        line.subject = id
+        line.method = method.name
+        line.reference = reference
         line.isSale = income == .tickets
         return line
     }

@@ -16,15 +16,20 @@ package struct TransferOrigin: Hashable, Sendable {
     package let account: LedgerAccount
 
     package init(_ transfer: Transfer) {
-        (id, kind, label, reference, payer) = (
-            transfer.id, transfer.kind, transfer.label, transfer.reference, transfer.payer
-        )
+        id = transfer.id
+        kind = transfer.kind
+        label = transfer.label
+        reference = transfer.reference
+        payer = transfer.payer
         account = transfer.debit.event == nil ? transfer.credit : transfer.debit
     }
 
     init(_ posting: Posting, at account: LedgerAccount) {
         let entry = posting.entry
-        (id, kind, label, reference) = (posting.transfer, entry.kind, entry.label, entry.reference)
+        id = posting.transfer
+        kind = entry.kind
+        label = entry.label
+        reference = entry.reference
         payer = if case .wallet(let user) = entry.counterpart { user } else { entry.giver }
         self.account = account
     }
@@ -90,7 +95,8 @@ extension Snapshot {
         let payouts = try await payouts(withIDs: origins.references(of: [.payout]))
         for (index, origin) in origins.enumerated() where origin.kind == .payout {
             let payout = payouts.first { $0.id.rawValue == origin.reference }
-            (found[index].subject, found[index].bankReference) = (payout?.id.rawValue, payout?.bankReference)
+            found[index].subject = payout?.id.rawValue
+            found[index].bankReference = payout?.bankReference
             if origin.label == .settlement { found[index].gatewayID = try await gatewayPayoutID(bookedBy: origin.id) }
         }
         return found

@@ -47,7 +47,8 @@ struct UndepositedItems {
         }
         let request = PageRequest(limit: Deposit.giftCounts.upperBound)
         var filter = ReceivedGiftFilter()
-        (filter.source, filter.to) = (.offline, day)
+        filter.source = .offline
+        filter.to = day
         let gifts = try await GiftReader(of: organization, in: snapshot, details: []).page(filter, request).map(
             \.offline
         )
@@ -66,14 +67,17 @@ struct UndepositedItems {
         read: (PageRequest) async throws -> Page<Item>,
         others: () async throws -> [Int64]
     ) async throws -> Page<Item> {
-        var (items, places, rest) = ([Item](), [[UInt8]](), balance)
+        var items = [Item]()
+        var places = [[UInt8]]()
+        var rest = balance
         var request = PageRequest(limit: Self.firstPage.limit, after: page.after)
         var examined = 0
         while rest != 0 {
             if examined >= examining { return Page(items: items, places: places, next: request.after) }
             let part = try await read(request)
             examined += request.limit
-            (items, places) = (items + part.items, places + part.places)
+            items = items + part.items
+            places = places + part.places
             if items.count > page.limit {
                 let kept = Array(places.prefix(page.limit))
                 return Page(items: Array(items.prefix(page.limit)), places: kept, next: kept.last)

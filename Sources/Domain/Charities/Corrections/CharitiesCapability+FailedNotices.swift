@@ -17,7 +17,8 @@ extension DocumentNumber {
 extension CharitiesCapability {
     /// Lists a cancelled document for the post if the email about its cancellation has failed.
     package static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws {
-        let (id, part) = (OrganizationID(status.tracking.owner), status.tracking.part)
+        let id = OrganizationID(status.tracking.owner)
+        let part = status.tracking.part
         switch status.notice {
         case Notices.invoiceCancelled.rawValue: txn.list(.invoice(~part), of: id, as: .toPost)
         case Notices.receiptCancelled.rawValue:

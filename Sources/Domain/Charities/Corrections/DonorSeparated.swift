@@ -25,7 +25,8 @@ struct DonorSeparated: Job {
     }
 
     static let handler = JobHandler.commit(Self.self) { job, run in
-        let (snapshot, id) = (run.snapshot.remembering(), job.organization)
+        let snapshot = run.snapshot.remembering()
+        let id = job.organization
         let page = try await snapshot.gifts(
             fromDonor: job.donor,
             of: id,

@@ -70,7 +70,8 @@ enum OutdatedDocuments {
     }
 
     private static func list(_ document: Receipt, _ database: Database) async throws {
-        let (id, number) = (document.organization, DocumentNumber.receipt(document.issuedNumber))
+        let id = document.organization
+        let number = DocumentNumber.receipt(document.issuedNumber)
         _ = try await database.transact { txn in
             guard let stored = try await txn.receipt(document.issuedNumber, of: id), stored.isValid == document.isValid,
                 !stored.isRecalled, try await txn.get(PendingCorrection.key(number, of: id).bytes) == nil

@@ -141,15 +141,22 @@ package struct GiftAidLine: Record, Hashable {
     init(_ gift: UInt64, on date: CalendarDate, under source: GiftAidDeclaration, from old: Int64, to new: Int64) {
         precondition(old < new, "a line claims a positive amount")
         let donor = source.details
-        (self.gift, self.date, declaration) = (gift, date, source.id)
-        (firstName, lastName) = (donor.scheduleFirstName, donor.scheduleLastName)
-        (house, postcode) = (donor.scheduleHouse, donor.schedulePostcode)
-        (amount, balance) = (new - old, new)
+        self.gift = gift
+        self.date = date
+        declaration = source.id
+        firstName = donor.scheduleFirstName
+        lastName = donor.scheduleLastName
+        house = donor.scheduleHouse
+        postcode = donor.schedulePostcode
+        amount = new - old
+        balance = new
     }
 
     func reduced(to new: Int64, _ reason: Reason) -> Self {
         var line = self
-        (line.amount, line.balance, line.reason) = (balance - new, new, reason)
+        line.amount = balance - new
+        line.balance = new
+        line.reason = reason
         return line
     }
 

@@ -44,7 +44,8 @@ extension GiftAidDeclaration {
         in txn: Transaction,
         ids: (GiftAidDeclaration) -> [UInt64]
     ) async throws {
-        let (snapshot, organization) = (change.snapshot, change.organization)
+        let snapshot = change.snapshot
+        let organization = change.organization
         let found = try await ListCursor { try await snapshot.declarations(ofDonor: donor, of: organization, $0) }
             .collect(limit: maxUpdatedTogether) { $0.from != nil }
         for declaration in found.items {

@@ -14,7 +14,10 @@ struct GiftAidRule: VerificationRule {
         let schedule = try item.record(GiftAidSchedule.self)
         let claim = schedule.claim
         let label = "claim \(claim.id) of \(claim.organization)"
-        if previous?.organization != claim.organization { (previous, balances) = (nil, [:]) }
+        if previous?.organization != claim.organization {
+            previous = nil
+            balances = [:]
+        }
         if claim.id.rawValue &- 1 != previous?.id.rawValue ?? 0 { report.breach(Self.name, "\(label) follows a gap") }
         previous = claim
         if claim.amount != schedule.gifts.total || claim.adjusted != schedule.adjustments.total {

@@ -83,7 +83,10 @@ struct GiftAidReference: Record {
 
     var key: DomainKey { GiftAidKeys.declaration(declaration, of: organization) }
 
-    init(_ found: GiftAidDeclaration) { (organization, declaration) = (found.organization, found.id) }
+    init(_ found: GiftAidDeclaration) {
+        organization = found.organization
+        declaration = found.id
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         organization = try reader.id(1)

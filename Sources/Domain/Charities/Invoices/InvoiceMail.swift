@@ -17,7 +17,8 @@ struct InvoiceMail: Job {
 
     func schedule(in txn: Transaction) async throws {
         guard txn.level >= .documentCorrections else { return }
-        let (home, due) = (Home(of: organization), try await txn.now())
+        let home = Home(of: organization)
+        let due = try await txn.now()
         // The same job may be waiting already.
         txn.cancel(self, at: home, due: due)
         try txn.schedule(self, at: home, due: due)
@@ -25,7 +26,8 @@ struct InvoiceMail: Job {
 
     static func handler(_ notifier: Notifier) -> JobHandler {
         .commit(Self.self) { job, run in
-            let (snapshot, id) = (run.snapshot, job.organization)
+            let snapshot = run.snapshot
+            let id = job.organization
             guard
                 let invoice = try await snapshot.record(SaleInvoice.self, at: SaleInvoice.key(job.number, of: id))?
                     .record

@@ -26,7 +26,8 @@ struct InvoiceReview: Job {
     }
 
     static let handler = JobHandler.commit(Self.self) { job, run in
-        let (snapshot, id) = (run.snapshot.remembering(), job.organization)
+        let snapshot = run.snapshot.remembering()
+        let id = job.organization
         let request = PageRequest(limit: pageSize, after: job.cursor)
         let page = try await snapshot.records(SaleInvoice.self, under: SaleInvoice.keys(of: id), request).map(\.record)
         var found: [InvoiceWriter] = []
@@ -37,7 +38,8 @@ struct InvoiceReview: Job {
             }
             found.append(try await InvoiceWriter(for: sale, snapshot))
         }
-        let (writers, revision) = (found, try await run.mint(1)[0])
+        let writers = found
+        let revision = try await run.mint(1)[0]
         return { txn in
             for writer in writers { _ = try await writer.update(.amountsAndRequiredDetails, in: txn) }
             guard let cursor = page.next else { return }

@@ -23,7 +23,8 @@ struct InvoiceWriter: Sendable {
     private let issuer: Letterhead
 
     init(for sale: Reservation, _ snapshot: Snapshot) async throws {
-        (id, holder) = (sale.id, sale.holder)
+        id = sale.id
+        holder = sale.holder
         event = try await snapshot.requiredEvent(sale.event)
         issuer = try await snapshot.letterhead(of: snapshot.identity(of: event.organizationID))
     }
@@ -35,13 +36,15 @@ struct InvoiceWriter: Sendable {
         guard let sale = try await txn.reservation(id, of: holder), let billing = sale.billing ?? last?.billing else {
             return last
         }
-        let (now, total) = (try await txn.now(), sale.netPrice)
+        let now = try await txn.now()
+        let total = sale.netPrice
         guard sale.status == .paid, total.amount > 0 else {
             if last?.cancelledAt == nil { try await notifyBuyer(of: last, in: txn) }
             return try await cancel(last, for: nil, at: now, in: txn)
         }
         let settings = try await txn.receiptSettings(of: organization)
-        let (bankDetails, hasDetails) = (settings?.values[.bankDetails], txn.level >= .invoiceDetails)
+        let bankDetails = settings?.values[.bankDetails]
+        let hasDetails = txn.level >= .invoiceDetails
         let note = hasDetails ? settings?.invoiceNote(for: billing) : nil
         // For an event without a date, the date of supply is the day of the first invoice.
         let suppliedOn =
@@ -115,7 +118,8 @@ struct InvoiceWriter: Sendable {
         in txn: Transaction
     ) async throws -> SaleInvoice? {
         guard var invoice = old else { return nil }
-        (invoice.cancelledAt, invoice.replacedBy) = (invoice.cancelledAt ?? now, replacement)
+        invoice.cancelledAt = invoice.cancelledAt ?? now
+        invoice.replacedBy = replacement
         if invoice != old { try await txn.save(invoice, replacing: old) }
         return invoice
     }

@@ -176,7 +176,8 @@ struct SaleInvoiceRule: VerificationRule {
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard item.table == .saleInvoices else { return [] }
         let invoice: SaleInvoice = try item.record()
-        let (id, number) = (invoice.organization, invoice.number)
+        let id = invoice.organization
+        let number = invoice.number
         func expect(_ other: UInt64?, _ holds: @escaping (SaleInvoice) -> Bool) -> Expectation? {
             other.map { Expectation("ticket-invoice", SaleInvoice.key($0, of: id), "invoice \($0) of \(id)", holds) }
         }

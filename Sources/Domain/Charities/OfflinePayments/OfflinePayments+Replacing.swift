@@ -21,7 +21,8 @@ extension OfflinePayments {
             )
         }
         var removed = old.payment
-        (removed.status, removed.refunds) = (.removed, [])
+        removed.status = .removed
+        removed.refunds = []
         try await save(removed, PaymentChange.Correction(), replacing: old, by: user, in: txn)
         let id: UInt64
         if let order = correction.order {

@@ -121,14 +121,16 @@ package struct OfflinePayments: Sendable {
         by user: UserID,
         in txn: Transaction
     ) async throws -> PaymentEffect {
-        let (old, organization) = (try await find(target, for: user, in: txn), target.organization)
+        let old = try await find(target, for: user, in: txn)
+        let organization = target.organization
         if let version = target.version, version != old.version {
             throw PaymentChange.conflict("Somebody has changed this payment meanwhile. Open it again.")
         }
         if case .gifts = target.scope, old.payment.isVoid {
             guard case .void = change else { throw PaymentChange.conflict("The gift is void.") }
         }
-        let (now, lastClosed) = (try await txn.now(), try await txn.lastClosedDay(of: organization))
+        let now = try await txn.now()
+        let lastClosed = try await txn.lastClosedDay(of: organization)
         let today = try await txn.bookZone(of: organization).date(at: now)
         let payment = try change.applied(to: old, today: today, now: now, level: txn.level)
         let correction = change.correction ?? PaymentChange.Correction()
@@ -166,7 +168,9 @@ package struct OfflinePayments: Sendable {
     ) async throws {
         switch old.purpose {
         case .gift(let gift):
-            let (event, donor, isDeposited) = (correction.event, correction.donor, old.deposit != nil)
+            let event = correction.event
+            let donor = correction.donor
+            let isDeposited = old.deposit != nil
             try await gifts.update(gift, to: payment, event: event, donor: donor, isDeposited: isDeposited, in: txn)
             // If only the deposit recorded the bounce, a removal leaves the gift's record unchanged. Rebook the gift
             // explicitly.

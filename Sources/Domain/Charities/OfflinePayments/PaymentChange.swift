@@ -70,7 +70,8 @@ package enum PaymentChange: Sendable {
         switch self {
         case .correct(let new):
             payment.money = Money(new.amount ?? payment.money.amount, payment.money.currency)
-            (payment.date, payment.method) = (new.date ?? payment.date, new.method ?? payment.method)
+            payment.date = new.date ?? payment.date
+            payment.method = new.method ?? payment.method
             if let reference = new.reference { payment.reference = reference }
             if let postmark = new.postmarkedOn { payment.postmarkedOn = postmark }
             payment.status = new.status ?? payment.status
@@ -138,7 +139,8 @@ extension PaymentChange.Refund {
 
     fileprivate func stored(for old: RecordedPayment, at now: Instant, _ level: FeatureLevel) -> OfflineRefund {
         var refund = OfflineRefund(date: date, amount: amount, recordedAt: now)
-        (refund.isByHand, refund.isFromHand) = (true, isFromHand)
+        refund.isByHand = true
+        refund.isFromHand = isFromHand
         guard let order = old.order else { return refund }
         if level < .paymentMovements, !isFromHand, isDueAgain != true { return .unclassified(amount, on: date) }
         // Returning an overpayment never lowers the order's price.

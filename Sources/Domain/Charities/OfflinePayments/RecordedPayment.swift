@@ -43,9 +43,11 @@ package struct RecordedPayment: Sendable {
 
     /// The movements of the money, oldest first.
     package var movements: [Movement] {
-        let (income, currency): (BookAccount, Currency) = (gift == nil ? .tickets : .gifts, payment.money.currency)
+        let income: BookAccount = gift == nil ? .tickets : .gifts
+        let currency: Currency = payment.money.currency
         var all = payment.movements.map { movement -> Movement in
-            let (date, money) = (movement.date, Money(abs(movement.amount), currency))
+            let date = movement.date
+            let money = Money(abs(movement.amount), currency)
             let asset = BookAccount(movement.account)
             switch movement.kind {
             case .received: return Movement(kind: .received, date: date, money: money, debit: asset, credit: income)
@@ -78,17 +80,25 @@ package struct RecordedPayment: Sendable {
     /// - Parameter id: The id of an offline gift or an offline sale.
     /// - Throws: ``DomainError`` `not-found`.
     init(_ id: UInt64, of organization: OrganizationID, in view: some RecordView) async throws {
-        (self.id, self.organization) = (id, organization)
+        self.id = id
+        self.organization = organization
         var payment: OfflinePayment
         if let found = try await view.record(OfflineGift.self, at: OfflineGift.key(.init(id), of: organization)) {
-            (purpose, event, version) = (.gift(found.record), found.record.event, found.version.rawValue)
-            (payment, order, isFinal) = (found.record.payment, nil, false)
+            purpose = .gift(found.record)
+            event = found.record.event
+            version = found.version.rawValue
+            payment = found.record.payment
+            order = nil
+            isFinal = false
         } else {
             guard let found = try await view.record(OfflineSale.self, at: OfflineSale.key(.init(id), of: organization)),
                 let order = try await view.reservation(found.record.order, of: found.record.holder)
             else { throw DomainError.notFound }
-            (purpose, event, version) = (.sale(found.record), found.record.event, found.version.rawValue)
-            (payment, self.order) = (found.record.payment, order)
+            purpose = .sale(found.record)
+            event = found.record.event
+            version = found.version.rawValue
+            payment = found.record.payment
+            self.order = order
             isFinal = try await view.offlinePayments(of: order, organization)
                 .contains { $0.id.rawValue == id && $0.agreedPrice != nil }
         }

@@ -51,7 +51,8 @@ struct DonorBookChanged: Job {
     }
 
     static let handler = JobHandler.commit(Self.self) { job, run in
-        let (snapshot, organization) = (run.snapshot, job.organization)
+        let snapshot = run.snapshot
+        let organization = job.organization
         let found = try await snapshot.offlineGifts(withIDs: job.gifts, of: organization)
         let gifts = found.compactMap(\.self)
         var targets = try await ReceiptDrafter(of: organization, snapshot).targets(of: gifts)

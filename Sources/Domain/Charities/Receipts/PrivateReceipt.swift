@@ -35,7 +35,8 @@ struct PrivateReceipt: Record {
         receipt.issuer = receipt.issuer.storable(at: txn.level)
         receipt.number = .id(draft.subject, revision: (last?.issuedNumber.parts.revision ?? 0) + 1)
         receipt.replaces = last.map { [$0.issuedNumber] } ?? []
-        (receipt.issuedAt, receipt.readAt) = (try await txn.now(), readAt.rawValue)
+        receipt.issuedAt = try await txn.now()
+        receipt.readAt = readAt.rawValue
         txn.put(Self(receipt), at: key)
         return receipt
     }

@@ -227,9 +227,13 @@ extension Receipt {
             return draft
         }
         var next = draft
-        (next.issuer, next.recipient, next.isCertifiable) = (issuer, recipient, isCertifiable)
-        (next.settings, next.dedication) = (settings, dedication)
-        (next.addressee, next.mayBeCertifiedElsewhere) = (addressee, mayBeCertifiedElsewhere)
+        next.issuer = issuer
+        next.recipient = recipient
+        next.isCertifiable = isCertifiable
+        next.settings = settings
+        next.dedication = dedication
+        next.addressee = addressee
+        next.mayBeCertifiedElsewhere = mayBeCertifiedElsewhere
         for (index, line) in lines.enumerated() where line.event == next.lines[index].event {
             next.lines[index].cause = line.cause
             if !line.isOffline { next.lines[index].date = line.date }

@@ -41,7 +41,8 @@ struct ReceiptDrafter {
     /// Returns the draft of a replacement with the organization's present details, settings and signature.
     func renewed(_ issued: Receipt, to recipient: ReceiptRecipient) -> Receipt {
         var draft = issued
-        (draft.issuer, draft.recipient) = (issuer, recipient)
+        draft.issuer = issuer
+        draft.recipient = recipient
         draft.settings = draft.kind == .statement ? nil : settings
         draft.applyProfile()
         return draft
@@ -67,14 +68,17 @@ struct ReceiptDrafter {
                 gifts[leg.transfer.rawValue].map { (gift: $0, names: share) }
             }
             guard let first = shares.first else { return nil }
-            let (lines, paidAt) = (shares.map { ReceiptLine($0.gift, cause: $0.names.cause) }, first.gift.createdAt)
+            let lines = shares.map { ReceiptLine($0.gift, cause: $0.names.cause) }
+            let paidAt = first.gift.createdAt
             let recipient = ReceiptRecipient(of: first.gift.taxFacts(payerName: names.donor))
             var draft = draft(.donation, donation.id.rawValue, to: recipient, lines, isOld: start.follows(paidAt))
             for index in lines.indices where undeclared.contains(lines[index].gift) {
                 draft.lines[index].isGiftAided = false
             }
             draft.issuer.name = identity?.profile.legalName ?? first.names.organization ?? issuer.name
-            (draft.paidAt, draft.payer, draft.dedication) = (paidAt, donation.donor, donation.options.tribute)
+            draft.paidAt = paidAt
+            draft.payer = donation.donor
+            draft.dedication = donation.options.tribute
             draft.isChargedBack = shares.flatMap(\.gift.returns).contains { $0.kind == .chargeback }
             if let charge = first.gift.charge, charge != donation.total {
                 draft.charge = charge.amount
@@ -107,11 +111,13 @@ struct ReceiptDrafter {
             declared.formUnion(try await snapshot.giftAided(among: [gift], from: donor, to: organization))
         }
         return gifts.indices.map { index in
-            let (gift, line) = (gifts[index], ReceiptLine(received[index]))
+            let gift = gifts[index]
+            let line = ReceiptLine(received[index])
             let recipient = ReceiptRecipient(of: received[index].taxFacts(donor: donors[index]))
             let isOld = start.follows(gift.recordedAt)
             var draft = draft(.offlineGift, line.gift, to: recipient, [line], isOld: isOld)
-            (draft.donor, draft.lines[0].isGiftAided) = (gift.contact, declared.contains(line.gift))
+            draft.donor = gift.contact
+            draft.lines[0].isGiftAided = declared.contains(line.gift)
             draft.mayBeCertifiedElsewhere = gift.mayBeCertifiedElsewhere
             if donors[index]?.id != gift.contact { draft.addressee = donors[index]?.id }
             draft.applyProfile()
@@ -153,12 +159,14 @@ struct ReceiptDrafter {
         )
         var draft = draft(.tickets, reservation.id.rawValue, to: ReceiptRecipient(of: facts), [line], isOld: false)
         draft.isChargedBack = sale.returns.chargedBack > 0
-        (draft.paidAt, draft.payer) = (paidAt, reservation.isKeptByStaff ? nil : reservation.holder)
+        draft.paidAt = paidAt
+        draft.payer = reservation.isKeptByStaff ? nil : reservation.holder
         if reservation.charge != reservation.total { draft.charge = reservation.charge.amount }
         var target = RegisterTarget(draft)
         // No document certifies money that is to be returned.
         if sale.keepsMoney, reservation.isDueBack(at: event) || sale.dueBack(at: event).amount > 0 {
-            (target.isWithdrawn, target.issuesFirst) = (true, false)
+            target.isWithdrawn = true
+            target.issuesFirst = false
         }
         return target
     }

@@ -133,7 +133,8 @@ package struct StatementPeriod: Record, Hashable {
 
     init(_ year: Int, of profile: OrganizationProfile?, now: Instant) {
         let start = profile?.taxYearStart ?? .january
-        let (days, today) = (start.days(of: year), NamedTimeZone(storedOrUTC: profile?.timeZone).date(at: now))
+        let days = start.days(of: year)
+        let today = NamedTimeZone(storedOrUTC: profile?.timeZone).date(at: now)
         self.year = year
         label = start.label(of: year)
         first = days.lowerBound

@@ -212,7 +212,8 @@ extension Receipts {
 
 extension Transaction {
     func schedule(_ mail: ReceiptMail) async throws {
-        let (home, due) = (Home(of: mail.organization), try await now())
+        let home = Home(of: mail.organization)
+        let due = try await now()
         // The same job may be waiting already.
         cancel(mail, at: home, due: due)
         try schedule(mail, at: home, due: due)

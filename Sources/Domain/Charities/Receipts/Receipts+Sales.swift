@@ -18,7 +18,10 @@ extension Receipts {
             let (organization, targets) = try await snapshot.registerTargets(for: [current], at: database.level).first,
             var draft = targets[0].draft
         else { return nil }
-        if targets[0].isWithdrawn { (draft.cancelledAt, draft.isCertifiable) = (snapshot.timestamp.instant, false) }
+        if targets[0].isWithdrawn {
+            draft.cancelledAt = snapshot.timestamp.instant
+            draft.isCertifiable = false
+        }
         return try await register(targets[0], of: organization, snapshot) ?? draft
     }
 }
@@ -53,7 +56,8 @@ extension Snapshot {
     ) async throws -> [(OrganizationID, [RegisterTarget])] {
         var found: [OrganizationID: [RegisterTarget]] = [:]
         for event in try await requiredEvents(Set(sales.map(\.event)).sorted()) {
-            let (id, own) = (event.organizationID, sales.filter { $0.event == event.id })
+            let id = event.organizationID
+            let own = sales.filter { $0.event == event.id }
             var keys = ReceiptDrafter.usualReads(for: [], of: id) + [ReceiptKeys.series(of: id)]
             for sale in own {
                 keys += sale.typeKeys + [.user(sale.holder), ReceiptKeys.latest(ofGift: sale.receiptID, of: id)]

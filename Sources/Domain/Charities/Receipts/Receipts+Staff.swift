@@ -26,7 +26,9 @@ extension Receipts {
         for user: UserID
     ) async throws -> Page<Receipt> {
         let snapshot = try await snapshot(of: id, for: user)
-        var (items, places, after) = ([Receipt](), [[UInt8]](), page.after)
+        var items = [Receipt]()
+        var places = [[UInt8]]()
+        var after = page.after
         for _ in 0..<Self.maxSearchScans {
             let part = try await snapshot.records(
                 Receipt.self,
@@ -140,7 +142,8 @@ extension Receipts {
         let snapshot = try await database.snapshot()
         let drafter = try await ReceiptDrafter(of: id, snapshot)
         let events = try await snapshot.statementEvents(known.lines.map(\.event))
-        let (holder, donor) = (try await snapshot.holder(of: known)?.id, try await snapshot.donor(of: known)?.id)
+        let holder = try await snapshot.holder(of: known)?.id
+        let donor = try await snapshot.donor(of: known)?.id
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             let old = try await validReceipt(number, of: id, for: user, txn)
             var draft = drafter.renewed(old, to: correction.recipient)
@@ -209,7 +212,8 @@ extension Receipts {
             if new.values[.bankDetails] != nil, txn.level < .invoices { throw DomainError.upgradeNotFinished }
             if new.values[.invoiceNote] != nil, txn.level < .invoiceDetails { throw DomainError.upgradeNotFinished }
             if new.exemptionDate != nil, txn.level < .signatures { throw DomainError.upgradeNotFinished }
-            var (settings, errors) = (new, ValidationErrorCollector())
+            var settings = new
+            var errors = ValidationErrorCollector()
             let old = try await txn.receiptSettings(of: id)
             if let old {
                 let signatories = [old, new].map { $0.values[.signatory]?.searchWords }

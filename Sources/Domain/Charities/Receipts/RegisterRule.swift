@@ -11,7 +11,8 @@ struct RegisterRule: VerificationRule {
         case .receiptSettings:
             return expectSignature(try item.record(ReceiptSettings.self), of: OrganizationID(try item.number(at: 0)))
         case .receiptSeries:
-            let (id, last) = (OrganizationID(try item.number(at: 0)), try item.record(ReceiptSeries.self).lastNumber)
+            let id = OrganizationID(try item.number(at: 0))
+            let last = try item.record(ReceiptSeries.self).lastNumber
             let next = ReceiptNumber.serial(last &+ 1)
             let isUnused = NumberSeries.isFirst(last &+ 1)
             return [Expectation(Self.name, nothingAt: ReceiptKeys.receipt(next, of: id), "receipt \(next) of \(id)")]
@@ -27,7 +28,9 @@ struct RegisterRule: VerificationRule {
     }
 
     private func expectations(of receipt: Receipt) -> [Expectation] {
-        let (id, number, isValid) = (receipt.organization, receipt.issuedNumber, receipt.isValid)
+        let id = receipt.organization
+        let number = receipt.issuedNumber
+        let isValid = receipt.isValid
         var expected = receipt.replaces.map { expect($0, of: id) { $0.replacedBy == number } }
         expected += expectSignature(receipt.settings, of: id)
         if let next = receipt.replacedBy {

@@ -25,7 +25,10 @@ struct RegisterTarget: Sendable {
         issuesFirst = draft.recipient.name != nil && !isWithdrawn
     }
 
-    init(withdrawing key: DomainKey) { (keys, isWithdrawn) = ([key], true) }
+    init(withdrawing key: DomainKey) {
+        keys = [key]
+        isWithdrawn = true
+    }
 }
 
 /// Makes an organization's register agree with the gifts in one snapshot.
@@ -72,7 +75,8 @@ struct RegisterUpdate: Sendable {
         }
         let stored: [Stored<Receipt>] =
             try await snapshot.records(at: numbers.compactMap { $0.map { ReceiptKeys.receipt($0, of: organization) } })
-        var (unread, found) = (numbers[...], stored[...])
+        var unread = numbers[...]
+        var found = stored[...]
         self.organization = organization
         self.targets = targets
         readAt = snapshot.timestamp.rawValue
@@ -137,7 +141,8 @@ struct RegisterUpdate: Sendable {
                 let issued = try await writer.issue(draft, replacing: found)
                 found = [target.isWithdrawn ? try await writer.cancel(issued, readAt: readAt) : issued]
             case .renew(var draft):
-                (draft.readAt, draft.number) = (readAt, nil)
+                draft.readAt = readAt
+                draft.number = nil
                 found = [try await writer.issue(draft, replacing: found, notifies: false)]
             }
             results.append(found.first)

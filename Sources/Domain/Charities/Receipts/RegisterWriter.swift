@@ -41,7 +41,10 @@ struct RegisterWriter {
         notifies: Bool = true
     ) async throws -> Receipt {
         var receipt = draft
-        (receipt.delivery, receipt.heldBy, receipt.proxy, receipt.heldPredecessors) = (nil, [], nil, [])
+        receipt.delivery = nil
+        receipt.heldBy = []
+        receipt.proxy = nil
+        receipt.heldPredecessors = []
         receipt.isLetter = draft.kind == .statement && tracksHolders
         receipt.issuer = draft.issuer.storable(at: txn.level)
         // Omit the Gift Aid mark, because a node of an older release would print the same document without it.
@@ -50,7 +53,9 @@ struct RegisterWriter {
             series.lastNumber += 1
             receipt.number = .serial(series.lastNumber)
         }
-        (receipt.issuedAt, receipt.replaces, receipt.isMailed) = (now, predecessors.map(\.issuedNumber), false)
+        receipt.issuedAt = now
+        receipt.replaces = predecessors.map(\.issuedNumber)
+        receipt.isMailed = false
         for old in predecessors {
             // If a statement has only gained gifts, its holder is not notified now. The next year end delivers the new
             // one.
@@ -61,7 +66,8 @@ struct RegisterWriter {
             let own = cancelled.isDelivered && !cancelled.isRecalled ? [old.issuedNumber] : []
             receipt.heldPredecessors = (receipt.heldPredecessors + old.heldPredecessors + own).suffix(Self.maxHoldings)
         }
-        (receipt.recalledWith, receipt.isChargedBack) = ([], false)
+        receipt.recalledWith = []
+        receipt.isChargedBack = false
         try await save(receipt, replacing: nil)
         return receipt
     }
@@ -74,9 +80,9 @@ struct RegisterWriter {
         notifies: Bool = true
     ) async throws -> Receipt {
         var receipt = old
-        (receipt.cancelledAt, receipt.replacedBy, receipt.readAt) = (
-            old.cancelledAt ?? now, replacement?.number, readAt
-        )
+        receipt.cancelledAt = old.cancelledAt ?? now
+        receipt.replacedBy = replacement?.number
+        receipt.readAt = readAt
         // A cancelled receipt can be replaced later: a void gift may be restored, and the remainder of a sale counts
         // again once its refund is paid. The holder is notified then, except for a sale that is paid again, which has
         // an email of its own.
@@ -149,7 +155,8 @@ struct RegisterWriter {
     mutating func markRecalled(_ old: Receipt, with others: [ReceiptNumber] = []) async throws {
         guard tracksHolders else { return }
         var receipt = old
-        (receipt.isRecalled, receipt.recalledWith) = (true, others)
+        receipt.isRecalled = true
+        receipt.recalledWith = others
         try await save(receipt, replacing: old)
         unlist(old.issuedNumber)
     }

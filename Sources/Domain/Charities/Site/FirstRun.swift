@@ -107,7 +107,8 @@ package struct FirstRun: Sendable {
         // the cause that the first has created.
         let snapshot = try await services.database.snapshot()
         let known = try await link(token, at: snapshot.timestamp.instant, in: snapshot)
-        let (charity, id): (OrganizationID, EventID) = (try await services.ids.mint(), try await services.ids.mint())
+        let charity: OrganizationID = try await services.ids.mint()
+        let id: EventID = try await services.ids.mint()
         if known.cause == nil { try await snapshot.requireNoOrganizer(besides: charity) }
 
         var cause = Events.Draft(

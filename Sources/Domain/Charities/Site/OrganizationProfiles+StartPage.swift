@@ -21,7 +21,11 @@ extension OrganizationProfiles {
             errors.add("/cause", "unknown-event", "must be a cause of the organization")
         }
         try errors.finish()
-        try await changeStartPage(of: id, actor) { ($0.headline, $0.text, $0.cause) = (headline, text, cause) }
+        try await changeStartPage(of: id, actor) {
+            $0.headline = headline
+            $0.text = text
+            $0.cause = cause
+        }
     }
 
     /// Replaces or removes the picture.

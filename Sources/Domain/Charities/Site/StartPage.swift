@@ -11,10 +11,14 @@ package struct StartPage: Record, Hashable {
         package let logo: String
         package var unknownFields = UnknownFields()
 
-        init(name: String, logo: String) { (self.name, self.logo) = (name, logo) }
+        init(name: String, logo: String) {
+            self.name = name
+            self.logo = logo
+        }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
-            (name, logo) = (try reader.text(1), try reader.text(2))
+            name = try reader.text(1)
+            logo = try reader.text(2)
         }
 
         package func write(to writer: inout RecordWriter) {

@@ -44,7 +44,8 @@ struct DonorYear {
         from donor: Donor,
         _ builder: StatementBuilder
     ) async throws -> [RegisterTarget] {
-        let (snapshot, id) = (builder.snapshot, builder.organization)
+        let snapshot = builder.snapshot
+        let id = builder.organization
         let drafter = try await ReceiptDrafter(of: id, snapshot)
         guard drafter.settings?.country?.certifiesGifts == true else { return [] }
         var targets = try await drafter.targets(of: gifts.compactMap(\.offline)).map { ($0, true) }
@@ -56,7 +57,8 @@ struct DonorYear {
             guard let id = gift.donation, let payer = gift.payer, payers.contains(payer) else { return nil }
             return seen.insert(id).inserted ? (id, payer) : nil
         }
-        let (donations, own) = (try await snapshot.donations(paid), Set(gifts.map(\.id)))
+        let donations = try await snapshot.donations(paid)
+        let own = Set(gifts.map(\.id))
         let readers = try await payersWhoMaySeeTheAddress(of: donor, snapshot)
         for draft in try await drafter.drafts(of: donations) where draft.lines.allSatisfy({ own.contains($0.gift) }) {
             guard let payer = draft.payer, let paidAt = draft.paidAt else { continue }

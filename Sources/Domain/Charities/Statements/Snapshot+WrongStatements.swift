@@ -8,7 +8,8 @@ extension Snapshot {
     /// statement.
     func wrongStatements(of donors: [DonorID], _ id: OrganizationID) async throws -> [RegisterTarget] {
         if donors.isEmpty { return [] }
-        var (targets, seen): ([RegisterTarget], Set<DonorID>) = ([], [])
+        var targets: [RegisterTarget] = []
+        var seen: Set<DonorID> = []
         for (named, donor) in zip(donors, try await self.donors(donors, of: id)) {
             for record in donor?.records.map(\.id) ?? [named] where seen.insert(record).inserted {
                 let prefix = ReceiptKeys.statements(ofDonor: record.rawValue, of: id)

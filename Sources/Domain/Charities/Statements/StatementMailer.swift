@@ -104,7 +104,8 @@ struct StatementMailer {
         _ cause: MailCause,
         tracking: MailTracking?
     ) async throws -> JobChanges {
-        let (notice, subject) = (Notices.yearlyStatement, NoticeSubject("statement", user.rawValue))
+        let notice = Notices.yearlyStatement
+        let subject = NoticeSubject("statement", user.rawValue)
         return try await notifier.notify(
             .init(user: user, notice: notice, subject: subject, facts: facts, cause: cause, tracking: tracking),
             run

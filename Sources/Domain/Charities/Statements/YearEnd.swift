@@ -44,7 +44,9 @@ package struct YearEnd: Record, Hashable {
         let revision: UInt64?
 
         package init(_ task: Task, year: Int, revision: UInt64?) {
-            (self.task, self.year, self.revision) = (task, year, revision)
+            self.task = task
+            self.year = year
+            self.revision = revision
         }
     }
 
@@ -189,7 +191,8 @@ package struct YearEndTotals: Record, Hashable {
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         let money = try reader.money(1)
-        (currency, stated) = (money.currency, money.amount)
+        currency = money.currency
+        stated = money.amount
         returned = try reader.signed(2)
         unnamed = try reader.signed(3)
         history = try reader.signed(4)

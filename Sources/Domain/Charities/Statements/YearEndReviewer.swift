@@ -33,7 +33,8 @@ struct YearEndReviewer {
         _ directory: DonorDirectory,
         _ run: JobRun
     ) async throws {
-        let (id, snapshot) = (state.organization, run.snapshot)
+        let id = state.organization
+        let snapshot = run.snapshot
         let isAllowed = try await snapshot.mayPublish(state.author, for: id)
         let isApproved = try await snapshot.isApproved(id)
         issues = state.task == .issue && isAllowed
@@ -91,7 +92,8 @@ struct YearEndReviewer {
             result.row.letter = ([statement] + enclosures).map(\.issuedNumber)
         } else if sendsMail {
             result.mail = try await mailer.mail(statement, enclosing: enclosures, to: donor)
-            (result.row.statement, result.row.receipts) = (.held, receipts.count - enclosures.count)
+            result.row.statement = .held
+            result.row.receipts = receipts.count - enclosures.count
         }
         return result
     }

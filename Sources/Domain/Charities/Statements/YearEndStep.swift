@@ -22,7 +22,11 @@ struct YearEndStep: Job {
     /// transaction.
     private static let weightPerStep = 150
 
-    init(_ yearEnd: YearEnd) { (organization, year, step) = (yearEnd.organization, yearEnd.year, yearEnd.step) }
+    init(_ yearEnd: YearEnd) {
+        organization = yearEnd.organization
+        year = yearEnd.year
+        step = yearEnd.step
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         organization = try reader.id(1)
@@ -53,8 +57,10 @@ struct YearEndStep: Job {
             case .confirming: changes = try await confirm(&state, run)
             case .finished: return { _ in }
             }
-            (state.step, state.updatedAt) = (state.step + 1, run.now)
-            let (next, due) = (state, state[.mailed] > old[.mailed] ? run.now.advanced(by: .seconds(1)) : run.now)
+            state.step = state.step + 1
+            state.updatedAt = run.now
+            let next = state
+            let due = state[.mailed] > old[.mailed] ? run.now.advanced(by: .seconds(1)) : run.now
             return { txn in
                 // A manager may have restarted a task that had stalled.
                 guard try await txn.record(YearEnd.self, at: key)?.record.step == job.step else { return }
@@ -75,7 +81,8 @@ struct YearEndStep: Job {
     // MARK: Collecting
 
     private static func collect(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
-        let (snapshot, id) = (run.snapshot, state.organization)
+        let snapshot = run.snapshot
+        let id = state.organization
         let builder = try await StatementBuilder(of: id, in: snapshot)
         // Read the books with the first page. Gifts are read latest first, so the two then agree even while the year is
         // running.
@@ -95,7 +102,8 @@ struct YearEndStep: Job {
                 totals.add(line.money.amount - line.net, to: \.returned)
             }
         }
-        let (ids, queue) = (donors.sorted(), state.queue)
+        let ids = donors.sorted()
+        let queue = state.queue
         let new = zip(ids, try await snapshot.entries(at: ids.map { queue.appending($0) })).filter { $1 == nil }.map(
             \.0
         )
@@ -104,7 +112,8 @@ struct YearEndStep: Job {
     }
 
     private static func addBooks(to state: inout YearEnd, _ builder: StatementBuilder) async throws {
-        let (id, snapshot) = (builder.organization, builder.snapshot)
+        let id = builder.organization
+        let snapshot = builder.snapshot
         let days = (builder.identity?.profile.taxYearStart ?? .january).days(of: state.year)
         let calendar = try await BookCalendar(of: id, from: days.lowerBound, in: snapshot)
         let summary = try await BookSummary(of: BookPeriod(of: id, days: days, calendar, snapshot))
@@ -123,8 +132,10 @@ struct YearEndStep: Job {
         let request = PageRequest(limit: donorsPerStep, after: state.cursor)
         let page = try await run.snapshot.records(YearEndRow.self, under: state.queue, request)
         state.cursor = page.next
-        var (mails, weight): ([JobChanges], Int) = ([], 0)
-        var (done, listed): ([DomainKey], [(key: DomainKey, row: YearEndRow)]) = ([], [])
+        var mails: [JobChanges] = []
+        var weight: Int = 0
+        var done: [DomainKey] = []
+        var listed: [(key: DomainKey, row: YearEndRow)] = []
         for (index, id) in page.items.map(\.record.donor).enumerated() {
             if weight >= weightPerStep {
                 state.cursor = page.places[index - 1]
@@ -152,7 +163,9 @@ struct YearEndStep: Job {
             state.phase = .finished
             if reviewer.sendsMail { mails.append(mailAnonymousStatements(after: state, run)) }
         }
-        let (outgoing, reviewed, rows) = (mails, done, listed)
+        let outgoing = mails
+        let reviewed = done
+        let rows = listed
         return { txn in
             for key in reviewed { txn.delete(key) }
             for (key, row) in rows { txn.put(row, at: key) }
@@ -167,8 +180,10 @@ struct YearEndStep: Job {
             var mailing = StatementMailing(state.organization, year: state.year, startedAt: try await txn.now())
             let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record
             guard last.map(mailing.mayFollow) ?? true else { return }
-            (mailing.author, mailing.sent) = (state.author, state[.mailed])
-            (mailing.isByDonorRecord, mailing.isPastNamedDonors) = (true, true)
+            mailing.author = state.author
+            mailing.sent = state[.mailed]
+            mailing.isByDonorRecord = true
+            mailing.isPastNamedDonors = true
             if let last {
                 // Skip unchanged donors, unless the year has ended since the last mailing. That mailing's statements
                 // covered only a part of the year.
@@ -192,7 +207,8 @@ struct YearEndStep: Job {
         var rows: [YearEndRow] = []
         for (index, stored) in page.items.enumerated() where stored.record.hasLetter {
             var row = stored.record
-            (row.statement, row.receipts) = (.held, 0)
+            row.statement = .held
+            row.receipts = 0
             rows.append(row)
             if rows.reduce(0, { $0 + $1.letter.count }) >= weightPerStep {
                 state.cursor = page.places[index]
@@ -202,7 +218,9 @@ struct YearEndStep: Job {
         state[.letters] -= rows.count
         state[.posted] += rows.count
         if state.cursor == nil { state.phase = .finished }
-        let (posted, id, list) = (rows, state.organization, state.list)
+        let posted = rows
+        let id = state.organization
+        let list = state.list
         return { txn in
             txn.expect(posted.flatMap(\.letter).map { ReceiptKeys.receipt($0, of: id) })
             for row in posted {

@@ -52,7 +52,9 @@ extension Receipts {
         year: Int,
         _ builder: StatementBuilder
     ) async throws -> Receipt? {
-        let (id, snapshot, own) = (builder.organization, builder.snapshot, part.document)
+        let id = builder.organization
+        let snapshot = builder.snapshot
+        let own = part.document
         guard hasRegister, !part.isAnonymous,
             let listed = try await GiftReader(of: id, in: snapshot, details: .donor).gift(own.lines[0].gift)?.donor,
             let donor = try await snapshot.donor(DonorID(listed.id), of: id),

@@ -37,7 +37,8 @@ extension YearlyStatements {
         file: Int,
         for user: UserID
     ) async throws -> [(documents: [Receipt], language: Language)] {
-        let (id, snapshot) = (state.organization, try await snapshot(of: state.organization, for: user))
+        let id = state.organization
+        let snapshot = try await snapshot(of: state.organization, for: user)
         let rows = try await snapshot.all(YearEndRow.self, under: state.list).collect().map(\.record)
             .filter { !$0.letter.isEmpty }.dropFirst((file - 1) * Self.lettersPerFile).prefix(Self.lettersPerFile)
         let keys = rows.flatMap(\.letter).map { ReceiptKeys.receipt($0, of: id) }
@@ -115,9 +116,15 @@ extension YearEnd {
             }
             phase = .confirming
         } else {
-            (phase, counts, totals) = (.clearing, Count.allCases.map { _ in 0 }, [])
+            phase = .clearing
+            counts = Count.allCases.map { _ in 0 }
+            totals = []
         }
-        (task, author, updatedAt, cursor, step) = (request.task, user, now, nil, step + 1)
+        task = request.task
+        author = user
+        updatedAt = now
+        cursor = nil
+        step = step + 1
     }
 }
 

@@ -47,13 +47,15 @@ private struct IndexBuilder {
     let indexes: [IndexDefinition]
 
     func add(_ records: [EntryPage.Entry], in database: Database) async throws {
-        var (batch, operations) = (Batch(), 0)
+        var batch = Batch()
+        var operations = 0
         for record in records {
             let entries = try entries(of: record)
             if entries.isEmpty { continue }
             if operations + entries.count + 1 > TransactionLimits.operations {
                 try await commit(batch, in: database)
-                (batch, operations) = ([], 0)
+                batch = []
+                operations = 0
             }
             batch.append((record, entries))
             operations += entries.count + 1

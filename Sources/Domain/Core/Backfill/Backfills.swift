@@ -108,7 +108,8 @@ package struct Backfills: Sendable {
             try? await store(progress, of: plan)
             throw error
         }
-        (progress.cursor, progress.lastError) = (scan.cursor, nil)
+        progress.cursor = scan.cursor
+        progress.lastError = nil
         progress.rows += UInt64(rows.count)
         if scan.cursor == nil { progress.scan += 1 }
         try await store(progress, of: plan)

@@ -74,7 +74,8 @@ public enum Base64 {
         to text: UnsafeMutableBufferPointer<UInt8>
     ) -> Int {
         precondition(text.count >= encodedLength(for: bytes.count), "the buffer must fit the encoded text")
-        var (read, written) = (0, 0)
+        var read = 0
+        var written = 0
         while read + 3 <= bytes.count {
             let group = Int(bytes[read]) << 16 | Int(bytes[read + 1]) << 8 | Int(bytes[read + 2])
             text[written] = alphabet.letters[group >> 18]
@@ -106,7 +107,9 @@ public enum Base64 {
         let bytes = [UInt8](unsafeUninitializedCapacity: text.count * 3 / 4) { bytes, written in
             let values = alphabet.values
             func value(_ index: Int) -> Int { Int(values[Int(text[index])]) }
-            var (read, count, union) = (0, 0, 0)
+            var read = 0
+            var count = 0
+            var union = 0
             while read + 4 <= text.count {
                 let group = value(read) << 18 | value(read + 1) << 12 | value(read + 2) << 6 | value(read + 3)
                 bytes[count] = UInt8(truncatingIfNeeded: group >> 16)

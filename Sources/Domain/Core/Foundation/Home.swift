@@ -83,7 +83,8 @@ extension Bucket {
     ///
     /// In a slice, the lowest bit is flipped. An entity's rows there are thus never those that it has in the whole home.
     package func moved(to home: Home) -> Bucket {
-        let (homeSize, sliceSize) = (UInt16(Home.bucketCount), UInt16(Home.bucketsPerSlice))
+        let homeSize = UInt16(Home.bucketCount)
+        let sliceSize = UInt16(Home.bucketsPerSlice)
         let offset = home.slice.map { UInt16($0) * sliceSize + (rawValue ^ 1) % sliceSize } ?? rawValue % homeSize
         return Bucket(UInt16(home.number) * homeSize + offset)
     }

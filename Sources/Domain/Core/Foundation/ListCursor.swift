@@ -48,7 +48,8 @@ package struct ListCursor<Item, Failure: Error>: AsyncSequence, AsyncIteratorPro
     }
 
     package func collect() async throws(Failure) -> [Item] {
-        var (cursor, items) = (self, [Item]())
+        var cursor = self
+        var items = [Item]()
         while let page = try await cursor.nextPage() { items += page.items }
         return items
     }
@@ -59,7 +60,9 @@ package struct ListCursor<Item, Failure: Error>: AsyncSequence, AsyncIteratorPro
         where isIncluded: (Item) -> Bool = { _ in true }
     ) async throws(Failure) -> Page<Item> {
         precondition(limit > 0, "the limit must be positive")
-        var (cursor, items, places) = (self, [Item](), [[UInt8]]())
+        var cursor = self
+        var items = [Item]()
+        var places = [[UInt8]]()
         while items.count < limit, let page = try await cursor.nextPage() {
             for (item, place) in zip(page.items, page.places) where isIncluded(item) {
                 if items.count == limit { return Page(items: items, places: places, next: places.last) }

@@ -48,7 +48,8 @@ package struct PartitionHomes: Hashable, Sendable {
     /// Returns the partition's first whole slice of a split home, if any. After a further split, the lower half keeps it.
     package func firstSlice(of home: Home) -> Home? {
         if numbers.contains(Int(home.number)) { return nil }
-        let (start, size) = (Int(home.number) * Home.bucketCount, Home.bucketsPerSlice)
+        let start = Int(home.number) * Home.bucketCount
+        let size = Home.bucketsPerSlice
         let first = max(start, (buckets.lowerBound + size - 1) / size * size)
         guard first + size <= min(buckets.upperBound, start + Home.bucketCount) else { return nil }
         return Home(sliceOf: Bucket(UInt16(first)))

@@ -79,7 +79,9 @@ public struct RecordWriter: ~Copyable {
 
     private mutating func writeFields(of value: some Record) {
         let outer = (lastField, unknown, nextUnknown)
-        (lastField, unknown, nextUnknown) = (0, value.unknownFields.fields, 0)
+        lastField = 0
+        unknown = value.unknownFields.fields
+        nextUnknown = 0
         value.write(to: &self)
         writeUnknown(below: .max)
         (lastField, unknown, nextUnknown) = outer

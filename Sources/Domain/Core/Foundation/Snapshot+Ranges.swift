@@ -3,7 +3,8 @@ package import KVStore
 extension Snapshot {
     /// Visits all entries of some ranges and none beyond them, in no particular order.
     package func forEachPage(in ranges: [KeyRange], _ body: ([EntryPage.Entry]) async throws -> Void) async throws {
-        let (maxRanges, maxEntries) = (64, 4_000)
+        let maxRanges = 64
+        let maxEntries = 4_000
         var unread = ranges[...]
         while !unread.isEmpty {
             let part = Array(unread.prefix(maxRanges))

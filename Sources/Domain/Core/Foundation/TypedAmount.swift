@@ -74,7 +74,8 @@ package enum TypedAmount: Hashable, Sendable {
         guard (1...12).contains(text.utf8.count), text.utf8.first != UInt8(ascii: "0"), currency.exponent == 2 else {
             return nil
         }
-        var (value, hasPoint) = (Int64(0), false)
+        var value = Int64(0)
+        var hasPoint = false
         for (index, byte) in text.utf8.enumerated() {
             if byte &- UInt8(ascii: "0") < 10 {
                 value = 10 * value + Int64(byte - UInt8(ascii: "0"))

@@ -53,7 +53,10 @@ package struct Incident: Record, Hashable {
 
     /// - Parameter detail: A sentence without personal data.
     package init(_ kind: Kind, subject: String = "", _ detail: String, deadline: Instant? = nil, at now: Instant) {
-        (name, severity, title, remedy) = (kind.name, kind.severity, kind.title, kind.remedy)
+        name = kind.name
+        severity = kind.severity
+        title = kind.title
+        remedy = kind.remedy
         self.subject = subject
         let text = String(detail.unicodeScalars.prefix(1_000))
         self.detail = text.hasSuffix(".") ? text : text + "."
@@ -123,7 +126,8 @@ extension RecordView {
 extension Transaction {
     /// Opens or extends an incident. Needs ``FeatureLevel/incidents``.
     package func raise(_ new: Incident) async throws(TransactionError) {
-        let (now, old) = (new.since, try await record(Incident.self, at: new.key)?.record)
+        let now = new.since
+        let old = try await record(Incident.self, at: new.key)?.record
         var incident = new
         incident.notifiedAt = old?.notifiedAt
         if let old, old.isOpen(at: now) { incident.since = old.since }

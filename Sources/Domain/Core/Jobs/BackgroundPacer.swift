@@ -124,7 +124,8 @@ package actor BackgroundPacer {
     }
 
     private func check() async {
-        let (previous, now) = (lastCheck, dependencies.now())
+        let previous = lastCheck
+        let now = dependencies.now()
         guard !isProbing, now - previous.at >= Self.probeInterval else { return }
         lastCheck = (now, dependencies.requestCount(), dependencies.slowRequestCount(Self.slowRequest))
         let served = Double(lastCheck.requestCount - previous.requestCount)

@@ -119,7 +119,8 @@ struct DueQueue {
 
     /// Returns the index of a job, or the index at which it would be inserted.
     private func place(of wanted: JobPosition) -> Int {
-        var (low, high) = (0, entries.count)
+        var low = 0
+        var high = entries.count
         while low < high {
             let middle = (low + high) / 2
             if entries[middle].job.position < wanted { low = middle + 1 } else { high = middle }

@@ -125,8 +125,12 @@ public struct Effects: Sendable {
         let now = try await txn.now()
         let isCopy = isCopy(setting)
         if isCopy, mode == .run { setting.copiedUntil = now }
-        (setting.mode, setting.cluster, setting.isCopy) = (mode, cluster, isCopy && mode == .hold)
-        (setting.changedAt, setting.changedBy, setting.comment) = (now, user, comment)
+        setting.mode = mode
+        setting.cluster = cluster
+        setting.isCopy = isCopy && mode == .hold
+        setting.changedAt = now
+        setting.changedBy = user
+        setting.comment = comment
         txn.put(setting, at: Self.key)
         return setting
     }

@@ -182,7 +182,8 @@ extension PartitionWorker {
         var planned: [Part] = []
         var plannedKinds: Set<UInt8> = []
         for job in jobs {
-            let (kind, record) = (job.place.kind, job.record)
+            let kind = job.place.kind
+            let record = job.record
             guard case .commit(let work) = handlers[kind]?.work else { continue }
             switch work {
             case .together(let plan):

@@ -86,7 +86,8 @@ extension PartitionWorker {
         record.isClaimed = false
         record.mayHaveHappened = record.mayHaveHappened || mayHaveHappened
         record.lastError = String(reason.prefix(500))
-        let (next, due) = (record, services.now.advanced(by: .seconds(1)))
+        let next = record
+        let due = services.now.advanced(by: .seconds(1))
         do {
             _ = try await services.database.transact { txn in
                 txn.check(job.key.bytes, .hasVersion(job.version))
@@ -107,7 +108,8 @@ extension PartitionWorker {
         record.mayHaveHappened = record.mayHaveHappened || record.isClaimed
         record.isClaimed = false
         record.lastError = String(reason.prefix(500))
-        let (last, now) = (record, services.now)
+        let last = record
+        let now = services.now
         do {
             _ = try await services.database.transact { txn in
                 txn.check(job.key.bytes, .hasVersion(job.version))
@@ -125,7 +127,8 @@ extension PartitionWorker {
     /// This has its own commit, so that a crash in it cannot repeat. If it fails, they wait for the job's replay.
     private func releaseDependents(ofDead job: StoredJob) async {
         guard let release = handlers[job.place.kind]?.giveUp else { return }
-        let (key, now) = (job.place.deadKey(at: job.home), services.now)
+        let key = job.place.deadKey(at: job.home)
+        let now = services.now
         _ = try? await services.database.transact { txn in
             guard var dead = try await txn.record(JobRecord.self, at: key)?.record else { return }
             dead.content = try release(dead.content, now, txn)

@@ -30,7 +30,8 @@ package enum CorePersonalData {
             let stored = try Stored<RequestRecord>(item.entry, at: item.key)
             var key = try KeyReader(item.key)
             _ = try key.number()
-            let (route, idempotencyKey) = (try key.text(), try key.text())
+            let route = try key.text()
+            let idempotencyKey = try key.text()
             // The time of a request would identify an anonymous gift, even without its result.
             if let subject = stored.record.subject, context.concealed.contains(subject.id) { return nil }
             let response: String?

@@ -53,7 +53,11 @@ package struct Erasure: Record, Hashable {
 
     package mutating func endPass(at now: Instant) {
         if let passStartedAt, passStartedAt >= settledAt { finishedAt = finishedAt ?? now }
-        (name, username, passStartedAt, step, cursor) = (nil, nil, nil, nil, nil)
+        name = nil
+        username = nil
+        passStartedAt = nil
+        step = nil
+        cursor = nil
         addresses = []
     }
 

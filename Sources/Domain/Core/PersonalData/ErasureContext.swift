@@ -98,7 +98,8 @@ extension ErasureContext {
         try await visit(inHomes: JobKeys.jobsAndDead(at:)) { item, context in
             guard let record = try? Stored<JobRecord>(item.entry, at: item.key).record else { return }
             var key = try KeyReader(item.key)
-            let (home, isWaiting) = (Home(of: key.bucket), key.table == .jobs)
+            let home = Home(of: key.bucket)
+            let isWaiting = key.table == .jobs
             if isWaiting { _ = try key.number() }
             guard try await isSelected(try key.byte(), record.content, context) else { return }
             let now = context.snapshot.timestamp.instant

@@ -45,7 +45,8 @@ extension Transaction {
     ) async throws(TransactionError) {
         for index in R.table.indexes {
             if let old, let new, index.hasSameEntries?(old, new) == true { continue }
-            let (before, after) = (old.map(index.entries) ?? [], new.map(index.entries) ?? [])
+            let before = old.map(index.entries) ?? []
+            let after = new.map(index.entries) ?? []
             if before == after { continue }
             if let backfill = index.definition.backfill, try await !maintains(backfill) { continue }
             try update(index.definition, from: before, to: after)

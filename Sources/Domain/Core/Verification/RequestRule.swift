@@ -39,7 +39,8 @@ struct RequestRule: VerificationRule {
     func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard entry.table == .requests else { return [] }
         var key = entry.key
-        let (request, caller) = (try entry.record(RequestRecord.self), UserID(try key.number()))
+        let request = try entry.record(RequestRecord.self)
+        let caller = UserID(try key.number())
         report.counts.requests += 1
         guard let subject = request.subject else { return [] }
         guard let rule = subjects[subject.kind] else {

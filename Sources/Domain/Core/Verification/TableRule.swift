@@ -58,7 +58,10 @@ struct TableRule: VerificationRule {
     }
 
     private mutating func trackTimers(_ row: ScannedEntry) throws {
-        if home != Home(of: row.bucket) { (home, timers) = (Home(of: row.bucket), []) }
+        if home != Home(of: row.bucket) {
+            home = Home(of: row.bucket)
+            timers = []
+        }
         guard row.table == .jobs || row.table == .deadJobs else { return }
         var key = row.key
         if row.table == .jobs { _ = try key.number() }
@@ -104,7 +107,10 @@ struct TableRule: VerificationRule {
         private var records: [[UInt8]: Set<Link>] = [:]
 
         func links(of record: EntryPage.Entry, _ definition: IndexDefinition) -> Set<Link> {
-            if index != definition.name || records.count > Self.capacity { (index, records) = (definition.name, [:]) }
+            if index != definition.name || records.count > Self.capacity {
+                index = definition.name
+                records = [:]
+            }
             if let known = records[record.key] { return known }
             let entries = (try? definition.entries(ScannedEntry(record))) ?? []
             let links = Set(entries.map { Link(key: $0.key.bytes, value: $0.value) })

@@ -124,7 +124,8 @@ public struct Verification: Sendable {
                     group.cancelAll()
                     return failure
                 }
-                let (number, lane) = (step.laneNumber, lanes[step.laneNumber])
+                let number = step.laneNumber
+                let lane = lanes[step.laneNumber]
                 parts[number] = VerificationProgress.Part(of: lane)
                 progress(VerificationProgress(of: parts, pass: pass.rawValue))
                 await pin.keep()
@@ -142,7 +143,8 @@ public struct Verification: Sendable {
         init(of lane: VerificationLane, number: Int) async {
             var failure: TransactionError?
             do throws(TransactionError) { try await lane.advance() } catch { failure = error }
-            (laneNumber, self.failure) = (number, failure)
+            laneNumber = number
+            self.failure = failure
         }
     }
 

@@ -25,7 +25,9 @@ package struct VerificationProgress: Hashable, Sendable {
         let breachCount: Int
 
         init(of lane: VerificationLane) {
-            (keys, buckets, breachCount) = (lane.keys, lane.finishedBuckets, lane.report.breachCount)
+            keys = lane.keys
+            buckets = lane.finishedBuckets
+            breachCount = lane.report.breachCount
         }
     }
 }

@@ -7,7 +7,8 @@ enum CountryNames {
     }
 
     private static let codes: [String: String] = {
-        var (codes, code) = ([String: String](), "")
+        var codes = [String: String]()
+        var code = ""
         for word in list.split(whereSeparator: \.isWhitespace) {
             if word.first?.isUppercase == true { code = String(word) }
             codes[word.lowercased()] = code

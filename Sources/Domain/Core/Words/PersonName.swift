@@ -98,7 +98,8 @@ package struct PersonName: Hashable, Sendable {
 
         package init(_ name: PersonName) {
             let title = name.title.searchWords
-            let (first, last) = (name.first.searchWords, PersonName.words(name.last).filter { !isSuffix($0) })
+            let first = name.first.searchWords
+            let last = PersonName.words(name.last).filter { !isSuffix($0) }
             given = first.filter { !conjunctions.contains($0) }.map(withoutUmlauts)
             family = last.flatMap(\.searchWords).map(withoutUmlauts)
             all = (given + family).sorted()

@@ -32,8 +32,13 @@ package struct PostalAddress: Hashable, Sendable {
         region: String? = nil,
         country: String? = nil
     ) {
-        (self.street, self.houseNumber, self.secondLine) = (street, houseNumber, secondLine)
-        (self.town, self.postalCode, self.region, self.country) = (town, postalCode, region, country)
+        self.street = street
+        self.houseNumber = houseNumber
+        self.secondLine = secondLine
+        self.town = town
+        self.postalCode = postalCode
+        self.region = region
+        self.country = country
         compactCode = (postalCode ?? "").uppercased().filter { !$0.isWhitespace }
         shape = String(compactCode.map { !$0.isASCII ? "?" : $0.isLetter ? "A" : $0.isNumber ? "9" : "?" })
     }
@@ -58,7 +63,8 @@ package struct PostalAddress: Hashable, Sendable {
     package func text(home: String? = nil) -> String {
         let land = countryCode ?? home ?? (region == nil ? "" : "US")
         let code = britishPostcode ?? (shape == "A9A9A9" ? spacedCode : postalCode)
-        var (first, locality) = ([houseNumber, street], [[code, town], [region]])
+        var first = [houseNumber, street]
+        var locality = [[code, town], [region]]
         if Self.codeOnItsOwnLine.contains(land) {
             locality = [[town], [region], [code]]
         } else if Self.codeAfterRegion.contains(land) {

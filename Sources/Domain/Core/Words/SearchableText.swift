@@ -129,7 +129,8 @@ private enum TextFolding {
     /// Most names and addresses are ASCII, and an import splits each of them several times.
     static func words(ofASCII text: String) -> [String] {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: text.utf8.count) { word in
-            var (words, length) = ([String](), 0)
+            var words = [String]()
+            var length = 0
             func endWord() {
                 if length > 0 {
                     words.append(String(decoding: UnsafeBufferPointer(rebasing: word[..<length]), as: UTF8.self))

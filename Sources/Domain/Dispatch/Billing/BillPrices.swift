@@ -56,7 +56,9 @@ package struct BillPrices: Hashable, Sendable {
     /// Returns the bill for work of a duration, or for the minimum duration if it is nil.
     package func bill(minutes: Int?, promo: PromoTerms? = nil) -> OrderBill {
         var bill = OrderBill(currency)
-        (bill.baseFee, bill.time, bill.surcharge) = (baseFee, minuteFee * Int64(limited(minutes ?? 0)), surcharge)
+        bill.baseFee = baseFee
+        bill.time = minuteFee * Int64(limited(minutes ?? 0))
+        bill.surcharge = surcharge
         bill.discount = promo?.discount(on: bill.gross) ?? 0
         return completed(bill)
     }

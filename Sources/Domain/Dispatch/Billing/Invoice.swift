@@ -61,8 +61,10 @@ package struct Invoice: Record, Hashable {
         self.number = number
         self.order = order.id
         issuedAt = now
-        (seller, sellerName) = (order.organization, names.seller)
-        (buyer, buyerName) = (order.requester, names.buyer)
+        seller = order.organization
+        sellerName = names.seller
+        buyer = order.requester
+        buyerName = names.buyer
         associate = order.associate
         paidBy = order.billing.payment?.method ?? .nothing
         gatewayMethod = order.billing.payment?.gatewayMethod
@@ -164,7 +166,10 @@ struct InvoiceEntry: Record, Hashable {
     let number: InvoiceNumber
     var unknownFields = UnknownFields()
 
-    init(_ invoice: Invoice) { (seller, number) = (invoice.seller, invoice.number) }
+    init(_ invoice: Invoice) {
+        seller = invoice.seller
+        number = invoice.number
+    }
 
     var invoiceKey: DomainKey { BillingKeys.invoice(of: seller, year: number.year, number: number.sequence) }
 

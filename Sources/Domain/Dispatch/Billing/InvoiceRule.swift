@@ -23,7 +23,8 @@ struct InvoiceRule: GlobalVerificationRule {
             return Self.numbering(of: invoice) + Self.sources(of: invoice) + (try Self.transfers(of: invoice))
         case .invoiceSequences:
             var key = item.key
-            let (seller, last) = (OrganizationID(try key.number()), try item.record(InvoiceNumber.self))
+            let seller = OrganizationID(try key.number())
+            let last = try item.record(InvoiceNumber.self)
             try item.require(BillingKeys.sequence(of: seller, year: last.year))
             return [Self.invoice(last, of: seller)]
         case .orders:
@@ -68,7 +69,8 @@ struct InvoiceRule: GlobalVerificationRule {
     }
 
     private static func numbering(of invoice: Invoice) -> [Expectation] {
-        let (number, seller) = (invoice.number, invoice.seller)
+        let number = invoice.number
+        let seller = invoice.seller
         let key = BillingKeys.sequence(of: seller, year: number.year)
         let latest = Expectation(rule, key, "the latest number of organization \(seller)") { (last: InvoiceNumber) in
             number.sequence >= 1 && number.sequence <= last.sequence

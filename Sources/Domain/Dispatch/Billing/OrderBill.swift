@@ -39,10 +39,14 @@ package struct OrderBill: Record, Hashable {
         guard amount < total else { return self }
         var part = OrderBill(currency)
         let paid = LargestRemainder.divide(amount, by: [gross - discount, tax, tip])
-        (part.tax, part.tip, part.discount) = (paid[1], paid[2], discount.scaled(by: amount, over: total))
+        part.tax = paid[1]
+        part.tip = paid[2]
+        part.discount = discount.scaled(by: amount, over: total)
         guard gross > 0 else { return part }
         let items = LargestRemainder.divide(paid[0] + part.discount, by: [baseFee, time, surcharge])
-        (part.baseFee, part.time, part.surcharge) = (items[0], items[1], items[2])
+        part.baseFee = items[0]
+        part.time = items[1]
+        part.surcharge = items[2]
         part.commission = commission.scaled(by: part.gross, over: gross)
         return part
     }

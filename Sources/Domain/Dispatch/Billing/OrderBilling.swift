@@ -34,7 +34,8 @@ package struct OrderBilling: Record, Hashable {
     package init(_ prices: BillPrices, minutes: Int?, promo: PromoTerms?) {
         bill = prices.bill(minutes: minutes, promo: promo)
         self.promo = promo
-        (credited, chargedBack) = (OrderBill(prices.currency), OrderBill(prices.currency))
+        credited = OrderBill(prices.currency)
+        chargedBack = OrderBill(prices.currency)
     }
 
     package var refunded: Int64 { credited.total }

@@ -30,7 +30,8 @@ struct OrderBooking {
         guarantor: UserID?,
         paidBy method: OrderPayment.Method
     ) {
-        let (home, account) = (Home(namedBy: order), LedgerAccount.associate(guarantor ?? associate))
+        let home = Home(namedBy: order)
+        let account = LedgerAccount.associate(guarantor ?? associate)
         let source: LedgerAccount =
             switch method {
             case .wallet: .wallet(buyer)

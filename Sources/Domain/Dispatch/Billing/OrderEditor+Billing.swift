@@ -47,7 +47,8 @@ extension OrderEditor {
         )
         for transfer in transfers { try Ledger.post(transfer, in: txn) }
         try await updateDebts(after: booking, takenAt: nil)
-        let (promo, request) = (order.billing.promo, order.request.rawValue)
+        let promo = order.billing.promo
+        let request = order.request.rawValue
         try await txn.keepPromo(promo, of: request, amount: order.bill.discount, usedBy: order.id.rawValue)
         let names = (
             seller: try await txn.displayName(of: order.organization) ?? Notification.erasedName,
@@ -99,7 +100,8 @@ extension OrderEditor {
 
     /// Changes the amount that is charged back, and moves the difference of each part.
     mutating func changeChargeback(of payment: Payment, by amount: Int64) async throws {
-        let (before, rest) = (order.billing.chargedBack, order.bill - order.billing.credited)
+        let before = order.billing.chargedBack
+        let rest = order.bill - order.billing.credited
         let total = before.total + amount
         guard (0...order.bill.total).contains(total) else {
             throw TransactionError.unreadable("a chargeback exceeds the bill of order \(order.id)")

@@ -62,7 +62,8 @@ struct PromoBudgetRule: GlobalVerificationRule {
         }
         // The reservation of the request continues until the discount is known.
         if order.awaitsMinutes { return [] }
-        let (key, label) = (BillingKeys.use(of: code, by: order.request.rawValue), "the promo use of order \(order.id)")
+        let key = BillingKeys.use(of: code, by: order.request.rawValue)
+        let label = "the promo use of order \(order.id)"
         guard order.status != .cancelled, order.bill.discount > 0, order.billing.payment?.status != .waived else {
             return [Expectation(rule, nothingAt: key, label)]
         }

@@ -36,7 +36,8 @@ extension Transaction {
     /// - Parameter order: The order that uses the amount for good, or nil to keep it reserved.
     func keepPromo(_ terms: PromoTerms?, of request: UInt64, amount: Int64, usedBy order: UInt64? = nil) async throws {
         guard let code = terms?.code else { return }
-        let (key, useKey) = (BillingKeys.promo(code), BillingKeys.use(of: code, by: request))
+        let key = BillingKeys.promo(code)
+        let useKey = BillingKeys.use(of: code, by: request)
         guard var use = try await record(PromoUse.self, at: useKey)?.record, use.order == nil else { return }
         guard var promo = try await record(DispatchPromo.self, at: key)?.record, amount <= use.amount else {
             throw TransactionError.unreadable("request \(request) has an invalid reservation of a promo code")
@@ -44,7 +45,8 @@ extension Transaction {
         promo.reserved -= use.amount
         if order == nil { promo.reserved += amount } else { promo.used += amount }
         put(promo, at: key)
-        (use.amount, use.order) = (amount, order)
+        use.amount = amount
+        use.order = order
         if amount == 0 { delete(useKey) } else { put(use, at: useKey) }
     }
 

@@ -82,7 +82,8 @@ package struct DispatchBoards: Sendable {
         after start: [UInt8]? = nil,
         _ snapshot: Snapshot
     ) async throws -> (items: [R], isComplete: Bool) {
-        var (items, cursor) = ([R](), start)
+        var items = [R]()
+        var cursor = start
         repeat {
             let request = PageRequest(limit: Self.maxItems - items.count, after: cursor)
             let page = try await snapshot.page(index, under: prefix, request)
@@ -109,7 +110,8 @@ package struct DispatchBoards: Sendable {
     package func candidates(_ associates: [EngagedAssociate], for request: DispatchRequest) async throws -> [Candidate]
     {
         let snapshot = try await context.services.database.snapshot()
-        let (remembering, organization) = (snapshot.remembering(), request.terms.organization)
+        let remembering = snapshot.remembering()
+        let organization = request.terms.organization
         let avoided = try await snapshot.dispatchRating(of: request.requester, as: .requester).avoided
         let now = snapshot.timestamp.instant
         let period = WorkPeriod(of: request, at: now)

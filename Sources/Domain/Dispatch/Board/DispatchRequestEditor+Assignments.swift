@@ -24,7 +24,9 @@ extension DispatchRequestEditor {
     /// The requester was told that nobody would come, so cancelling or being absent must cost them nothing.
     private mutating func reopen() async throws {
         try take(.reopen)
-        (request.searchFrom, request.asked, request.missed) = (now, [], [])
+        request.searchFrom = now
+        request.asked = []
+        request.missed = []
         request.terms = request.terms.withoutCancelFee
         guard let code = request.billing.promo?.code else { return }
         _ = try await txn.reservePromo(code, for: request.id.rawValue, under: request.terms, at: request.createdAt)
@@ -131,7 +133,9 @@ extension DispatchRequestEditor {
         if let start = request.details.startsAt, now > start { request.terms = request.terms.withoutCancelFee }
         try take(.begin)
         try take(.accept)
-        (request.order, request.assignment, request.missed) = (order, nil, [])
+        request.order = order
+        request.assignment = nil
+        request.missed = []
         try await change(user) { associate in
             associate.removeAssignment(request.id)
             associate.task = .order(order)

@@ -21,7 +21,8 @@ enum EarlierMovements {
     private static let uninvoiced = BackfillScan(.orderMovements, over: transferTable) { rows, snapshot, database in
         var movements: [OrderMovement] = []
         for row in rows {
-            let (transfer, madeAt) = (try Stored<Transfer>(row.entry, at: row.key).record, row.entry.version.instant)
+            let transfer = try Stored<Transfer>(row.entry, at: row.key).record
+            let madeAt = row.entry.version.instant
             if transfer.label?.isOrderPart != true {
                 if let movement = OrderMovement(transfer, at: madeAt) { movements.append(movement) }
             } else if transfer.kind == .dispute || transfer.kind == .disputeWon {

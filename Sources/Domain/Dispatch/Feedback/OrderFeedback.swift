@@ -83,7 +83,10 @@ package struct DispatchRating: Record, Hashable {
     /// The mean to two decimals, as it is shown.
     package var roundedMean: Double? { mean.map { ($0 * 100).rounded() / 100 } }
 
-    mutating func add(_ rating: Int) { (count, sum) = (count + 1, sum + rating) }
+    mutating func add(_ rating: Int) {
+        count = count + 1
+        sum = sum + rating
+    }
 
     mutating func avoid(_ associate: UserID) {
         avoided = avoided.filter { $0 != associate }.suffix(Self.maxAvoided - 1) + [associate]

@@ -169,7 +169,8 @@ package struct Associates: Sendable {
             guard var associate = try await txn.associate(user)?.record else { throw DomainError.notFound }
             guard associate.isOnline != isOnline else { return declined }
             if isOnline { try await txn.acceptOnlyEngagement(of: user) }
-            (associate.isOnline, associate.expiries) = (isOnline, 0)
+            associate.isOnline = isOnline
+            associate.expiries = 0
             txn.put(associate, at: MatchingKeys.associate(user))
             return declined
         }.value

@@ -208,8 +208,12 @@ package struct RequestDetails: Record, Hashable {
 
     /// Removes the personal data. Skills go too, because they can reveal a need for care.
     package mutating func erase() {
-        (place, address, recipient, note) = (nil, nil, nil, nil)
-        (contactPhone, callerName) = (nil, nil)
+        place = nil
+        address = nil
+        recipient = nil
+        note = nil
+        contactPhone = nil
+        callerName = nil
         skills = []
     }
 

@@ -45,7 +45,9 @@ struct DispatchRequestEditor {
 
     mutating func searchAgain(without user: UserID) throws {
         try take(.searchAgain)
-        (request.searchFrom, request.order, request.asked) = (now, nil, [])
+        request.searchFrom = now
+        request.order = nil
+        request.asked = []
         request.excluded = request.excluded.suffix(MatchingLimits.offersPerSearch) + [user]
         announce(.searchResumed)
     }
@@ -127,7 +129,8 @@ struct DispatchRequestEditor {
     /// Accepts the open offer. The caller creates the order in the same transaction.
     mutating func accept(as order: OrderID) async throws {
         try take(.accept)
-        (request.order, request.missed) = (order, [])
+        request.order = order
+        request.missed = []
         request.droppedBy = nil
         try await closeOffer(as: .accepted)
     }
@@ -138,7 +141,8 @@ struct DispatchRequestEditor {
             var associate = try await txn.associate(open.associate)?.record, associate.offer == open.id
         else { throw TransactionError.unreadable("request \(request.id) and its associate disagree about the offer") }
         request.openOffer = nil
-        (offer.status, offer.order) = (status, request.order)
+        offer.status = status
+        offer.order = request.order
         associate.task = request.order.map(Associate.Work.order) ?? Associate.Work.none
         if status == .expired { associate.expiries += 1 } else if status != .withdrawn { associate.expiries = 0 }
         if associate.expiries >= MatchingLimits.expiries {

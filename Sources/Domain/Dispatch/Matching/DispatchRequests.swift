@@ -155,7 +155,8 @@ package struct DispatchRequests: Sendable {
     package func list(_ scope: Scope, for user: UserID, _ page: PageRequest) async throws -> Page<DispatchRequestView> {
         let snapshot = try await services.database.snapshot()
         let entries = try await snapshot.entries(under: try await lists(scope, for: user, snapshot), page)
-        var (keys, places) = ([DomainKey](), [[UInt8]]())
+        var keys = [DomainKey]()
+        var places = [[UInt8]]()
         // A manager's own request is in two lists.
         for (item, place) in zip(entries.items, entries.places) where place != places.last {
             let id = try Stored<MatchingEntry>(item.entry, at: item.key).record.id

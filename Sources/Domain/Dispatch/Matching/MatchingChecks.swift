@@ -31,7 +31,8 @@ struct MatchingChecks: VerificationRule {
     // MARK: Requests
 
     private func check(_ request: DispatchRequest, _ report: inout VerificationReport) -> [Expectation] {
-        let (id, label) = (request.id, "request \(request.id)")
+        let id = request.id
+        let label = "request \(request.id)"
         if request.status != .searching && request.openOffer != nil
             || request.status == .searching && request.order != nil
         {
@@ -104,7 +105,8 @@ struct MatchingChecks: VerificationRule {
 
     private static func check(offer item: ScannedEntry) throws -> [Expectation] {
         let offer: DispatchOffer = try item.record()
-        let (id, user) = (offer.id, offer.associate)
+        let id = offer.id
+        let user = offer.associate
         try item.require(MatchingKeys.offer(id, to: user))
         if let order = offer.order {
             return [

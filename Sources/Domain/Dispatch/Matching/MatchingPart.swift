@@ -4,7 +4,8 @@ import DomainCore
 /// What services, associates, requests and offers contribute to ``DispatchCapability``.
 enum MatchingPart {
     static func register(in registry: inout ServiceRegistry) {
-        let (matcher, context) = (Matcher(registry), DispatchContext(registry))
+        let matcher = Matcher(registry)
+        let context = DispatchContext(registry)
         registry.add(DispatchServices(matcher))
         registry.add(Associates(matcher, context))
         registry.add(DispatchBoards(context))

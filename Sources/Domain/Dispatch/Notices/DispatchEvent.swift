@@ -85,24 +85,34 @@ struct DispatchEvent: Job {
     var home: Home { request.map { Home(namedBy: $0) } ?? Home(of: associate ?? UserID(subject)) }
 
     init(_ kind: Kind, subject: UInt64, sequence: UInt64) {
-        (self.kind, self.subject, self.sequence) = (kind, subject, sequence)
+        self.kind = kind
+        self.subject = subject
+        self.sequence = sequence
     }
 
     init(_ kind: Kind, _ request: DispatchRequest, associate: UserID? = nil, by actor: UserID? = nil) {
         self.init(kind, subject: request.id.rawValue, sequence: request.revision)
-        (self.request, requester, self.associate, self.actor) = (request.id, request.requester, associate, actor)
+        self.request = request.id
+        requester = request.requester
+        self.associate = associate
+        self.actor = actor
         if kind == .offered { offer = request.openOffer?.id }
     }
 
     init(_ kind: Kind, _ order: Order, by actor: UserID? = nil) {
         self.init(kind, subject: order.id.rawValue, sequence: order.revision)
-        (request, self.order, associate, self.actor) = (order.request, order.id, order.associate, actor)
+        request = order.request
+        self.order = order.id
+        associate = order.associate
+        self.actor = actor
     }
 
     /// Returns the job for the managers who follow one who has been notified.
     func continued(after manager: UserID, sequence: UInt64) -> Self {
         var next = self
-        (next.audience, next.lastManager, next.sequence) = (.managers, manager, sequence)
+        next.audience = .managers
+        next.lastManager = manager
+        next.sequence = sequence
         return next
     }
 
@@ -145,7 +155,8 @@ extension Transaction {
     func announce(_ kind: DispatchEvent.Kind, _ engagement: Engagement, by actor: UserID?) async throws {
         let sequence = try await startTimestamp().rawValue
         var event = DispatchEvent(kind, subject: engagement.organization.rawValue, sequence: sequence)
-        (event.associate, event.actor) = (engagement.user, actor)
+        event.associate = engagement.user
+        event.actor = actor
         try announce(event, due: try await now())
     }
 }

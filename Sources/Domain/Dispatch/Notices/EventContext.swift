@@ -24,7 +24,9 @@ struct EventContext {
 
     /// - Parameter known: The order right after the event, or nil to read its current state.
     init(_ event: DispatchEvent, order known: Order?, level: FeatureLevel, _ snapshot: Snapshot) async throws {
-        (self.event, self.level, order) = (event, level, known)
+        self.event = event
+        self.level = level
+        order = known
         if let id = event.order {
             if known == nil { order = try await snapshot.order(id)?.record }
         } else if let id = event.request {

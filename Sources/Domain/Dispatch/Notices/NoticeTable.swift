@@ -13,7 +13,8 @@ enum NoticeTable {
     static func rows(for context: EventContext) -> [NoticeRow] { allRows(for: context).filter(\.applies) }
 
     private static func allRows(for context: EventContext) -> [Row] {
-        let (request, order) = (context.request, context.order)
+        let request = context.request
+        let order = context.order
         let isUnpaid = order?.status.isFinal == false
         let needsManagers = request?.status != .cancelled && !context.isBarred
         let isForCaller = (order?.details ?? request?.details)?.isForCaller == true

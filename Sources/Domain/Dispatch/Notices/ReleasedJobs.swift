@@ -40,7 +40,9 @@ enum ReleasedJobs {
             let request: DispatchRequestID = try reader.id(2)
             let order: OrderID? = try reader.id(ifPresent: 3)
             event = DispatchEvent(kind, subject: order?.rawValue ?? request.rawValue, sequence: try reader.number(4))
-            (event.request, event.order, event.audience) = (request, order, .managers)
+            event.request = request
+            event.order = order
+            event.audience = .managers
             event.lastManager = try reader.id(ifPresent: 5)
         }
 
@@ -68,7 +70,8 @@ enum ReleasedJobs {
             guard Self.numbers[event.kind] != nil, event.audience != .managers,
                 let user = event.kind == .offered ? event.associate : event.requester
             else { return nil }
-            (self.event, self.user) = (event, user)
+            self.event = event
+            self.user = user
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {
@@ -76,7 +79,9 @@ enum ReleasedJobs {
             let request: DispatchRequestID = try reader.id(2)
             event = DispatchEvent(kind, subject: request.rawValue, sequence: try reader.number(3))
             user = try reader.id(4)
-            (event.request, event.associate, event.audience) = (request, kind == .offered ? user : nil, .parties)
+            event.request = request
+            event.associate = kind == .offered ? user : nil
+            event.audience = .parties
             event.offer = try reader.id(ifPresent: 5)
         }
 
@@ -101,7 +106,8 @@ enum ReleasedJobs {
 
         init?(_ event: DispatchEvent) {
             guard event.kind == .engaged, let user = event.associate else { return nil }
-            (self.event, self.user) = (event, user)
+            self.event = event
+            self.user = user
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {

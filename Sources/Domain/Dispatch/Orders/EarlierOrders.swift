@@ -11,7 +11,8 @@ enum EarlierOrders {
         // Only fields that never change are used, so the snapshot's orders will do.
         for row in rows {
             let order = try Stored<Order>(row.entry, at: row.key).record
-            let (user, currency) = (order.associate, order.terms.currency)
+            let user = order.associate
+            let currency = order.terms.currency
             if try await snapshot.associateBalance(of: user, in: currency) < 0 {
                 _ = try await database.transact { try await $0.listDebtor(associate: user, currency) }
             }

@@ -27,7 +27,8 @@ extension Order {
     /// Plans the reminder of a debt that has none. One whose time has passed is left out, so an upgrade mails nobody.
     mutating func trackDebt(at now: Instant) {
         guard isDebt, reminder == nil, let due = paymentDueAt?.advanced(by: Self.reminderDelay) else { return }
-        (reminder, isArchived) = (due > now ? .pending : .done, false)
+        reminder = due > now ? .pending : .done
+        isArchived = false
     }
 
     /// Tracks the debts of earlier feature levels, which brings back those that were archived.

@@ -60,10 +60,13 @@ package struct OrderEditor {
         case .started: order.startedAt = now
         case .stopped, .finished:
             let end = order.endsOnlyByHand ? now : min(now, order.stopAt ?? now)
-            (order.outcome, order.endedAt) = (.completed, end)
+            order.outcome = .completed
+            order.endedAt = end
             order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? end, to: end)
         case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow, .interrupted:
-            (order.outcome, order.endedAt, order.releasedAt) = (event == .noShow ? .noShow : .cancelled, now, now)
+            order.outcome = event == .noShow ? .noShow : .cancelled
+            order.endedAt = now
+            order.releasedAt = now
             order.isFeeDue = event == .requestCancelledWithFee || event == .noShow
         case .billed:
             order.billedAt = now
@@ -108,7 +111,8 @@ package struct OrderEditor {
         if unsaved.contains(where: \.event.searchesAgain) {
             try await txn.searchAgain(order.request, without: order.associate, at: now)
         }
-        (stored, unsaved) = (order, [])
+        stored = order
+        unsaved = []
     }
 
     private func announce(_ entry: OrderHistoryEntry) async throws {

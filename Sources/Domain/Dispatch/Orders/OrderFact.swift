@@ -20,7 +20,8 @@ struct OrderFact: Job {
         order.details.erase()
         order.billing.correctionReason = nil
         // One commit may hold several changes.
-        (order.code, order.status) = ("", change.status)
+        order.code = ""
+        order.status = change.status
         self.order = order
         self.change = change
         self.reversal = reversal
@@ -46,7 +47,8 @@ struct OrderFact: Job {
         JobHandler.commit(Self.self) { fact, run in
             let notify = try await notifier.notify(fact.event, of: fact.order, run)
             guard fact.change.event.changesStatus, let bodies = encoder.bodies else { return notify }
-            let (order, type) = (fact.order, fact.order.status.webhookEvent)
+            let order = fact.order
+            let type = fact.order.status.webhookEvent
             let publish = try await run.publish(type, about: fact.subject, to: order.organization, ids: ids) {
                 bodies.order(type.name, order, at: fact.change.at)
             }
@@ -59,7 +61,8 @@ struct OrderFact: Job {
 
     private var event: DispatchEvent {
         var event = DispatchEvent(.orderChanged, order, by: change.actor)
-        (event.change, event.reversal) = (change, reversal)
+        event.change = change
+        event.reversal = reversal
         return event
     }
 }

@@ -23,7 +23,8 @@ struct OrderRule: GlobalVerificationRule {
             for fault in faults(of: order) { report.breach(Self.rule, "order \(order.id) \(fault)") }
             return expectations(of: order)
         case .orderHistory:
-            let (id, entry) = (OrderID(try key.number()), try item.record(OrderHistoryEntry.self))
+            let id = OrderID(try key.number())
+            let entry = try item.record(OrderHistoryEntry.self)
             try item.require(OrderKeys.history(of: id).appending(entry.sequence))
             check(entry, of: id, &report)
         default: break
@@ -64,7 +65,8 @@ struct OrderRule: GlobalVerificationRule {
     }
 
     private func expectations(of order: Order) -> [Expectation] {
-        let (history, label) = (OrderKeys.history(of: order.id), "the last history entry of order \(order.id)")
+        let history = OrderKeys.history(of: order.id)
+        let label = "the last history entry of order \(order.id)"
         let last = Expectation(Self.rule, history.appending(order.revision), label) { (entry: OrderHistoryEntry) in
             entry.status == order.status
         }

@@ -25,7 +25,8 @@ package struct OrderView: Hashable, Sendable {
         requester: OrderParty,
         associate: OrderParty
     ) {
-        var (order, requester) = (order, requester)
+        var order = order
+        var requester = requester
         requester.name = order.details.callerName ?? requester.name
         let keepsContact = role == .manager && order.keepsContactForManagers
         if order.endedAt != nil, !keepsContact { order.details.contactPhone = nil }
@@ -103,7 +104,8 @@ extension Snapshot {
         var views: [OrderView] = []
         for (index, order) in orders.enumerated() {
             let disclosure = try await remembering.clientDisclosure(of: order, to: role(order))
-            let (requester, associate) = (parties[2 * index], parties[2 * index + 1])
+            let requester = parties[2 * index]
+            let associate = parties[2 * index + 1]
             views.append(
                 OrderView(order, as: role(order), showing: disclosure, requester: requester, associate: associate)
             )

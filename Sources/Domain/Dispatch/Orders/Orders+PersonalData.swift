@@ -14,7 +14,8 @@ extension Orders {
             for role in [Order.Role.requester, .associate] {
                 let rating = try await context.snapshot.dispatchRating(of: context.user, as: role)
                 guard rating.count > 0 else { continue }
-                let (count, sum) = (Int64(rating.count), Int64(rating.sum))
+                let count = Int64(rating.count)
+                let sum = Int64(rating.sum)
                 rows.append(["role": .text(role.name), "count": .integer(count), "sum": .integer(sum)])
             }
             return (rows, nil)
@@ -93,7 +94,8 @@ extension Orders {
     @Sendable private static func erase(_ entry: Stored<OrderEntry>, _ context: inout ErasureContext) async throws {
         guard let stored = try await context.snapshot.order(entry.record.id) else { return }
         var order = stored.record
-        let (user, database) = (context.user, context.registry.services.database)
+        let user = context.user
+        let database = context.registry.services.database
         if user == order.requester { order.details.erase() }
         if order != stored.record { context.replace(stored, with: order) }
         // An order can have any number of posts, so each takes a commit of its own.
@@ -115,7 +117,9 @@ extension Orders {
         }
         guard let old = try await txn.record(SocialPost.self, at: SocialPost.key(id))?.record else { return }
         var post = old
-        (post.content.text, post.content.author, post.content.url) = (nil, nil, nil)
+        post.content.text = nil
+        post.content.author = nil
+        post.content.url = nil
         try await txn.save(post, replacing: old)
     }
 }

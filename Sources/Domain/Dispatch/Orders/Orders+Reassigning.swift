@@ -12,7 +12,8 @@ extension Orders {
     /// - Throws: `associate-unavailable` whatever the reason, which could reveal where an invited user is.
     func offer(_ id: DispatchRequestID, to user: UserID, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(id, in: txn)
-        let (terms, debtLimit) = (editor.request.terms, Int64(context.settings[.dispatchDebtLimit]))
+        let terms = editor.request.terms
+        let debtLimit = Int64(context.settings[.dispatchDebtLimit])
         guard let engagement = try await txn.engagement(of: user, in: terms.organization),
             let position = engagement.namedUser.disclose(positions.position(of:)),
             let meters = editor.request.details.place?.distanceMeters(to: position.point),

@@ -22,7 +22,8 @@ extension Orders {
         let isCodeChecked = try await checkCode(of: step, on: id, by: actor)
         return try await Requests(context.services).run(key, .init(.changedOrder, id)) { txn in
             let access = try await access(to: id, for: step.kind, by: actor, txn)
-            let (role, isManager) = (access.role ?? .manager, access.isManager)
+            let role = access.role ?? .manager
+            let isManager = access.isManager
             var order = access.order
             let reportedEnd = step == .stop && role != .requester ? tappedAt : nil
             let lowersBill = try await Self.lowersBill(of: order, endingAt: reportedEnd, as: role, txn)
@@ -195,7 +196,8 @@ struct OrderCodeTries: Record {
         if failures >= OrderLimits.freeCodeTries, now < next {
             throw TooManyOrderCodes(retryAfterSeconds: Int((next.milliseconds - now.milliseconds + 999) / 1_000))
         }
-        (failures, lastTry) = (isRight ? 0 : failures + 1, now)
+        failures = isRight ? 0 : failures + 1
+        lastTry = now
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {

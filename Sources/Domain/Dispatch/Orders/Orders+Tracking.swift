@@ -86,16 +86,28 @@ extension Order {
     fileprivate var earlierStates: [Order] {
         var state = self
         state.billing = OrderBilling(terms.prices, minutes: details.minutes, promo: billing.promo)
-        (state.outcome, state.minutes, state.stoppedAt, state.isFeeDue) = (nil, nil, nil, false)
-        (state.arrivedAt, state.startedAt, state.endedAt, state.releasedAt, state.closedAt) = (nil, nil, nil, nil, nil)
-        (state.status, state.revision) = (.accepted, 1)
+        state.outcome = nil
+        state.minutes = nil
+        state.stoppedAt = nil
+        state.isFeeDue = false
+        state.arrivedAt = nil
+        state.startedAt = nil
+        state.endedAt = nil
+        state.releasedAt = nil
+        state.closedAt = nil
+        state.status = .accepted
+        state.revision = 1
         var states = [state]
         if let arrivedAt {
-            (state.status, state.revision, state.arrivedAt) = (.arrived, 2, arrivedAt)
+            state.status = .arrived
+            state.revision = 2
+            state.arrivedAt = arrivedAt
             states.append(state)
         }
         if let startedAt {
-            (state.status, state.revision, state.startedAt) = (.started, 3, startedAt)
+            state.status = .started
+            state.revision = 3
+            state.startedAt = startedAt
             states.append(state)
         }
         return states.filter { $0.revision < revision }

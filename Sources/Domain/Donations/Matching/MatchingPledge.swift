@@ -81,7 +81,8 @@ struct CausePledges: Record, Hashable {
 
     /// Takes up to `amount` from the pledges that were open at `time`, oldest first.
     mutating func take(_ amount: Int64, at time: Instant) -> [MatchedGift.Share] {
-        var (shares, left) = ([MatchedGift.Share](), amount)
+        var shares = [MatchedGift.Share]()
+        var left = amount
         for index in all.indices where all[index].covers(time) {
             let share = min(left, all[index].remaining)
             guard share > 0 else { continue }
@@ -98,7 +99,8 @@ struct CausePledges: Record, Hashable {
         let claims: [(MatchingPledge) -> Int64] = [
             { $0.due == amount ? amount : 0 }, { $0.due }, { $0.ended == nil ? $0.limit.amount - $0.paid : 0 },
         ]
-        var (shares, left) = ([MatchedGift.Share](), amount)
+        var shares = [MatchedGift.Share]()
+        var left = amount
         for claim in claims {
             for index in all.indices {
                 let share = min(left, claim(all[index]))

@@ -30,7 +30,8 @@ struct MatchingRule: VerificationRule {
             }
             return []
         }
-        let (transfer, gift) = (TransferID(try key.number()), try item.record(MatchedGift.self))
+        let transfer = TransferID(try key.number())
+        let gift = try item.record(MatchedGift.self)
         for share in gift.shares {
             if gift.isPayment {
                 unexplained[share.pledge, default: 0] -= share.amount
@@ -57,6 +58,8 @@ struct MatchingRule: VerificationRule {
         for (id, amount) in unexplained.sorted(by: { $0.key < $1.key }) where amount != 0 {
             report.breach(Self.rule, "the paid amount of pledge \(id) exceeds its payments by \(amount)")
         }
-        (used, shares, unexplained) = ([:], [:], [:])
+        used = [:]
+        shares = [:]
+        unexplained = [:]
     }
 }

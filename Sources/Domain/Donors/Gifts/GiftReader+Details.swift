@@ -110,8 +110,10 @@ extension GiftReader {
         let parts = try await snapshot.money(of: gifts.compactMap(\.online).filter { seen.insert($0.id).inserted })
         for index in gifts.indices {
             guard let part = parts[TransferID(gifts[index].id)] else { continue }
-            (gifts[index].fee, gifts[index].chargedBack) = (part.gatewayFee, part.chargedBack)
-            (gifts[index].absorbed, gifts[index].charge) = (part.absorbed, part.chargeTotal)
+            gifts[index].fee = part.gatewayFee
+            gifts[index].chargedBack = part.chargedBack
+            gifts[index].absorbed = part.absorbed
+            gifts[index].charge = part.chargeTotal
             gifts[index].gatewayID = gifts[index].isAnonymous ? nil : part.gatewayID
             gifts[index].returns = part.returns.map {
                 GiftReturn(

@@ -9,8 +9,10 @@ extension GiftReader {
     package func page(_ filter: ReceivedGiftFilter, _ page: PageRequest) async throws -> Page<ReceivedGift> {
         let search = try await GiftSearch(filter.search, filter.searchMode, self)
         let read = try await source(for: filter, search, after: page.after)
-        var (items, places): ([ReceivedGift], [[UInt8]]) = ([], [])
-        var (after, size) = (page.after, page.limit)
+        var items: [ReceivedGift] = []
+        var places: [[UInt8]] = []
+        var after = page.after
+        var size = page.limit
         for _ in 0..<Self.maxScans {
             let part = try await read(PageRequest(limit: size, after: after))
             var gifts = part.items

@@ -111,7 +111,8 @@ package actor GiftScan {
             [.refunded, .disputed].map { EventFunds.spent($0, from: .gifts, of: event) }
         )
         found.hasChargebacks = spent[1] != 0
-        var (count, cursor) = (0, snapshot.allEntries(under: RefundKeys.refunds(of: event)))
+        var count = 0
+        var cursor = snapshot.allEntries(under: RefundKeys.refunds(of: event))
         while spent[0] != 0, count <= cachedRefunds, let page = try await cursor.nextPage() {
             let donations = try await snapshot.refunds(listedIn: page.items).map(\.purpose.id)
             found.refunded?.formUnion(donations)

@@ -59,7 +59,8 @@ struct GiftSearch {
         guard try await snapshot.state(of: .giftSearch) == .readable else { return nil }
         let maxGifts = scale * Self.maxGifts
         for limit in [Self.rareWordGifts, maxGifts] {
-            var (rare, ids): ([String], Set<UInt64>) = ([], [])
+            var rare: [String] = []
+            var ids: Set<UInt64> = []
             for word in words.words where ids.count < maxGifts {
                 guard let found = try await records(containing: word, limit: limit) else { continue }
                 rare.append(word)
@@ -141,7 +142,8 @@ extension GiftReader {
     /// or the gateway's id.
     fileprivate func rows(numbered number: String) async throws -> [ReceivedGift] {
         guard (1...100).contains(number.utf8.count) else { return [] }
-        var (own, donations): ([ReceivedGift], [UInt64]) = ([], [])
+        var own: [ReceivedGift] = []
+        var donations: [UInt64] = []
         if let id = TransferID(number)?.rawValue {
             own = try await rows(withIDs: [id])
             donations = try await [id, snapshot.donationID(ofPaymentOrRefund: id)].compactMap(\.self)

@@ -47,10 +47,13 @@ struct GiftTimeline {
 
         let online = try await onlineGifts(request(onlineAfter))
         let offline = try await offlineGifts(request(offlineAfter))
-        var (items, places): ([ReceivedGift], [[UInt8]]) = ([], [])
-        var (a, b) = (0, 0)
+        var items: [ReceivedGift] = []
+        var places: [[UInt8]] = []
+        var a = 0
+        var b = 0
         while true {
-            let (isOnlineRead, isOfflineRead) = (a == online.items.count, b == offline.items.count)
+            let isOnlineRead = a == online.items.count
+            let isOfflineRead = b == offline.items.count
             if isOnlineRead, let next = online.next { onlineAfter = next }
             if isOfflineRead, let next = offline.next { offlineAfter = next }
             if isOnlineRead && online.next != nil || isOfflineRead && offline.next != nil { break }
@@ -107,7 +110,9 @@ struct GiftTimeline {
         )
         let bound = settled.advanced(by: Self.skew)
         // The entries from `high` upwards are too late.
-        var (low, high, probe) = (UInt64(0), UInt64.max, UInt64.max)
+        var low = UInt64(0)
+        var high = UInt64.max
+        var probe = UInt64.max
         while high - low > 1 {
             let page = try await histories.donations(
                 among: PageRequest(limit: Self.probeSize, after: .newestFirst(probe))

@@ -23,7 +23,8 @@ struct IndexedDonation: Record {
     var unknownFields = UnknownFields()
 
     private init(_ donation: Donation) {
-        (id, donor) = (donation.id, donation.donor)
+        id = donation.id
+        donor = donation.donor
         if !donation.isAnonymous { texts = [donation.message, donation.options.tribute].compactMap(\.self) }
     }
 

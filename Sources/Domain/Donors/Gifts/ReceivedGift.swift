@@ -101,7 +101,9 @@ package struct ReceivedGift: Sendable {
     var namedDonation: Donation? { isAnonymous ? nil : online }
 
     init(_ record: DonorGift, cause: String, in zone: NamedTimeZone) {
-        (id, event, origin) = (record.id, record.event, Origin(record))
+        id = record.id
+        event = record.event
+        origin = Origin(record)
         self.cause = cause
         switch record {
         case .online(let stored, let leg):
@@ -111,12 +113,19 @@ package struct ReceivedGift: Sendable {
             createdAt = stored.paidAt
             date = zone.date(at: createdAt)
             method = donation.payment == nil ? "wallet" : "card"
-            (isAnonymous, message, refunded) = (donation.isAnonymous, donation.message, leg.refunded)
+            isAnonymous = donation.isAnonymous
+            message = donation.message
+            refunded = leg.refunded
             fee = donation.payment == nil ? 0 : nil
         case .offline(let gift):
             source = .offline
-            (money, createdAt, date, method) = (gift.money, gift.recordedAt, gift.date, gift.method.name)
-            (isAnonymous, message, refunded) = (gift.contact == nil, gift.note, gift.refunded)
+            money = gift.money
+            createdAt = gift.recordedAt
+            date = gift.date
+            method = gift.method.name
+            isAnonymous = gift.contact == nil
+            message = gift.note
+            refunded = gift.refunded
             returns = gift.refunds.map { GiftReturn(kind: .refund, date: $0.date, amount: $0.amount) }
                 .sorted { $0.date < $1.date }
             fee = 0
@@ -125,12 +134,18 @@ package struct ReceivedGift: Sendable {
 
     /// A gift without refunds or chargebacks, as far as its ledger entry describes it. See ``GiftScan``.
     init(_ posting: Posting, to event: EventID, cause: String, in zone: NamedTimeZone) {
-        (id, source, origin) = (posting.transfer.rawValue, .online, nil)
+        id = posting.transfer.rawValue
+        source = .online
+        origin = nil
         self.event = event
         self.cause = cause
-        (money, createdAt, date) = (posting.entry.money, posting.at.instant, zone.date(at: posting.at.instant))
+        money = posting.entry.money
+        createdAt = posting.at.instant
+        date = zone.date(at: posting.at.instant)
         method = posting.isByCard ? "card" : "wallet"
-        (isAnonymous, message, refunded) = (posting.entry.isAnonymous, posting.entry.message, 0)
+        isAnonymous = posting.entry.isAnonymous
+        message = posting.entry.message
+        refunded = 0
     }
 }
 

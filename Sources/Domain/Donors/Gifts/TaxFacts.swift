@@ -112,7 +112,9 @@ extension Sale {
     ///   - buyer: Nil if they are erased.
     ///   - typeNames: One for each of `valuedPlaces`.
     package func taxFacts(buyer: String?, typeNames: [String], paidOn: CalendarDate) -> TaxFacts {
-        let (places, company, billing) = (valuedPlaces, reservation.company, reservation.billing)
+        let places = valuedPlaces
+        let company = reservation.company
+        let billing = reservation.billing
         return TaxFacts(
             payer: .init(name: buyer.map { company ?? $0 }, address: billing?.address, isCompany: company != nil),
             terms: TaxTerms(

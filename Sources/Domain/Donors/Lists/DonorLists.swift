@@ -88,8 +88,10 @@ package struct DonorLists: Sendable {
         _ page: PageRequest,
         _ read: (PageRequest, _ wanted: Int) async throws -> Page<Item>
     ) async throws -> Page<Item> {
-        var (items, places): ([Item], [[UInt8]]) = ([], [])
-        var (after, size) = (page.after, page.limit)
+        var items: [Item] = []
+        var places: [[UInt8]] = []
+        var after = page.after
+        var size = page.limit
         for _ in 0..<maxScans + 4 {
             let part = try await read(PageRequest(limit: size, after: after), page.limit - items.count)
             for (item, place) in zip(part.items, part.places) {

@@ -23,8 +23,12 @@ package struct ListedDonor: Hashable, Sendable {
     let searchTexts: [String?]
 
     package init(_ donor: Donor) {
-        (id, kind, name) = (donor.id.rawValue, donor.kind, donor.name)
-        (email, address, allowsContact) = (donor.details.email, donor.details.address, donor.details.allowsContact)
+        id = donor.id.rawValue
+        kind = donor.kind
+        name = donor.name
+        email = donor.details.email
+        address = donor.details.address
+        allowsContact = donor.details.allowsContact
         searchTexts = donor.records.flatMap(\.searchTexts)
     }
 }

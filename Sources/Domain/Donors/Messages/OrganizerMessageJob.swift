@@ -58,7 +58,8 @@ extension OrganizerMessages {
     var handler: JobHandler { .commit(OrganizerMessageJob.self) { job, run in try await plan(job, run) } }
 
     private func plan(_ job: OrganizerMessageJob, _ run: JobRun) async throws -> JobChanges {
-        let (snapshot, organization) = (run.snapshot, job.organization)
+        let snapshot = run.snapshot
+        let organization = job.organization
         let key = DonorKeys.message(job.message, of: organization)
         guard let stored = try await snapshot.record(OrganizerMessage.self, at: key), !stored.record.isOver else {
             return try await deleteMarkers(job, run)
@@ -73,16 +74,21 @@ extension OrganizerMessages {
             batch = Array(unsent.prefix(remaining.amount))
             message.recipients += batch.count
             if batch.count < unsent.count {
-                (message.status, message.resumesAt) = (.waiting, remaining.until)
+                message.status = .waiting
+                message.resumesAt = remaining.until
             } else {
-                (message.status, message.resumesAt, message.cursor) = (next == nil ? .sent : .sending, nil, next)
+                message.status = next == nil ? .sent : .sending
+                message.resumesAt = nil
+                message.cursor = next
             }
         } else {
-            (message.status, message.resumesAt) = (.stopped, nil)
+            message.status = .stopped
+            message.resumesAt = nil
         }
         let mails = try await mails(of: message, to: batch.map(\.recipient), snapshot)
         let queue = try await Notifier(settings: context.notifications).notify(mails, run.group)
-        let (changed, markers) = (message, batch.map(\.marker))
+        let changed = message
+        let markers = batch.map(\.marker)
         return { txn in
             // If the message was stopped, or another message has used the quota, the next step decides again.
             var isCurrent = try await txn.get(key.bytes)?.version == stored.version
@@ -118,7 +124,8 @@ extension OrganizerMessages {
         let next: [UInt8]?
         if message.draft.audience == .ticketHolders, let event = message.draft.event {
             let page = try await snapshot.ticketHolders(of: event, after: message.cursor)
-            (found, next) = (try await recipients(page.holders, snapshot), page.next)
+            found = try await recipients(page.holders, snapshot)
+            next = page.next
         } else {
             let gifts = try await GiftReader(
                 of: message.organization,

@@ -91,7 +91,8 @@ package struct OrganizerMessages: Sendable {
             try await context.authorize(user, for: organization, in: txn)
             var message = try await txn.organizerMessage(id, of: organization)
             guard !message.isOver else { return }
-            (message.status, message.resumesAt) = (.stopped, nil)
+            message.status = .stopped
+            message.resumesAt = nil
             txn.put(message, at: message.key)
         }
     }

@@ -35,7 +35,8 @@ package struct DailySums: Sendable {
         as category: UInt16,
         sign: Int64
     ) {
-        let (day, amount) = (max(0, date.daysSince1970), sign &* money.amount)
+        let day = max(0, date.daysSince1970)
+        let amount = sign &* money.amount
         rows.append(
             Row(event: event, currency: money.currency, day: day, category: category, count: sign, amount: amount)
         )
@@ -44,7 +45,8 @@ package struct DailySums: Sendable {
     private mutating func add(stored entry: ScannedEntry) throws {
         var key = entry.key
         _ = try key.number()
-        let (event, currency) = (try key.number(), try key.currency())
+        let event = try key.number()
+        let currency = try key.currency()
         let firstDay = Int(UInt32(truncatingIfNeeded: try key.number())) * Block.days
         for cell in try entry.record(Block.self).cells {
             let (category, offset) = cell.slot.quotientAndRemainder(dividingBy: UInt64(Block.days))
@@ -90,7 +92,11 @@ extension DailySums {
         let currency: Currency
         let number: Int
 
-        init(of row: Row) { (event, currency, number) = (row.event, row.currency, row.day / Block.days) }
+        init(of row: Row) {
+            event = row.event
+            currency = row.currency
+            number = row.day / Block.days
+        }
 
         func key(in table: Table, of organization: OrganizationID) -> DomainKey {
             table.rows(ownedBy: organization).appending(event?.rawValue ?? 0).appending(currency.code)
@@ -125,7 +131,9 @@ extension DailySums {
 
         /// - Parameter others: In the order of their slots.
         fileprivate mutating func add(_ others: [Cell]) {
-            var (own, other, merged) = (0, 0, [Cell]())
+            var own = 0
+            var other = 0
+            var merged = [Cell]()
             merged.reserveCapacity(cells.count + others.count)
             while own < cells.count || other < others.count {
                 let isOwn = other == others.count || own < cells.count && cells[own].slot < others[other].slot
@@ -143,7 +151,9 @@ extension DailySums {
         }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
-            let (gaps, counts, amounts) = (try reader.numbers(1), try reader.numbers(2), try reader.numbers(3))
+            let gaps = try reader.numbers(1)
+            let counts = try reader.numbers(2)
+            let amounts = try reader.numbers(3)
             guard gaps.count == counts.count, gaps.count == amounts.count else {
                 throw RecordError("fields 1 to 3 differ in length")
             }

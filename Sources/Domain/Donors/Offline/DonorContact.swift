@@ -14,8 +14,11 @@ struct DonorContact: Record, Hashable {
     var unknownFields = UnknownFields()
 
     init(_ record: DonorRecord) {
-        (id, details, importID) = (record.id, record.details, record.importID)
-        (giftCount, given) = (record.giftCount, record.given)
+        id = record.id
+        details = record.details
+        importID = record.importID
+        giftCount = record.giftCount
+        given = record.given
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -47,9 +50,13 @@ extension DonorRecord {
     /// Converts a contact of feature level 3. That format has no dates, so the time of the contact's last change is
     /// used. An older file then restores neither an old address nor a consent that was withdrawn.
     init(_ stored: Stored<DonorContact>, of organization: OrganizationID) {
-        let (contact, changedAt) = (stored.record, stored.version.instant)
+        let contact = stored.record
+        let changedAt = stored.version.instant
         self.init(contact.id, contact.details, of: organization, user: nil, at: changedAt)
-        (giftCount, given, importID, hasContactRow) = (contact.giftCount, contact.given, contact.importID, true)
+        giftCount = contact.giftCount
+        given = contact.given
+        importID = contact.importID
+        hasContactRow = true
         addressAt = details.address == nil ? nil : changedAt
         consentAt = details.allowsContact ? nil : changedAt
     }

@@ -75,14 +75,20 @@ package struct OfflineGift: Record, Hashable {
 
     package var payment: OfflinePayment {
         var payment = OfflinePayment(money, on: date, by: method, reference: reference)
-        (payment.refunds, payment.postmarkedOn) = (refunds, terms.postmarkedOn)
+        payment.refunds = refunds
+        payment.postmarkedOn = terms.postmarkedOn
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
         return payment
     }
 
     package mutating func setPayment(_ payment: OfflinePayment, at now: Instant) {
-        (money, date, method, reference) = (payment.money, payment.date, payment.method, payment.reference)
-        (refunds, bouncedOn, terms.postmarkedOn) = (payment.refunds, payment.bouncedOn, payment.postmarkedOn)
+        money = payment.money
+        date = payment.date
+        method = payment.method
+        reference = payment.reference
+        refunds = payment.refunds
+        bouncedOn = payment.bouncedOn
+        terms.postmarkedOn = payment.postmarkedOn
         voidedAt = payment.isVoid ? voidedAt ?? now : nil
     }
 

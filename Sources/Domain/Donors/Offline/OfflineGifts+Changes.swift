@@ -35,7 +35,8 @@ extension OfflineGifts {
         if let donor, donor != old.contact {
             try await book.prepareForGift(donor)
             // The new donor has not agreed to be named in public.
-            (gift.contact, gift.showsName) = (donor, false)
+            gift.contact = donor
+            gift.showsName = false
         }
         if gift.date != old.date, !isDeposited {
             gift.observe(firstDay: try await txn.firstDayOfBooks(of: old.organization))

@@ -123,7 +123,14 @@ package struct OfflineGifts: Sendable {
             if old.isVoid { throw DomainError(.conflict, "not-paid", "A void gift cannot be changed.") }
             let book = try await DonorBook(of: organization, in: txn, context)
             let isMarked = old.isCorrected || txn.level >= .paymentMovements
-            guard let gift = try await book.update(ids: [id], { ($0.terms, $0.isCorrected) = (terms, isMarked) }).first
+            guard
+                let gift = try await book.update(
+                    ids: [id],
+                    {
+                        $0.terms = terms
+                        $0.isCorrected = isMarked
+                    }
+                ).first
             else {
                 throw DomainError.notFound
             }

@@ -34,7 +34,8 @@ package struct Donor: Sendable {
             if record.isAddressUnconfirmed, record.id != oldest { continue }
             details.address = details.address ?? other.address
             if details.firstName == nil, details.lastName == nil, other.name.foldedWords == details.name.foldedWords {
-                (details.firstName, details.lastName) = (other.firstName, other.lastName)
+                details.firstName = other.firstName
+                details.lastName = other.lastName
             }
         }
         let latest = records.filter { $0.details.consent != nil && (!$0.isConsentUnconfirmed || $0.id == oldest) }

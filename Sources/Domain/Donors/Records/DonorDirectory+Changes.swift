@@ -50,7 +50,8 @@ extension DonorDirectory {
         by user: UserID
     ) async throws {
         try await change(.donorsMerged, duplicateID.rawValue, of: organization, by: user) { book in
-            let (donor, duplicate) = (try await book.reader.requiredDonor(id), try await book.namedDonor(duplicateID))
+            let donor = try await book.reader.requiredDonor(id)
+            let duplicate = try await book.namedDonor(duplicateID)
             guard duplicateID != id else {
                 throw DomainError.invalid("/donorId", "same-donor", "must be another donor")
             }
@@ -78,7 +79,8 @@ extension DonorDirectory {
         by user: UserID
     ) async throws {
         try await change(.donorsSeparated, otherID.rawValue, of: organization, by: user) { book in
-            let (donor, other) = (try await book.reader.requiredDonor(id), try await book.namedDonor(otherID))
+            let donor = try await book.reader.requiredDonor(id)
+            let other = try await book.namedDonor(otherID)
             guard otherID != id else { throw DomainError.invalid("/donorId", "same-donor", "must be another donor") }
             guard donor.id == other.id || donor.mayBe(other) else { return false }
             try await book.prepare([donor, other])
@@ -107,14 +109,16 @@ extension DonorDirectory {
             guard let share = found.share else {
                 // The new donor has not agreed to be named in public.
                 try await book.update(ids: [OfflineGiftID(gift)]) { gift in
-                    (gift.contact, gift.showsName) = (id, false)
+                    gift.contact = id
+                    gift.showsName = false
                     if book.txn.level >= .paymentMovements { gift.isCorrected = true }
                 }
                 return true
             }
             let old = try await book.txn.record(MovedGift.self, at: MovedGift.key(share.leg.transfer, of: organization))
             try await book.txn.save(MovedGift(share, to: id, of: organization), replacing: old?.record)
-            (book.movedOnlineGifts, book.formerDonor) = ([share.leg.transfer], former)
+            book.movedOnlineGifts = [share.leg.transfer]
+            book.formerDonor = former
             return true
         }
     }

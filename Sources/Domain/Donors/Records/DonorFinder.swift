@@ -25,7 +25,8 @@ package struct DonorFinder {
     }
 
     package func donors(like all: [ContactDetails]) async throws -> [[Donor]] {
-        var (people, known): ([Person], [ContactDetails: Int]) = ([], [:])
+        var people: [Person] = []
+        var known: [ContactDetails: Int] = [:]
         let indexes = all.map { details in
             if let index = known[details] { return index }
             known[details] = people.count

@@ -55,16 +55,22 @@ extension DonorRecord {
     /// postal address. A recurring gift repeats old details, so it replaces nothing. A company's address is not copied,
     /// because it is not the payer's own.
     mutating func learn(_ share: DonorShare, isEmailConfirmed: Bool) {
-        let (donation, time) = (share.donation, share.givenAt)
+        let donation = share.donation
+        let time = share.givenAt
         guard donation.guest.map({ $0.isConfirmed || $0.visit == visit }) ?? true else { return }
         let mayReplace = donation.recurringGift == nil
         func isNew(since known: Instant?) -> Bool { known.map { mayReplace && time > $0 } ?? true }
         if donation.options.allowsContact, isNew(since: consentAt) {
-            (details.consent, consentAt, isConsentUnconfirmed) = (true, time, !isEmailConfirmed)
+            details.consent = true
+            consentAt = time
+            isConsentUnconfirmed = !isEmailConfirmed
         }
         if let stated = donation.options.taxDetails, stated.company == nil, isNew(since: addressAt) {
-            (details.address, addressAt, isAddressUnconfirmed) = (stated.address, time, !isEmailConfirmed)
-            (details.firstName, details.lastName) = (stated.firstName, stated.lastName)
+            details.address = stated.address
+            addressAt = time
+            isAddressUnconfirmed = !isEmailConfirmed
+            details.firstName = stated.firstName
+            details.lastName = stated.lastName
         }
     }
 }

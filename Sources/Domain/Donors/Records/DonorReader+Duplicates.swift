@@ -16,7 +16,8 @@ package struct DonorDuplicate: Sendable {
     /// Returns nil if the donors have nothing in common, or if staff have marked them as different people.
     fileprivate init?(_ donor: Donor, _ other: Donor) {
         guard donor.mayBe(other), donor.name != nil, other.name != nil else { return nil }
-        (self.donor, self.other) = (donor, other)
+        self.donor = donor
+        self.other = other
         traits = DonorTrait.allCases.filter { trait in
             let values = Set(donor.records.compactMap { trait.value(in: $0.details) })
             return other.records.compactMap { trait.value(in: $0.details) }.contains(where: values.contains)
@@ -61,7 +62,9 @@ extension DonorReader {
     /// record. Donors who have only a similar name come last.
     func duplicates(_ page: PageRequest) async throws -> Page<DonorDuplicate> {
         let index = DonorKeys.rows(.donorMatches, of: organization)
-        var (items, places, after) = ([DonorDuplicate](), [[UInt8]](), page.after)
+        var items = [DonorDuplicate]()
+        var places = [[UInt8]]()
+        var after = page.after
         for _ in 0..<Self.maxScans {
             // The scan starts without the distance and the entry's last byte, so that the entry itself is read again.
             let start = after.map { Array($0.dropLast(2)) }
@@ -109,7 +112,8 @@ extension DonorReader {
     /// This method reads the records, because an index would slow down every first gift and every import.
     private func similarNames() async throws -> [[UInt8]] {
         var groups: [String: [(donor: DonorID, exact: String?, name: PersonName.Comparison)]] = [:]
-        var (count, pages) = (0, snapshot.all(DonorRecord.self, under: DonorKeys.rows(.donorRecords, of: organization)))
+        var count = 0
+        var pages = snapshot.all(DonorRecord.self, under: DonorKeys.rows(.donorRecords, of: organization))
         while count < Self.maxNames, let page = try await pages.nextPage() {
             count += page.items.count
             for record in page.items.map(\.record) where !record.isNameless {

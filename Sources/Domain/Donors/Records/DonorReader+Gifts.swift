@@ -44,7 +44,8 @@ extension DonorReader {
         until isDone: (UserID) -> Bool = { _ in false },
         _ visit: (DonorID, DonorShare) -> Void
     ) async throws {
-        let (all, wanted) = (donors.flatMap(\.records), Set(donors.map(\.id)))
+        let all = donors.flatMap(\.records)
+        let wanted = Set(donors.map(\.id))
         let moved = try await sharesMoved(to: all.map(\.id).filter { stored[$0] != nil })
         let seen = Set(moved.map(\.leg.transfer))
         try await visitShares(of: Set(all.compactMap(\.user)).sorted(), firstLimit: firstLimit, until: isDone) {

@@ -81,11 +81,13 @@ extension Snapshot {
         for start in stride(from: 0, to: lists.count, by: 256) {
             let ranges = Array(lists[start...].prefix(256))
             for (range, first) in zip(ranges, try await scan(ranges, limit: limit)) {
-                var (keys, next) = (first.entries.map(\.key), first.next)
+                var keys = first.entries.map(\.key)
+                var next = first.next
                 // After many deletions, a scan can stop early.
                 while keys.count < limit, let from = next {
                     let page = try await scan(KeyRange(from, range.upper), limit: limit - keys.count)
-                    (keys, next) = (keys + page.entries.map(\.key), page.next)
+                    keys = keys + page.entries.map(\.key)
+                    next = page.next
                 }
                 all.append(keys)
             }

@@ -99,7 +99,10 @@ package final class DonorReader {
             found.append(record)
         }
         try await loadOwners(of: found.compactMap(\.user))
-        for record in found { (stored[record.id], records[record.id]) = (record, followingOwner(record)) }
+        for record in found {
+            stored[record.id] = record
+            records[record.id] = followingOwner(record)
+        }
         try await load(found.flatMap { [$0.root] + $0.members })
     }
 
@@ -183,7 +186,8 @@ package final class DonorReader {
     private func record(of user: UserID, named name: String, visit: UInt64?, at time: Instant) -> DonorID {
         // Only a guest's record depends on the name, and normalizing a name is slow.
         let nameHash = user.isGuest ? name.foldedWords.donorHash : 0
-        let (first, known) = (DonorID(user: user), payer(user, nameHash))
+        let first = DonorID(user: user)
+        let known = payer(user, nameHash)
         let id = known ?? DonorID(user: user, name: records[first]?.guestNames.count ?? 0)
         if records[id] == nil {
             let details = ContactDetails(name: name)
@@ -195,7 +199,8 @@ package final class DonorReader {
     }
 
     private func learn(_ share: DonorShare) -> DonorID {
-        let (user, guest) = (share.donation.donor, share.donation.guest)
+        let user = share.donation.donor
+        let guest = share.donation.guest
         let id = record(of: user, named: guest?.name ?? "", visit: guest?.visit, at: share.givenAt)
         if let owner = owners[user]?.record {
             records[id]?.learn(share, isEmailConfirmed: guest?.isConfirmed ?? owner.isEmailConfirmed)

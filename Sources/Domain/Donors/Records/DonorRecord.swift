@@ -72,7 +72,8 @@ package struct DonorRecord: Record, Hashable {
         self.organization = organization
         self.user = user
         self.details = details
-        (createdAt, root) = (time, id)
+        createdAt = time
+        root = id
     }
 
     /// - Parameter sign: 1 to add the gift, and -1 to take it out.
@@ -84,8 +85,14 @@ package struct DonorRecord: Record, Hashable {
 
     /// Copies the details that were stated with an offline gift, unless later details are known.
     package mutating func learn(_ stated: ContactDetails, at time: Instant) {
-        if let address = stated.address, time >= addressAt ?? time { (details.address, addressAt) = (address, time) }
-        if let consent = stated.consent, time >= consentAt ?? time { (details.consent, consentAt) = (consent, time) }
+        if let address = stated.address, time >= addressAt ?? time {
+            details.address = address
+            addressAt = time
+        }
+        if let consent = stated.consent, time >= consentAt ?? time {
+            details.consent = consent
+            consentAt = time
+        }
         details.firstName = details.firstName ?? stated.firstName
         details.lastName = details.lastName ?? stated.lastName
         details.isCompany = details.isCompany || stated.isCompany
@@ -97,15 +104,27 @@ package struct DonorRecord: Record, Hashable {
         // Undoing an import must not restore an address that staff have removed, and no revision may keep it.
         if new.address != shown.address { revisions = [] }
         if new != shown { importID = nil }
-        if new.name != shown.name { (details.name, isNameCorrected) = (new.name, user != nil) }
-        if new.email != shown.email { (details.email, isEmailCorrected) = (new.email, user != nil && new.email != nil) }
+        if new.name != shown.name {
+            details.name = new.name
+            isNameCorrected = user != nil
+        }
+        if new.email != shown.email {
+            details.email = new.email
+            isEmailCorrected = user != nil && new.email != nil
+        }
         if new.address != shown.address {
-            (details.address, addressAt, isAddressUnconfirmed) = (new.address, now, false)
+            details.address = new.address
+            addressAt = now
+            isAddressUnconfirmed = false
         }
         if new.consent != shown.consent {
-            (details.consent, consentAt, isConsentUnconfirmed) = (new.consent, now, false)
+            details.consent = new.consent
+            consentAt = now
+            isConsentUnconfirmed = false
         }
-        (details.firstName, details.lastName, details.isCompany) = (new.firstName, new.lastName, new.isCompany)
+        details.firstName = new.firstName
+        details.lastName = new.lastName
+        details.isCompany = new.isCompany
         if new.language != shown.language { details.language = new.language }
     }
 

@@ -12,7 +12,10 @@ struct DonorRecordRule: VerificationRule {
 
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard item.table == .offlineGifts || item.table == .donorRecords else { return [] }
-        if bucket != item.bucket { (bucket, gifts) = (item.bucket, [:]) }
+        if bucket != item.bucket {
+            bucket = item.bucket
+            gifts = [:]
+        }
         if item.table == .offlineGifts {
             let gift = try item.record(OfflineGift.self)
             guard !gift.isVoid, let key = gift.contact.map({ DonorKeys.record($0, of: gift.organization) }) else {

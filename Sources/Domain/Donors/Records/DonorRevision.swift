@@ -15,8 +15,12 @@ struct DonorRevision: Record, Hashable {
     var unknownFields = UnknownFields()
 
     fileprivate init(_ record: DonorRecord, before id: GiftImportID) {
-        (importID, details, addressAt, consentAt) = (id, record.details, record.addressAt, record.consentAt)
-        (details.name, details.email) = ("", nil)
+        importID = id
+        details = record.details
+        addressAt = record.addressAt
+        consentAt = record.consentAt
+        details.name = ""
+        details.email = nil
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -62,10 +66,14 @@ extension DonorRecord {
         if index < revisions.count {
             guard revisions[index].details.taught == old.result else { return }
             revisions[index].details = old.details
-            (revisions[index].addressAt, revisions[index].consentAt) = (old.addressAt, old.consentAt)
+            revisions[index].addressAt = old.addressAt
+            revisions[index].consentAt = old.consentAt
         } else if details.taught == old.result {
-            (old.details.name, old.details.email) = (details.name, details.email)
-            (details, addressAt, consentAt) = (old.details, old.addressAt, old.consentAt)
+            old.details.name = details.name
+            old.details.email = details.email
+            details = old.details
+            addressAt = old.addressAt
+            consentAt = old.consentAt
         }
     }
 }

@@ -55,11 +55,15 @@ struct GiftsReceived: Job {
 
         init(_ change: DonationChange, mail: DeliveryID?) {
             self.mail = mail
-            (donation, donor, isSettlement) = (change.donation.id, change.donation.donor, change.isSettlement)
+            donation = change.donation.id
+            donor = change.donation.donor
+            isSettlement = change.isSettlement
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {
-            (donation, donor, isSettlement) = (try reader.id(1), try reader.id(2), try reader.flag(3))
+            donation = try reader.id(1)
+            donor = try reader.id(2)
+            isSettlement = try reader.flag(3)
             mail = try reader.id(ifPresent: 4)
         }
 

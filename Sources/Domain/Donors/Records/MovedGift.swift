@@ -14,7 +14,9 @@ struct MovedGift: TableRecord, Hashable {
     init(_ share: DonorShare, to donor: DonorID, of organization: OrganizationID) {
         self.organization = organization
         self.donor = donor
-        (transfer, donation, payer) = (share.leg.transfer, share.donation.id, share.donation.donor)
+        transfer = share.leg.transfer
+        donation = share.donation.id
+        payer = share.donation.donor
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {

@@ -74,7 +74,8 @@ extension Snapshot {
 extension DonorReader {
     /// Returns a page of ``DonorRecord/offline``, with the contacts that the backfill has not reached.
     func offlineRecords(_ page: PageRequest) async throws -> Page<DonorRecord> {
-        var (lists, seen) = ([DonorKeys.rows(.offlineDonors, of: organization)], Set<DonorID>())
+        var lists = [DonorKeys.rows(.offlineDonors, of: organization)]
+        var seen = Set<DonorID>()
         if try await snapshot.state(of: .donorRecords) != .readable {
             lists.append(DonorKeys.contacts(of: organization))
         }

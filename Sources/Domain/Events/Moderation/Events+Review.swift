@@ -46,7 +46,8 @@ extension Events {
     }
 
     private func reviewed(_ events: [Event], under policy: SecurityPolicy) async throws -> [Reviewed] {
-        let (listings, names) = (try await listings(of: events, under: policy), try await organizerNames(of: events))
+        let listings = try await listings(of: events, under: policy)
+        let names = try await organizerNames(of: events)
         return events.indices.map { Reviewed(event: events[$0], listing: listings[$0], organizer: names[$0]) }
     }
 

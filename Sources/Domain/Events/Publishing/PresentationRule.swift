@@ -12,7 +12,8 @@ struct PresentationRule: VerificationRule {
             return Self.files(of: event)
         case .eventPictures:
             var key = item.key
-            let (id, digest) = (EventID(try key.number()), try item.record(PictureContent.self).digest)
+            let id = EventID(try key.number())
+            let digest = try item.record(PictureContent.self).digest
             return [
                 Expectation("event-picture", EventKeys.event(id), "event \(id), which has a picture file,") {
                     (event: Event) in event.picture?.digest == digest

@@ -41,7 +41,10 @@ package struct BankClerk: Sendable {
     package var orders: StaffOrders { context.orders }
 
     init(_ line: LineDecision, by user: UserID, _ context: DonorContext) {
-        (organization, self.user, date, self.context) = (line.organization, user, line.date, context)
+        organization = line.organization
+        self.user = user
+        date = line.date
+        self.context = context
     }
 }
 

@@ -33,7 +33,10 @@ package struct BankEntry: Sendable {
         _ amount: Int64,
         on date: CalendarDate
     ) {
-        (self.action, self.item, self.movement, self.date) = (action, item, movement, date)
+        self.action = action
+        self.item = item
+        self.movement = movement
+        self.date = date
         money = Money(amount, item.money.currency)
     }
 }

@@ -57,7 +57,8 @@ private struct NameSearch {
 
     init(_ donor: ContactDetails) {
         let parsed = PersonName(donor.name)
-        (name, lastNames) = (PersonName.Comparison(parsed), parsed.spellingsOfLastName)
+        name = PersonName.Comparison(parsed)
+        lastNames = parsed.spellingsOfLastName
         phrases = [donor.name, donor.email ?? ""].map(\.searchWords).filter { $0.count > 1 }
     }
 

@@ -16,7 +16,8 @@ package struct BankText: Record, Hashable, CustomStringConvertible {
     package var description: String { [payer, purpose ?? reference].compactMap(\.self).joined(separator: " · ") }
 
     init(_ payment: ImportedPayment) {
-        (payer, reference) = (payment.entry.donor?.name, payment.entry.reference)
+        payer = payment.entry.donor?.name
+        reference = payment.entry.reference
         purpose = payment.description
     }
 
@@ -26,7 +27,10 @@ package struct BankText: Record, Hashable, CustomStringConvertible {
     }
 
     private init(substitute: String, reference: String?) {
-        (payer, purpose, self.reference, isSubstitute) = (nil, substitute, reference, true)
+        payer = nil
+        purpose = substitute
+        self.reference = reference
+        isSubstitute = true
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

@@ -4,7 +4,8 @@ import DomainDonors
 extension BatchPlanner {
     /// Stores a statement's line as undecided, unless it has a decision or an import without decisions has booked it.
     mutating func planOpenLine(_ candidate: ImportCandidate) async throws {
-        let (payment, stored) = (candidate.payment, candidate.id.flatMap { decisions[$0] })
+        let payment = candidate.payment
+        let stored = candidate.id.flatMap { decisions[$0] }
         let day = payment.entry.date
         batch.upload.days = upload.days.map { min(day, $0.lowerBound)...max(day, $0.upperBound) } ?? day...day
         if stored?.kind == .open || stored == nil && payment.isNegative { return decide(.open, candidate) }

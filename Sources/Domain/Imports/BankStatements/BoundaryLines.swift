@@ -29,7 +29,8 @@ struct BoundaryLines {
 
     mutating func add(_ payment: ImportedPayment, _ id: LineID, line: Int, after start: CSVRows.Position) {
         let day = payment.entry.date
-        let (first, last) = (min(day, days?.lowerBound ?? day), max(day, days?.upperBound ?? day))
+        let first = min(day, days?.lowerBound ?? day)
+        let last = max(day, days?.upperBound ?? day)
         if days != first...last { lines = lines.filter { $0.key == first || $0.key == last } }
         days = first...last
         guard day == first || day == last, payment.transactionID == nil,

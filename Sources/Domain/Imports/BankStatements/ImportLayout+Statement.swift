@@ -8,7 +8,10 @@ extension ImportLayout {
         package let description: Int?
         package var unknownFields = UnknownFields()
 
-        package init(payer: Int?, description: Int?) { (self.payer, self.description) = (payer, description) }
+        package init(payer: Int?, description: Int?) {
+            self.payer = payer
+            self.description = description
+        }
 
         package init(from reader: inout RecordReader) throws(RecordError) {
             payer = try reader.number(ifPresent: 1).map { Int(clamping: $0) }

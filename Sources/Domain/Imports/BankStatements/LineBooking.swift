@@ -71,13 +71,18 @@ private struct LineBooking {
         by user: UserID,
         _ context: DonorContext
     ) throws {
-        (self.line, self.answer, self.user, self.context, rest) = (line, answer, user, context, line.money.amount)
+        self.line = line
+        self.answer = answer
+        self.user = user
+        self.context = context
+        rest = line.money.amount
         let options = answer.options.isEmpty ? [] : finder.options(of: line)
         let entries = try answer.options.flatMap { id in
             guard let option = options.first(where: { $0.id == id }) else { throw Self.changed }
             return option.entries
         }
-        let (keys, deposits) = (Set(entries.map(\.key)), entries.compactMap(\.deposit?.id))
+        let keys = Set(entries.map(\.key))
+        let deposits = entries.compactMap(\.deposit?.id)
         guard keys.count == entries.count, !entries.contains(where: { deposits.contains($0.item.id) }) else {
             throw Self.refusal("You have chosen the same money twice.")
         }

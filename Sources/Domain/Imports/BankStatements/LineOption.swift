@@ -33,7 +33,9 @@ package struct LineOption: Sendable {
 
     fileprivate init(_ entries: [BankEntry], _ evidence: Evidence, for line: LineDecision) {
         let sum = entries.reduce(0) { $0 + $1.money.amount }
-        (self.entries, self.evidence, fits) = (entries, evidence, sum == line.money.amount)
+        self.entries = entries
+        self.evidence = evidence
+        fits = sum == line.money.amount
         amount = entries[0].isDivisible && abs(sum) > abs(line.money.amount) ? line.money.amount : sum
         distance = entries.map { $0.distance(to: line) }.max() ?? 0
     }
@@ -100,7 +102,9 @@ struct OptionFinder {
     private static func deposits(of singles: [LineOption], _ line: LineDecision) -> [LineOption] {
         let held = singles.filter { $0.action == .deposit }.flatMap(\.entries)
             .sorted { ($0.date, $0.item.id.id) < ($1.date, $1.item.id.id) }
-        var (found, start, sum) = ([LineOption](), 0, Int64(0))
+        var found = [LineOption]()
+        var start = 0
+        var sum = Int64(0)
         for end in held.indices where found.count < maxDeposits {
             sum += held[end].money.amount
             while sum > line.money.amount {

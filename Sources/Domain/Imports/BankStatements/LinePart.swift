@@ -22,7 +22,9 @@ package struct LinePart: Record, Hashable {
     var isKeepers: Bool { [.deposit, .bounce, .refund].contains(action) || action == .pay && target?.kind == .claim }
 
     init(_ action: Action, _ target: MoneyReference?, amount: Int64) {
-        (self.action, self.target, self.amount) = (action, target, amount)
+        self.action = action
+        self.target = target
+        self.amount = amount
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

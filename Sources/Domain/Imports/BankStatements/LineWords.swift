@@ -29,7 +29,8 @@ struct LineWords {
     init(_ line: LineFacts) {
         names = line.possibleDonors.map { PersonName.Comparison(PersonName($0.name)) }
         wordsOfPayer = (line.entry.donor?.name ?? line.description ?? "").searchWords
-        (words, codes) = (line.words, line.codes)
+        words = line.words
+        codes = line.codes
     }
 
     func hasName(of label: MoneyLabel) -> Bool {
@@ -47,7 +48,8 @@ struct LineWords {
     }
 
     func evidence(for entry: BankEntry, _ label: MoneyLabel) -> LineOption.Evidence {
-        let (item, isNamed) = (entry.item, hasName(of: label))
+        let item = entry.item
+        let isNamed = hasName(of: label)
         let hasCode = item.codes.contains(where: codes.contains)
         if item.method?.account == .hand, entry.movement == .received {
             // A line with the payer's name or invoice is more likely a transfer that replaces the cheque.

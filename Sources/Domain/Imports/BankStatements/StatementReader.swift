@@ -70,7 +70,8 @@ struct StatementReader {
             payment.transactionID = payment.entry.reference
         }
         payment.isNegative = payment.isNegative || isMarkedOutgoing(cells)
-        (payment.isDebit, payment.entry.method) = (payment.isNegative, .transfer)
+        payment.isDebit = payment.isNegative
+        payment.entry.method = .transfer
         let content = reader.content(of: payment, isUnpaid: false, cells)
 
         let hasNameParts = payerIndex == nil && reader.layout.columns[.lastName] != nil

@@ -32,7 +32,8 @@ extension BatchPlanner {
         target: MoneyReference? = nil
     ) {
         guard var decision = newDecision(kind, candidate) else { return }
-        (decision.gift, decision.target) = (gift, target)
+        decision.gift = gift
+        decision.target = target
         decision.donor = decision.offlineGift.flatMap { gifts[$0]?.contact }
         batch.decisions.append(decision)
         operations += Self.operationsPerDecision
@@ -73,7 +74,8 @@ extension BatchPlanner {
         var entry = candidate.payment.entry
         var gift = newGift(entry, from: nil, to: candidate.event)
         deduct(candidate.refunds, candidate, from: &gift)
-        (entry.refunds, entry.donor) = (gift.refunds, candidate.details)
+        entry.refunds = gift.refunds
+        entry.donor = candidate.details
         let contact = candidate.assignedDonor?.id
         batch.payment = LinePayment(
             decision: decision,

@@ -8,7 +8,10 @@ package struct DonorChoice: Record, Hashable {
     package let name: String?
     package var unknownFields = UnknownFields()
 
-    package init(id: DonorID?, name: String? = nil) { (self.id, self.name) = (id, name) }
+    package init(id: DonorID?, name: String? = nil) {
+        self.id = id
+        self.name = name
+    }
 
     /// Validates the choice, and replaces the name or email address of an existing donor with that donor's id.
     ///

@@ -16,7 +16,9 @@ extension GiftImports {
         let donor: DonorChoice?
 
         package init(_ kind: LineDecision.Kind, target: UInt64?, donor: DonorChoice?) {
-            (self.kind, self.target, self.donor) = (kind, target, donor)
+            self.kind = kind
+            self.target = target
+            self.donor = donor
         }
     }
 
@@ -65,7 +67,8 @@ extension GiftImports {
         _ batch: inout ImportBatch,
         _ snapshot: Snapshot
     ) async throws {
-        let (old, upload) = (current.decision, batch.upload)
+        let old = current.decision
+        let upload = batch.upload
         if new.kind == .open { return try await planReopening(current, &batch, snapshot) }
         if let rule = Self.violatedRule(changing: old, to: new.kind) {
             throw DomainError.invalid("/decision", "unknown-value", rule)
@@ -169,7 +172,8 @@ extension GiftImports {
         _ batch: inout ImportBatch,
         _ snapshot: Snapshot
     ) async throws -> OfflineGiftID {
-        let (upload, now) = (batch.upload, snapshot.timestamp.instant)
+        let upload = batch.upload
+        let now = snapshot.timestamp.instant
         var gift = try await upload.newGift(entry, from: contact, to: old?.event ?? upload.event, at: now, context)
         gift.certifiedElsewhere = old?.certifiedElsewhere ?? gift.certifiedElsewhere
         batch.added.append((gift, entry.donor))
@@ -186,7 +190,8 @@ extension GiftImports {
     ) async throws {
         let sales = try await snapshot.sales(createdBy: decision).filter { $0.payment.status != .removed }
         var isNeeded = try await snapshot.reliance(on: sales, of: decision, context) != nil
-        (batch.removedSales, batch.reversed) = (sales.map(\.id), decision)
+        batch.removedSales = sales.map(\.id)
+        batch.reversed = decision
         let ids = decision.created(.offlineGift).map { OfflineGiftID($0.id) }
         let gifts = try await snapshot.offlineGifts(withIDs: ids, of: decision.organization).compactMap(\.self)
         let dependents = try await ImportDependents(of: gifts, rows: [:], in: batch.upload, snapshot, context)
@@ -207,7 +212,11 @@ extension GiftImports {
 
 extension LineDecision {
     fileprivate mutating func reset(to new: Kind) {
-        (kind, gift, target, order, donor) = (new, nil, nil, nil, nil)
+        kind = new
+        gift = nil
+        target = nil
+        order = nil
+        donor = nil
         parts = []
         text = nil
         answer = nil

@@ -55,7 +55,8 @@ extension GiftImports {
         let lines = decisions.map { decision in
             let subject = decision.claims.last.flatMap { subjects[$0] }
             var entry = OfflineGiftEntry(amount: decision.money.amount, date: decision.date, method: .other, donor: nil)
-            (entry.donor, entry.reference) = (subject?.names.first.map { ContactDetails(name: $0) }, subject?.reference)
+            entry.donor = subject?.names.first.map { ContactDetails(name: $0) }
+            entry.reference = subject?.reference
             return LineFacts(entry: entry)
         }
         let matches = try await matcher.matches(of: lines, snapshot)

@@ -31,7 +31,8 @@ struct KnownLayout: Record {
         self.isBank = isBank
         guard isBank else { return }
         var rules = ImportRules(timeZone: nil)
-        (rules.choices, rules.hasChosenExtraColumns) = (old.choices, old.hasChosenExtraColumns)
+        rules.choices = old.choices
+        rules.hasChosenExtraColumns = old.hasChosenExtraColumns
         rules.choices[ImportFilter.Value.possibleRefund.id] = nil
         answered = layout
         answered?.headers = []
@@ -46,7 +47,8 @@ struct KnownLayout: Record {
         guard let answered, let rules = answered.rules else { return }
         layout.rules?.choices = rules.choices
         guard answered.hasChosenColumns || rules.hasChosenExtraColumns else { return }
-        (layout.columns, layout.hasChosenColumns) = (answered.columns, answered.hasChosenColumns)
+        layout.columns = answered.columns
+        layout.hasChosenColumns = answered.hasChosenColumns
         layout.rules?.hasChosenExtraColumns = rules.hasChosenExtraColumns
     }
 

@@ -54,7 +54,8 @@ struct LineCounter {
         let lists = digests.map { DecisionKeys.all(of: organization).appending($0) }
         let stored = try await snapshot.decisions(under: lists, limit: Self.maxEqualLinesByBalance, of: organization)
         for (digest, decided) in zip(digests, stored) where decided.count < Self.maxEqualLinesByBalance {
-            let (equal, rules) = (groups[digest] ?? [], reader.layout.rules)
+            let equal = groups[digest] ?? []
+            let rules = reader.layout.rules
             let separate = rules?.reconciles == true ? Set(equal.map(\.number)) : rules?.separateLines ?? []
             renumber(equal, among: decided, separate: separate, &result)
         }

@@ -130,7 +130,10 @@ package struct LineDecision: Record, Hashable {
     }
 
     init(_ kind: Kind, _ id: LineID, _ payment: ImportedPayment, layout: UInt64, in upload: GiftImport) {
-        (organization, self.id, self.kind, self.layout) = (upload.organization, id, kind, layout)
+        organization = upload.organization
+        self.id = id
+        self.kind = kind
+        self.layout = layout
         date = payment.entry.date
         money = Money(payment.isNegative ? -payment.entry.amount : payment.entry.amount, upload.currency)
     }

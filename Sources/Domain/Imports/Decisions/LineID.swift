@@ -30,7 +30,8 @@ struct LineKey {
 
     init?(_ book: ContactBook?, _ secrets: any SecretMaker) {
         guard let bytes = book?.lineKey else { return nil }
-        (key, self.secrets) = (DonorDigest(bytes: bytes), secrets)
+        key = DonorDigest(bytes: bytes)
+        self.secrets = secrets
     }
 
     func digest(of bytes: some Sequence<UInt8>) -> UInt64 { secrets.donorDigest(of: Array(bytes), after: key).short }
@@ -45,7 +46,8 @@ extension ImportRowReader {
     }
 
     func content(of payment: ImportedPayment, isUnpaid: Bool, _ cells: [String]) -> [UInt8] {
-        let (entry, id) = (payment.entry, payment.transactionID ?? "")
+        let entry = payment.entry
+        let id = payment.transactionID ?? ""
         let day = !id.isEmpty && TransactionSlots.isFromGateway(id) ? 0 : payment.writtenDate.daysSince1970
         var bytes: [UInt8] = []
         bytes.reserveCapacity(96)

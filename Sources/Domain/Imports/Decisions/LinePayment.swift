@@ -20,11 +20,15 @@ struct LinePayment {
     /// - Parameter book: The donor book, which the caller saves.
     func write(for upload: GiftImport, in book: DonorBook, _ context: DonorContext) async throws -> LineDecision? {
         guard let event = due.event else { return nil }
-        var (decision, entry, contact) = (decision, entry, contact)
+        var decision = decision
+        var entry = entry
+        var contact = contact
         if due.kind == .invoice {
             guard let sale = try await payInvoice(of: event, for: upload, in: book.txn, context) else { return nil }
-            (decision.target, decision.order) = (MoneyReference(.sale, sale.rawValue), due.id)
-            (entry.amount, entry.refunds) = (returnsExcess ? 0 : entry.amount - amount, [])
+            decision.target = MoneyReference(.sale, sale.rawValue)
+            decision.order = due.id
+            entry.amount = returnsExcess ? 0 : entry.amount - amount
+            entry.refunds = []
             if entry.amount == 0 { return decision }
         } else {
             guard let promise = try await context.promises?.promise(due, in: book.txn, book.reader.snapshot),
@@ -32,7 +36,8 @@ struct LinePayment {
             else { return nil }
             decision.target = due
             if let person = promise.person, entry.donor.map({ $0.personName.mayBe(person.personName) }) ?? true {
-                (entry.donor, entry.showsName) = (person, promise.showsName)
+                entry.donor = person
+                entry.showsName = promise.showsName
                 contact = try await record(of: promise.user, named: person.name, in: book) ?? contact
             }
         }
@@ -40,7 +45,8 @@ struct LinePayment {
         gift.certifiedElsewhere = gift.certifiedElsewhere ?? false
         gift = try await book.add([(gift, contact == nil ? entry.donor : nil)])[0]
         if due.kind == .promise { try await context.promises?.apply(gift, to: due, in: book.txn) }
-        (decision.gift, decision.donor) = (gift.id, gift.contact)
+        decision.gift = gift.id
+        decision.donor = gift.contact
         return decision
     }
 
@@ -93,7 +99,9 @@ extension GiftImport {
     ) async throws -> OfflineGift {
         let new: OfflineGiftID = try await context.services.ids.mint()
         var gift = OfflineGift(new, entry, from: contact, to: event, of: organization, in: currency, at: now)
-        (gift.importID, gift.row, gift.certifiedElsewhere) = (id, .zero, layout?.rules?.certifiedElsewhere)
+        gift.importID = id
+        gift.row = .zero
+        gift.certifiedElsewhere = layout?.rules?.certifiedElsewhere
         return gift
     }
 }

@@ -38,7 +38,8 @@ extension DonorFinder {
 
     /// Returns gifts by the id of their donor. The result includes the gifts near the day of each of the donor's rows.
     func gifts(of donors: [[Donor]], near days: [Int]) async throws -> [DonorID: [Gift]] {
-        var (ranges, seen): ([KeyRange], Set<KeyRange>) = ([], [])
+        var ranges: [KeyRange] = []
+        var seen: Set<KeyRange> = []
         for (day, donors) in zip(days, donors) {
             for record in donors.flatMap(\.records) where record.giftCount > 0 {
                 let range = Self.range(near: day...day, in: DonorKeys.gifts(from: record.id, of: organization))
@@ -59,7 +60,8 @@ extension DonorFinder {
         guard !distinct.isEmpty else { return found }
         let zone = try await reader.zone()
         try await reader.visitShares(from: distinct) { root, share in
-            let (day, money) = (zone.date(at: share.givenAt), Money(share.leg.amount, share.donation.currency))
+            let day = zone.date(at: share.givenAt)
+            let money = Money(share.leg.amount, share.donation.currency)
             found[root, default: []].append(
                 Gift(id: share.leg.transfer.rawValue, day: day.daysSince1970, money: money, offline: nil)
             )

@@ -29,7 +29,10 @@ package struct MoneyReference: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     package init(_ kind: Kind, _ id: UInt64, event: EventID? = nil, holder: UserID? = nil) {
-        (self.kind, self.id, self.event, self.holder) = (kind, id, event, holder)
+        self.kind = kind
+        self.id = id
+        self.event = event
+        self.holder = holder
     }
 
     init(_ gift: OfflineGiftID) { self.init(.offlineGift, gift.rawValue) }
@@ -86,8 +89,14 @@ package struct MoneyItem: Sendable {
         codes: [Code] = [],
         payment: OfflinePayment? = nil
     ) {
-        (self.id, self.money, self.date, self.payment, isDue) = (id, money, date, payment, id.kind.isDue)
-        (self.names, self.reference, self.codes) = (names.compactMap(\.self), reference, codes)
+        self.id = id
+        self.money = money
+        self.date = date
+        self.payment = payment
+        isDue = id.kind.isDue
+        self.names = names.compactMap(\.self)
+        self.reference = reference
+        self.codes = codes
     }
 
     package init(_ gift: ReceivedGift) {

@@ -35,7 +35,9 @@ final class MoneyMatcher {
     private var organization: OrganizationID { upload.organization }
 
     init(_ upload: GiftImport, hasDecisions: Bool, payers: Payers = .own, _ context: DonorContext) {
-        (self.upload, self.hasDecisions, self.context) = (upload, hasDecisions, context)
+        self.upload = upload
+        self.hasDecisions = hasDecisions
+        self.context = context
         isStatement = upload.isStatement
         self.payers = upload.isStatement ? payers : .own
         scanBudget = upload.isStatement ? Self.maxScannedGifts.statement : Self.maxScannedGifts.other

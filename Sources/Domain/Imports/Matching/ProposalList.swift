@@ -57,7 +57,8 @@ struct ProposalList {
     }
 
     private mutating func removeTaken(met: [UInt64: Int]) {
-        var (met, seen) = (met, Set<MoneyReference>())
+        var met = met
+        var seen = Set<MoneyReference>()
         for match in lines.flatMap(\.recorded) where seen.insert(match.id).inserted {
             guard let row = match.row, met[row, default: 0] > 0 else { continue }
             met[row, default: 0] -= 1
@@ -92,7 +93,8 @@ struct ProposalList {
 
     /// Offers each line an invoice or a promise, and returns the lines that probably pay theirs.
     private mutating func assignDues(besides matches: [MoneyMatch?]) -> Set<Int> {
-        var (paid, likely): ([MoneyReference: Int64], Set<Int>) = ([:], [])
+        var paid: [MoneyReference: Int64] = [:]
+        var likely: Set<Int> = []
         let order = lines.indices.filter { !lines[$0].due.isEmpty }
             .map { (lines[$0].answer?.isPayment == true ? 0 : 1, lines[$0].due[0].isQuoted ? 0 : 1, lines[$0].day, $0) }
         for (_, _, _, index) in order.sorted(by: { $0 < $1 }) {

@@ -113,7 +113,8 @@ struct CalendarEntry {
         let year = max(meeting.start.date.year, zone.date(at: stamp).year)
         let near = zone.clockChanges(in: year - 1...year + Self.clockChangeYears).flatMap { change in
             let margin = Duration.seconds(abs(change.offsetAfter - change.offsetBefore) + 1)
-            let (from, to) = (change.at.advanced(by: .zero - margin), change.at.advanced(by: margin))
+            let from = change.at.advanced(by: .zero - margin)
+            let to = change.at.advanced(by: margin)
             return timetable.occurrences(from: from, to: to, limit: Self.maxClockChangeOccurrences) {
                 Span($0.start, $0.startsAt, minutes: $0.durationMinutes, in: zone).touchesClockChange
             }
@@ -174,7 +175,10 @@ private struct Span {
     let zone: NamedTimeZone
 
     init(_ local: LocalDateTime, _ start: Instant, minutes: Int, in zone: NamedTimeZone) {
-        (self.local, self.start, self.minutes, self.zone) = (local, start, minutes, zone)
+        self.local = local
+        self.start = start
+        self.minutes = minutes
+        self.zone = zone
         end = start.advanced(by: .minutes(minutes))
     }
 

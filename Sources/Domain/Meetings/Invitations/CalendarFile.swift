@@ -37,7 +37,8 @@ package struct CalendarFile: Sendable {
 
         mutating func add(_ entry: CalendarEntry) {
             entry.write(to: &events)
-            let (meeting, series) = (entry.meeting, MeetingTimetable(entry.meeting).series)
+            let meeting = entry.meeting
+            let series = MeetingTimetable(entry.meeting).series
             guard series.rule != nil else { return }
             let starts = ([meeting.start] + meeting.changes.compactMap(\.start)).map(series.zone.instant(of:))
             let last = starts.reduce(series.last?.instant ?? .latest, max)

@@ -94,7 +94,8 @@ struct CalendarReply: Hashable {
 
     /// Decodes a `TEXT` value. Returns nil for a blank one.
     private static func unescaped(_ value: String) -> String? {
-        var (text, rest) = ("", value[...])
+        var text = ""
+        var rest = value[...]
         while let next = rest.popFirst() {
             let escaped = next == "\\" ? rest.popFirst() : nil
             text.append(escaped == "n" || escaped == "N" ? "\n" : escaped ?? next)

@@ -7,7 +7,8 @@ import KVStore
 struct CalendarRule: VerificationRule {
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard item.table == .calendarFeeds else { return [] }
-        let (feed, user) = (try item.record(CalendarFeed.self), UserID(try item.number(at: 0)))
+        let feed = try item.record(CalendarFeed.self)
+        let user = UserID(try item.number(at: 0))
         try item.require(CalendarFeed.key(of: user))
         if feed.secret.count != CalendarFeed.secretBytes {
             report.breach("calendar", "the feed of user \(user) has a malformed secret")

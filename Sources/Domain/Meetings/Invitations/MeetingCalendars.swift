@@ -114,7 +114,8 @@ package struct MeetingCalendars: Sendable {
         let user = try await owner(ofFeed: token, in: snapshot)
         let now = snapshot.timestamp.instant
         var filter = MeetingFilter()
-        (filter.isOwn, filter.from) = (true, now.advanced(by: .zero - Self.feedHistory))
+        filter.isOwn = true
+        filter.from = now.advanced(by: .zero - Self.feedHistory)
         var builder = CalendarFile.Builder()
         var count = 0
         let remembering = snapshot.remembering()

@@ -67,7 +67,8 @@ extension MeetingFact {
         _ meetings: Meetings,
         _ run: JobRun
     ) async throws -> JobChanges {
-        let (organization, snapshot) = (meeting.organization, run.snapshot)
+        let organization = meeting.organization
+        let snapshot = run.snapshot
         let keepsHost = try await meetings.organizers.mayOrganize(meeting.host, for: organization, in: snapshot)
         let user: UserID
         if keepsHost {
@@ -137,7 +138,8 @@ struct MeetingFanOut: Job {
 
     private func continuing(after cursor: [UInt8]) -> MeetingFanOut {
         var rest = self
-        (rest.after, rest.page) = (cursor, page + 1)
+        rest.after = cursor
+        rest.page = page + 1
         return rest
     }
 

@@ -32,7 +32,8 @@ enum MeetingInvitations {
     @Sendable private static func eraseNameInAnswers(_ context: inout ErasureContext) async throws -> [UInt8]? {
         let invitations = MeetingKeys.invitations(of: context.user)
         let cursor = context.cursor ?? [0]
-        let (place, inner) = (cursor.dropFirst().prefix(Int(cursor[0])), cursor.dropFirst(1 + Int(cursor[0])))
+        let place = cursor.dropFirst().prefix(Int(cursor[0]))
+        let inner = cursor.dropFirst(1 + Int(cursor[0]))
         let start = invitations.bytes + place
         func cursorAt(_ key: [UInt8]) -> [UInt8] {
             [UInt8(invitations.place(of: key).count)] + invitations.place(of: key)
@@ -75,7 +76,8 @@ enum MeetingInvitations {
         _ context: inout ErasureContext
     ) async throws -> [UInt8]? {
         let hosts = try await context.snapshot.meeting(entry.meeting).record.hosts
-        var (position, place) = (0, after ?? [])
+        var position = 0
+        var place = after ?? []
         if place.starts(with: successorMark) {
             position = place.dropFirst(successorMark.count).prefix(4).reduce(0) { $0 << 8 | Int($1) }
             place = Array(place.dropFirst(successorMark.count + 4))

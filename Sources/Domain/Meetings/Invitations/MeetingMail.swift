@@ -59,12 +59,19 @@ struct MeetingMail {
         isWithheld = try await mail.snapshot.isWithheld(meeting)
         // A cancellation must not spread the texts once more.
         if isWithheld || attendee.record.isRemoved {
-            (meeting.location, meeting.link, meeting.agenda, meeting.cancelReason) = (nil, nil, nil, nil)
-            (meeting.changes, meeting.heldDetails) = ([], [])
+            meeting.location = nil
+            meeting.link = nil
+            meeting.agenda = nil
+            meeting.cancelReason = nil
+            meeting.changes = []
+            meeting.heldDetails = []
         }
         let timetable = MeetingTimetable(meeting)
         let occurrence = mail.occurrence.map(meeting.slot(onDateOf:))
-        (self.mail, self.meeting, self.attendee, self.timetable) = (mail, meeting, attendee.record, timetable)
+        self.mail = mail
+        self.meeting = meeting
+        self.attendee = attendee.record
+        self.timetable = timetable
         shown = occurrence.flatMap(timetable.occurrence(at:)) ?? timetable.current(at: mail.snapshot.timestamp.instant)
     }
 
@@ -191,28 +198,44 @@ private struct Labels {
     init(_ language: Language) {
         switch language {
         case .english:
-            (organizer, start, end) = ("Organizer:", "Start:", "End:")
-            (location, link, agenda) = ("Location:", "Join online:", "Agenda:")
+            organizer = "Organizer:"
+            start = "Start:"
+            end = "End:"
+            location = "Location:"
+            link = "Join online:"
+            agenda = "Agenda:"
             localStart = "Start in your time:"
             reason = "Reason:"
             withdrawn = "This has been cancelled in the meantime."
         case .german:
-            (organizer, start, end) = ("Organisator:", "Beginn:", "Ende:")
-            (location, link, agenda) = ("Ort:", "Online teilnehmen:", "Tagesordnung:")
+            organizer = "Organisator:"
+            start = "Beginn:"
+            end = "Ende:"
+            location = "Ort:"
+            link = "Online teilnehmen:"
+            agenda = "Tagesordnung:"
             localStart = "Beginn in Ihrer Ortszeit:"
             reason = "Grund:"
             withdrawn = "Das wurde inzwischen abgesagt."
             series = "Dieses Treffen wiederholt sich. Alle Termine finden Sie unter dem Link unten."
         case .spanish:
-            (organizer, start, end) = ("Organiza:", "Inicio:", "Fin:")
-            (location, link, agenda) = ("Lugar:", "Participar en línea:", "Orden del día:")
+            organizer = "Organiza:"
+            start = "Inicio:"
+            end = "Fin:"
+            location = "Lugar:"
+            link = "Participar en línea:"
+            agenda = "Orden del día:"
             localStart = "Inicio en su hora local:"
             reason = "Motivo:"
             withdrawn = "Entretanto se ha cancelado."
             series = "Esta reunión se repite. Todas las fechas están en el enlace de abajo."
         case .french:
-            (organizer, start, end) = ("Organisateur :", "Début :", "Fin :")
-            (location, link, agenda) = ("Lieu :", "Participer en ligne :", "Ordre du jour :")
+            organizer = "Organisateur :"
+            start = "Début :"
+            end = "Fin :"
+            location = "Lieu :"
+            link = "Participer en ligne :"
+            agenda = "Ordre du jour :"
             localStart = "Début à votre heure locale :"
             reason = "Motif :"
             withdrawn = "Cela a été annulé entre-temps."

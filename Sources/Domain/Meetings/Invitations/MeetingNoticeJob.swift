@@ -22,11 +22,17 @@ struct MeetingNoticeJob: Job {
     var home: Home { user.map { Home(of: $0) } ?? Home(of: attendee) }
 
     init(_ message: MeetingMessage, to attendee: MeetingAttendee, number: UInt64) {
-        (self.message, user, self.attendee, self.number) = (message, attendee.user, attendee.id, number)
+        self.message = message
+        user = attendee.user
+        self.attendee = attendee.id
+        self.number = number
     }
 
     init(_ message: MeetingMessage, toOrganizer organizer: UserID, about attendee: AttendeeID, number: UInt64) {
-        (self.message, user, self.attendee, self.number) = (message, organizer, attendee, number)
+        self.message = message
+        user = organizer
+        self.attendee = attendee
+        self.number = number
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {

@@ -20,7 +20,10 @@ struct ReplyHistory: Record, Hashable {
         var unknownFields = UnknownFields()
 
         init(_ occurrence: LocalDateTime?, _ answer: MeetingAnswer, sequence: UInt64, stamp: Instant) {
-            (self.occurrence, self.answer, self.sequence, self.stamp) = (occurrence, answer, sequence, stamp)
+            self.occurrence = occurrence
+            self.answer = answer
+            self.sequence = sequence
+            self.stamp = stamp
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {

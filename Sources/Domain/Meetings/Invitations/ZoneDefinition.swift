@@ -23,18 +23,22 @@ struct ZoneDefinition {
         var isEndless = false
 
         init(_ change: ClockChange) {
-            (first, last, ordinals) = (change, change, Self.ordinals(of: change.onset.date))
+            first = change
+            last = change
+            ordinals = Self.ordinals(of: change.onset.date)
         }
 
         /// Adds next year's change, and returns false if it does not follow the rule.
         mutating func extend(by change: ClockChange) -> Bool {
-            let (old, new) = (last.onset, change.onset)
+            let old = last.onset
+            let new = change.onset
             let common = ordinals.filter(Self.ordinals(of: new.date).contains)
             guard (change.offsetBefore, change.offsetAfter) == (last.offsetBefore, last.offsetAfter),
                 new.date.year == old.date.year + 1, new.date.month == old.date.month,
                 new.date.dayOfWeek == old.date.dayOfWeek, new.minuteOfDay == old.minuteOfDay, !common.isEmpty
             else { return false }
-            (last, ordinals) = (change, common)
+            last = change
+            ordinals = common
             return true
         }
 

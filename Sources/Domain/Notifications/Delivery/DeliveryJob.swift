@@ -34,7 +34,11 @@ struct DeliveryJob<Lane: DeliveryLane>: Job {
         circuit = delivery.subscription?.rawValue ?? (Lane.self == UrgentLane.self ? UInt64(provider.rawValue) : nil)
     }
 
-    init(mail: DeliveryID) { (delivery, webhook, circuit) = (mail, nil, nil) }
+    init(mail: DeliveryID) {
+        delivery = mail
+        webhook = nil
+        circuit = nil
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         delivery = try reader.id(1)

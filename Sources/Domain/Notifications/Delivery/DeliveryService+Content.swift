@@ -22,7 +22,8 @@ extension DeliveryService {
         content.letterhead = sender.letterhead
         content.senderName = sender.displayName(or: settings.sender.name)
         content.replyTo = content.replyTo ?? sender.replyTo
-        (content.language, content.siteURL) = (mail.language, settings.siteURL)
+        content.language = mail.language
+        content.siteURL = settings.siteURL
         try await attachDocuments(to: &content, of: mail, attempt: attempt)
 
         var text = NoticeText(

@@ -69,7 +69,8 @@ struct SendingRate {
         let observed = Double(recentlyAccepted.count { now.duration(since: $0) < .seconds(1) })
         guard let limit = learned else {
             learned = Limit(perSecond: max(2, observed), decreasedAt: now)
-            (tokens, filledAt) = (min(tokens, 0), now)
+            tokens = min(tokens, 0)
+            filledAt = now
             return
         }
         // Mails that were in flight together are refused together.

@@ -36,7 +36,8 @@ public struct Bounces: Sendable {
             _ = try await services.database.transact { txn in
                 if report.isUnknownMailbox { try await txn.markBounced(address: address, at: services.now) }
                 guard numbers.count == 4 else { return }
-                let (id, tracking) = (DeliveryID(numbers[1]), MailTracking(owner: numbers[2], part: numbers[3]))
+                let id = DeliveryID(numbers[1])
+                let tracking = MailTracking(owner: numbers[2], part: numbers[3])
                 try await templates.record(.bounced, reason: report.reason, of: id, tracking, at: services.now, txn)
             }
             return report.isUnknownMailbox

@@ -72,7 +72,9 @@ struct MailBody {
     /// A line that is only a URL becomes a link. One to this site is labelled by the line above it or, if it is the
     /// first, by `action`. Any other shows where it leads.
     private func paragraphs(_ texts: [String], action: String? = nil, firstLink: String, otherLinks: String) -> String {
-        var (html, style, action) = ("", firstLink, action?.htmlEscaped)
+        var html = ""
+        var style = firstLink
+        var action = action?.htmlEscaped
         var lines: [String] = []
         let all = texts.joined(separator: "\n\n") + "\n"
         for line in all.split(separator: "\n", omittingEmptySubsequences: false) {
@@ -86,7 +88,8 @@ struct MailBody {
                 let label = takeLabel(from: &lines) ?? action
             {
                 lines.append("<a href=\"\(escaped)\" style=\"\(style)\">\(label)</a>")
-                (style, action) = (otherLinks, nil)
+                style = otherLinks
+                action = nil
             } else {
                 lines.append("<a href=\"\(escaped)\">\(escaped)</a>")
             }

@@ -36,7 +36,8 @@ package struct MailGrant: Record {
             var grant = try await txn.record(Self.self, at: keys.appending(id))?.record ?? Self()
             let now = database.estimatedNow.instant
             if let end = grant.leasedUntil, now < end, grant.holder != holder { return nil }
-            (grant.holder, grant.leasedUntil) = (holder, now.advanced(by: leaseTime))
+            grant.holder = holder
+            grant.leasedUntil = now.advanced(by: leaseTime)
             // The mail about a full disk needs a token too.
             txn.allowDiskReserve()
             txn.put(grant, at: keys.appending(id))
@@ -49,7 +50,10 @@ package struct MailGrant: Record {
         _ = try await database.transact { txn in
             guard var grant = try await txn.record(Self.self, at: Self.keys.appending(id))?.record else { return }
             if let successor, grant.sealedToken == sealedToken { grant.sealedToken = successor }
-            if grant.holder == holder { (grant.holder, grant.leasedUntil) = (nil, nil) }
+            if grant.holder == holder {
+                grant.holder = nil
+                grant.leasedUntil = nil
+            }
             txn.allowDiskReserve()
             txn.put(grant, at: Self.keys.appending(id))
         }

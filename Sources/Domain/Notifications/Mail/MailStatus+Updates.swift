@@ -46,7 +46,9 @@ extension TemplateCatalog {
             // A bounce can arrive before the attempt's result is recorded.
             status.fate != .bounced, (status.fate, status.delayedUntil) != (fate, until)
         else { return }
-        (status.fate, status.changedAt, status.delayedUntil) = (fate, now, until)
+        status.fate = fate
+        status.changedAt = now
+        status.delayedUntil = until
         txn.put(status, at: tracking.key)
         if fate.isFailure { try await provider(of: status.notice)?.mailFailed(status, reason: reason, in: txn) }
     }

@@ -60,9 +60,11 @@ package final class MailTokens: Sendable {
 
     private static func encode(_ bytes: [UInt8]) -> String {
         var text: [UInt8] = []
-        var (buffer, bits) = (0, 0)
+        var buffer = 0
+        var bits = 0
         for byte in bytes {
-            (buffer, bits) = ((buffer << 8 | Int(byte)) & 0xFFFF, bits + 8)
+            buffer = (buffer << 8 | Int(byte)) & 0xFFFF
+            bits = bits + 8
             while bits >= 5 {
                 bits -= 5
                 text.append(alphabet[buffer >> bits & 31])
@@ -76,10 +78,12 @@ package final class MailTokens: Sendable {
     private static func decode(_ token: String) -> [UInt8]? {
         let text = token.lowercased()
         var bytes: [UInt8] = []
-        var (buffer, bits) = (0, 0)
+        var buffer = 0
+        var bits = 0
         for character in text.utf8 {
             guard let value = alphabet.firstIndex(of: character) else { return nil }
-            (buffer, bits) = ((buffer << 5 | value) & 0xFFFF, bits + 5)
+            buffer = (buffer << 5 | value) & 0xFFFF
+            bits = bits + 5
             guard bits >= 8 else { continue }
             bits -= 8
             bytes.append(UInt8(truncatingIfNeeded: buffer >> bits))

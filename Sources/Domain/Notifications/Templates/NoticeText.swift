@@ -79,7 +79,8 @@ extension TemplateCatalog {
         in language: Language,
         _ snapshot: Snapshot
     ) async throws -> NoticeText {
-        let (facts, subject) = (notification.facts, notification.subject)
+        let facts = notification.facts
+        let subject = notification.subject
         let words = notice.words(in: language, for: facts)
         let showsTime = facts.contains { fact in
             guard case .instant = fact.value else { return false }

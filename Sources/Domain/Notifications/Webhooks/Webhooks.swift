@@ -137,7 +137,10 @@ public struct Webhooks: Sendable {
             if let status = change.status, status != webhook.status {
                 webhook.status = status
                 // Restart the three-day period after which a failing webhook is disabled.
-                if status == .active { (webhook.lastSuccess, webhook.pausedAt) = (now, nil) }
+                if status == .active {
+                    webhook.lastSuccess = now
+                    webhook.pausedAt = nil
+                }
             }
             return webhook
         }

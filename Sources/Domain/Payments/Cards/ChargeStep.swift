@@ -54,7 +54,8 @@ package struct ChargeReport: Hashable {
 
     init(succeeded intent: PaymentIntent) {
         self.init(intent.id, .succeeded(fee: intent.fee))
-        (method, charged) = (intent.method, intent.charged)
+        method = intent.method
+        charged = intent.charged
     }
 }
 
@@ -154,8 +155,10 @@ extension Payments {
         timeout: Duration
     ) async -> GatewayResponse<PaymentIntent> {
         var charge = CardCharge(payment: payment.id, money: payment.money, source: payment.source)
-        (charge.keepsCard, charge.keptCard) = (payment.keepsCard, payment.keptCard)
-        (charge.description, charge.memo) = (payment.dashboardText, payment.memo)
+        charge.keepsCard = payment.keepsCard
+        charge.keptCard = payment.keptCard
+        charge.description = payment.dashboardText
+        charge.memo = payment.memo
         if payment.isUnattended { charge.statementName = await statementName(of: payment) }
         do { charge.ledger = try await ledger.id() } catch {
             return .failure(GatewayError(.unknown, "The store cannot be read now."))
@@ -178,7 +181,8 @@ extension Payments {
         at gateway: any ExtendedGateway,
         until end: Instant
     ) async -> ChargeReport {
-        var (intent, id) = (start, start.id)
+        var intent = start
+        let id = start.id
         for round in 0..<Self.maxSteps {
             let step = ChargeStep(intent, of: payment, at: services.now)
             if case .end(let report) = step { return report }

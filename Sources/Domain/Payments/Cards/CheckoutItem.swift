@@ -36,7 +36,8 @@ package struct CheckoutItem: Sendable {
 
     package static func tickets(_ count: Int64, for event: String) -> CheckoutItem {
         // The gateway's page shows a limited length, which must leave room for an added gift.
-        let (name, s) = (String(event.unicodeScalars.prefix(90)), count == 1 ? "" : "s")
+        let name = String(event.unicodeScalars.prefix(90))
+        let s = count == 1 ? "" : "s"
         return CheckoutItem(
             en: "\(count) ticket\(s) for \(name)",
             de: "\(count) Ticket\(s) für \(name)",

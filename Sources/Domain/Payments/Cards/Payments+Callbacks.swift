@@ -84,7 +84,8 @@ extension Payments {
             guard try await txn.get(key.bytes) == nil else { return }
             if txn.level >= .dataGaps, try await txn.rebuiltCharge(intent.id) != nil { return }
             var unmatched = UnmatchedIntent(payment, ids[0])
-            (unmatched.reason, unmatched.event) = (obstacle?.reason, obstacle?.event)
+            unmatched.reason = obstacle?.reason
+            unmatched.event = obstacle?.event
             try txn.insert(unmatched, at: key)
             let clearing = LedgerAccount.platform(.gatewayClearing, home)
             try Ledger.post(

@@ -35,7 +35,8 @@ extension Payments {
         }
         if storesTurns, let turn = await monitor.takeTurn(callInterval: callInterval, at: services.now) {
             var report = ChargeReport(nil, .wait)
-            (report.turn, report.firstPoll) = (turn, turn.advanced(by: Self.turnGrace))
+            report.turn = turn
+            report.firstPoll = turn.advanced(by: Self.turnGrace)
             return report
         }
         return await creations.once(for: payment.id, at: services.now) {

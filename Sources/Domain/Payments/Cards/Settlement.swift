@@ -63,7 +63,8 @@ struct Settlement {
     ///
     /// - Parameter old: The payment as read in `txn`.
     func write(over old: Payment, in txn: Transaction) async throws -> Payment {
-        var (payment, stored) = (old, old)
+        var payment = old
+        var stored = old
         func save() async throws {
             try await txn.save(payment, replacing: stored)
             stored = payment
@@ -159,9 +160,8 @@ struct Settlement {
     private func refundLatePayment(_ payment: inout Payment, in txn: Transaction) async throws(TransactionError) {
         payment.refunded = payment.money.amount
         let home = Home(namedBy: payment.id)
-        let (clearing, suspense) = (
-            LedgerAccount.platform(.gatewayClearing, home), LedgerAccount.platform(.suspense, home)
-        )
+        let clearing = LedgerAccount.platform(.gatewayClearing, home)
+        let suspense = LedgerAccount.platform(.suspense, home)
         let arrival = Transfer(
             id: TransferID(ids[1]),
             from: clearing,

@@ -115,7 +115,8 @@ struct DisputeChange: Sendable {
         _ services: Services,
         _ snapshot: Snapshot
     ) async throws -> Part {
-        let (payer, currency) = (payment.record.payer, payment.record.money.currency)
+        let payer = payment.record.payer
+        let currency = payment.record.money.currency
         let loss = Part(share: Dispute.Share(event: change.event, change.purse, change.amount, isLoss: true))
         if change.isLoss { return loss }
         if change.isSeller { return Part(share: change) }
@@ -164,7 +165,8 @@ struct DisputeChange: Sendable {
     }
 
     private func take(_ part: Part, _ booking: inout PaymentBooking, in txn: Transaction) async throws {
-        let (share, clearing) = (part.share, booking.clearing)
+        let share = part.share
+        let clearing = booking.clearing
         if let event = share.event, let withdrawal = part.withdrawal {
             let reference = dispute.payment.rawValue
             for transfer in try withdrawal.transfers(
@@ -197,7 +199,8 @@ struct DisputeChange: Sendable {
     }
 
     private func give(_ part: Part, _ booking: inout PaymentBooking, in txn: Transaction) async throws {
-        let (share, amount) = (part.share, -part.share.amount)
+        let share = part.share
+        let amount = -part.share.amount
         if share.isLoss {
             try booking.move(amount, from: booking.clearing, to: booking.platform(.disputeLoss), .disputeWon)
         } else if let event = share.event {

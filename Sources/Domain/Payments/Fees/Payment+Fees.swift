@@ -34,7 +34,8 @@ extension Payment {
         guard new != old else { return }
         let before = old.reserves(of: money)
         for (index, reserve) in new.reserves(of: money).enumerated() {
-            let (share, difference) = (new.shares[index], reserve - (before.isEmpty ? 0 : before[index]))
+            let share = new.shares[index]
+            let difference = reserve - (before.isEmpty ? 0 : before[index])
             if difference != 0 {
                 try txn.add(
                     difference,

@@ -31,7 +31,10 @@ struct RecipientFees: Record, Hashable {
         var unknownFields = UnknownFields()
 
         init(_ credit: PaymentCredit) {
-            (event, fund, gross, home) = (credit.event, credit.fund, credit.amount, credit.home)
+            event = credit.event
+            fund = credit.fund
+            gross = credit.amount
+            home = credit.home
         }
 
         init(from reader: inout RecordReader) throws(RecordError) {

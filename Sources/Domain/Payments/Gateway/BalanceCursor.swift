@@ -30,7 +30,9 @@ package struct BalanceCursor: Hashable, Sendable {
         guard parts.count >= 2 else { return }
         switch parts[0] {
         case "older": query = .olderThan(parts[1])
-        case "newer": (query, checkpoint) = (.newerThan(parts[1]), parts.count > 2 ? parts[2] : nil)
+        case "newer":
+            query = .newerThan(parts[1])
+            checkpoint = parts.count > 2 ? parts[2] : nil
         default: break
         }
     }

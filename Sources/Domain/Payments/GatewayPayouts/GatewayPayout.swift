@@ -137,8 +137,11 @@ package struct GatewayPayoutLine: Record, Hashable {
     package var net: Int64 { gross - fee }
 
     init(_ entry: BalanceEntry, _ part: PaymentCredit, gross: Int64, fee: Int64) {
-        (kind, created) = (entry.kind == .refundFailure ? .refund : entry.kind, entry.created)
-        (event, fund, subject) = (part.event, part.fund, part.subject)
+        kind = entry.kind == .refundFailure ? .refund : entry.kind
+        created = entry.created
+        event = part.event
+        fund = part.fund
+        subject = part.subject
         intent = part.isAnonymous ? nil : entry.intent
         self.gross = gross
         self.fee = fee

@@ -8,7 +8,8 @@ struct GatewayPayoutRule: VerificationRule {
         var key = item.key
         switch item.table {
         case .gatewayPayoutLines:
-            let (organization, payout) = (OrganizationID(try key.number()), try key.text())
+            let organization = OrganizationID(try key.number())
+            let payout = try key.text()
             let lines = GatewayPayoutKeys.lines(in: payout, of: organization)
             sums[lines, default: GatewayPayoutShare(of: payout)].add(try item.record())
         case .gatewayPayoutShares:

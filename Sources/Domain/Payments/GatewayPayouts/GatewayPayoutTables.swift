@@ -122,7 +122,8 @@ extension GatewayPayout: TableRecord {
         payout.transfers.append(transfer)
         // The backfill can reach a return before it reaches the payout.
         if (entry.created, settled.amount) < (payout.created, 0) {
-            (payout.money, payout.created) = (money, entry.created)
+            payout.money = money
+            payout.created = entry.created
         }
         try await txn.save(payout, replacing: old)
     }

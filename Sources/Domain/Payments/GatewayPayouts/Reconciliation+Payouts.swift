@@ -147,7 +147,8 @@ extension Reconciliation {
         let ids = transactions.compactMap(\.payment) + rebuilt.compactMap { $0?.payment }
         let charged = try await snapshot.payments(withIDs: ids)
         var organizations: [EventID: OrganizationID] = [:]
-        var (items, count) = ([Item](), 0)
+        var items = [Item]()
+        var count = 0
         for (transaction, entry) in zip(transactions, entries) {
             guard let entry, entry.obstacle == nil, count < Self.linesPerCommit else { break }
             var item = Item(entry: entry)

@@ -14,7 +14,8 @@ extension RecordView {
     /// An admin's repayment names no payment, so it counts against every earlier refund. In case of doubt, the platform
     /// therefore bears the cost, and never another guest.
     func liability(for payment: Payment) async throws(TransactionError) -> Int64 {
-        let (wallet, currency) = (LedgerAccount.wallet(payment.payer), payment.money.currency)
+        let wallet = LedgerAccount.wallet(payment.payer)
+        let currency = payment.money.currency
         let balance = try await balance(of: wallet, currency)
         guard balance > 0 else { return 0 }
         let refunds = try await allRecords(Refund.self, under: RefundKeys.refunds(to: payment.payer))
@@ -38,7 +39,8 @@ extension Transaction {
     /// Writes off an amount for a guest. The payer need not own the email address, so the address must not carry a
     /// debt.
     func writeOff(_ amount: Int64, ofGuest account: DebtAccount, as id: TransferID) async throws(TransactionError) {
-        let (now, key) = (try await now(), DebtKeys.writeOffs(of: account))
+        let now = try await now()
+        let key = DebtKeys.writeOffs(of: account)
         let part = DebtSettlement.Part(.gifts, amount, as: id)
         try await DebtSettlement(.writeOff, of: account, [part], made: now, reason: "Guests carry no debts.")
             .post(in: self)

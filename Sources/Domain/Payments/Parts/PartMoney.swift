@@ -101,7 +101,8 @@ extension Payment {
         if let fees, shares.count == weights.count { due = fees.isAwaited ? nil : fees.due(of: money) }
         return credits.enumerated().map { index, credit in
             var part = PartMoney()
-            (part.gatewayID, part.chargeTotal) = (intent, money)
+            part.gatewayID = intent
+            part.chargeTotal = money
             part.fee = shares.first { $0.event == credit.event && $0.fund == credit.fund }?.deducted ?? 0
             part.gatewayFee = due?[giftPart != nil && credit.fund == .gifts ? 1 : index]
             return part

@@ -11,7 +11,8 @@ struct TwoPartPurpose: OwingPurpose, CreditingPurpose {
 
     func succeeded(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> MoneyUse {
         let sell = try await sale.succeeded(payment)
-        let (give, void) = (try await gift.succeeded(payment), try await gift.declined(payment))
+        let give = try await gift.succeeded(payment)
+        let void = try await gift.declined(payment)
         return { txn in
             if try await sell(txn) == .kept { return try await give(txn) }
             try await void(txn)
@@ -45,7 +46,8 @@ struct TwoPartPurpose: OwingPurpose, CreditingPurpose {
     }
 
     private func both(_ prepare: (any PaymentPurpose) async throws -> JobChanges) async throws -> JobChanges {
-        let (first, second) = (try await prepare(sale), try await prepare(gift))
+        let first = try await prepare(sale)
+        let second = try await prepare(gift)
         return { txn in
             try await first(txn)
             try await second(txn)

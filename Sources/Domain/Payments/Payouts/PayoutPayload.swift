@@ -18,8 +18,12 @@ package struct PayoutPayload: WebhookPayload {
     package var subject: UInt64 { id.rawValue }
 
     fileprivate init(_ payout: Payout) {
-        (id, event, fund, money) = (payout.id, payout.event, payout.purse, payout.money)
-        (status, createdAt) = (payout.status, payout.made)
+        id = payout.id
+        event = payout.event
+        fund = payout.purse
+        money = payout.money
+        status = payout.status
+        createdAt = payout.made
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

@@ -41,7 +41,11 @@ struct AcceptedRisk: Record, Hashable {
     private let extent: UInt64
     var unknownFields = UnknownFields()
 
-    init(_ risk: PayoutRisk) { (reason, subject, extent) = (risk.reason.rawValue, risk.subject, risk.extent) }
+    init(_ risk: PayoutRisk) {
+        reason = risk.reason.rawValue
+        subject = risk.subject
+        extent = risk.extent
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         reason = try reader.text(1)

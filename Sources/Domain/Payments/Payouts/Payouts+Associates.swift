@@ -21,9 +21,11 @@ extension Payouts {
         answer: (Payout) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try validate(money.amount, bankAccount)
-        let (user, home) = (key.caller, Home(of: key.caller))
+        let user = key.caller
+        let home = Home(of: key.caller)
         let ids = try await services.ids.mint(at: [home, home])
-        let (id, transferID) = (PayoutID(ids[0]), TransferID(ids[1]))
+        let id = PayoutID(ids[0])
+        let transferID = TransferID(ids[1])
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.payout, id)) { txn in
             let payable = max(0, try await txn.payableEarnings(of: user, money.currency))
@@ -133,9 +135,8 @@ extension Payouts {
 extension RecordView {
     /// Returns an associate's balance less any debt of their wallet. Open payouts are already deducted.
     func payableEarnings(of user: UserID, _ currency: Currency) async throws(TransactionError) -> Int64 {
-        let (earnings, wallet) = (
-            try await balance(of: .associate(user), currency), try await balance(of: .wallet(user), currency)
-        )
+        let earnings = try await balance(of: .associate(user), currency)
+        let wallet = try await balance(of: .wallet(user), currency)
         return Int64(clamping: Int128(earnings) + Int128(min(0, wallet)))
     }
 }

@@ -30,9 +30,8 @@ extension Payouts {
     package func outlook(of id: EventID) async throws -> Outlook {
         let snapshot = try await services.database.snapshot()
         let event = try await snapshot.requiredEvent(id)
-        let (gifts, sales) = (
-            try await cover(of: event, .gifts, snapshot), try await cover(of: event, .sales, snapshot)
-        )
+        let gifts = try await cover(of: event, .gifts, snapshot)
+        let sales = try await cover(of: event, .sales, snapshot)
         let open = try await openPayouts(of: event.id, snapshot)
         func held(_ fund: Fund) -> Int64 { open.filter { $0.purse == fund }.reduce(0) { $0 + $1.money.amount } }
         let spentSales = max(0, try await snapshot.salesSpentByOrganizer(of: event.id) - held(.sales))

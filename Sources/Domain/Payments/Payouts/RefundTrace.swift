@@ -158,7 +158,8 @@ struct RefundTrace: Sendable {
                 unspent[money.currency] = (flag.origin, Int128(money.amount) + (unspent[money.currency]?.amount ?? 0))
                 credits.removeFirst()
             }
-            let (entry, currency) = (posting.entry, posting.entry.money.currency)
+            let entry = posting.entry
+            let currency = posting.entry.money.currency
             let amount = Int128(entry.money.amount)
             if amount > 0 {
                 guard entry.kind == .refund, let flag = refunds[RefundID(entry.reference)] else { continue }

@@ -50,7 +50,8 @@ extension Payments {
         let purchase = try await purpose.rebuild(LostCharge(payer: payer.id, money: money, memo: memo), snapshot)
         var order = order(for: purchase, money, payer)
         if memo.keepsCard || memo.occurrence != nil {
-            (order.keepsCard, order.keptCard) = (memo.keepsCard, intent.keptCard)
+            order.keepsCard = memo.keepsCard
+            order.keptCard = intent.keptCard
         }
         let payment = try await payment(for: order, chargedBy: intent.id, naming: named, begun: memo.begun)
         let isWritten = try await services.database.transact { txn in

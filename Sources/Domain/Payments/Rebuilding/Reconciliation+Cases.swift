@@ -32,7 +32,10 @@ extension Reconciliation {
             begun: entry.created
         )
         // A fee in another currency is booked only with its balance entry, so the platform continues to bear it.
-        if entry.isConverted { (payment.fee, payment.fees) = (0, nil) }
+        if entry.isConverted {
+            payment.fee = 0
+            payment.fees = nil
+        }
         let reversals = try await reversals(of: entry, money, at: Home(namedBy: unmatched.payment))
         let link = RebuiltCharge(payment.id, .init(event: event, admin: admin))
         let isWritten = try await services.database.transact { txn in

@@ -27,7 +27,9 @@ struct BalanceBooking {
     init(_ entry: BalanceEntry, _ outcome: BalanceEntry.Outcome, fee: Fee = .due) {
         self.entry = entry
         self.entry.outcome = outcome
-        (self.entry.payment, self.entry.ledger, self.entry.obstacle) = (nil, nil, nil)
+        self.entry.payment = nil
+        self.entry.ledger = nil
+        self.entry.obstacle = nil
         self.fee = fee
     }
 
@@ -191,7 +193,8 @@ extension Transfer {
     ) {
         guard let money, (1...UInt64(Money.greatestAmount)).contains(money.amount.magnitude) else { return nil }
         let home = Home(namedBy: id)
-        let (clearing, other) = (LedgerAccount.platform(.gatewayClearing, home), LedgerAccount.platform(account, home))
+        let clearing = LedgerAccount.platform(.gatewayClearing, home)
+        let other = LedgerAccount.platform(account, home)
         let (debit, credit) = money.amount > 0 ? (clearing, other) : (other, clearing)
         let transfer = Transfer(
             id: id,

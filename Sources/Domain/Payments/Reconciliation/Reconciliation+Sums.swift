@@ -110,7 +110,8 @@ extension BalanceEntry {
     /// The fee in the payment's currency, rounded half up like the events' fees.
     var convertedFee: Int64 {
         guard let money, let settled, settled.amount != 0 else { return 0 }
-        let (paid, received) = (Int128(money.amount.magnitude), Int128(settled.amount.magnitude))
+        let paid = Int128(money.amount.magnitude)
+        let received = Int128(settled.amount.magnitude)
         let magnitude = (Int128(fee.magnitude) * paid + received / 2) / received
         return fee.signum() * Int64(min(magnitude, Int128(Money.greatestAmount)))
     }

@@ -94,7 +94,10 @@ package final class Reconciliation: Sendable {
             try await updateRun { run, now in
                 run.failure = nil
                 if isComplete { run.completedAt = now } else { run.dueAt = nil }
-                if let balances { (run.balances, run.comparedAt) = (balances, now) }
+                if let balances {
+                    run.balances = balances
+                    run.comparedAt = now
+                }
             }
             var isDone = isComplete ? try await itemizePayouts(gateway, until: deadline) : false
             if isDone { isDone = try await passOnMovements(gateway, until: deadline) }

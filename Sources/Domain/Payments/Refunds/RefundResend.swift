@@ -75,7 +75,10 @@ struct RefundResend: Job {
     ) async throws(TransactionError) {
         var refund = Refund(of: known, amount: known.withheld, id: id, transfer: transferID, begun: now)
         refund.isResend = true
-        if target == .wallet { (refund.target, refund.status) = (.wallet, .succeeded) }
+        if target == .wallet {
+            refund.target = .wallet
+            refund.status = .succeeded
+        }
         let home = Home(namedBy: known.id)
         let transfer = Transfer(
             id: transferID,

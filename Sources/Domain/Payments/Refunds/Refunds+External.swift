@@ -184,10 +184,13 @@ extension Refunds {
         let isSpent = try await snapshot.balance(of: .wallet(payment.payer), payment.money.currency) < amount
         let home = Home(namedBy: payment.id)
         let ids = try await services.ids.mint(at: [home, home])
-        let (id, transferID, now) = (RefundID(ids[0]), TransferID(ids[1]), services.now)
+        let id = RefundID(ids[0])
+        let transferID = TransferID(ids[1])
+        let now = services.now
         return Part(id: id, amount: amount) { txn in
             var refund = Refund(of: payment, amount: amount, id: id, transfer: transferID, begun: now)
-            (refund.status, refund.isExternal) = (.succeeded, true)
+            refund.status = .succeeded
+            refund.isExternal = true
             var transfer = Transfer(
                 id: transferID,
                 from: .wallet(payment.payer),

@@ -94,7 +94,8 @@ struct Withdrawal {
         by balance: EventBalance,
         _ snapshot: Snapshot
     ) async throws -> [Plan]? {
-        var (left, found) = (balance, [Plan]())
+        var left = balance
+        var found = [Plan]()
         for share in shares {
             guard let plan = try await covered(share, by: &left, snapshot) else { return nil }
             found.append(plan)

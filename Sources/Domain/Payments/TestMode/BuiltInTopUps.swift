@@ -21,7 +21,8 @@ package struct BuiltInTopUps: Sendable {
         // A cursor is a home's number, followed by a position in its history.
         var home = Int(request.after?.first ?? 0)
         var after = request.after.flatMap { $0.count > 1 ? Array($0.dropFirst()) : nil }
-        var (items, places): ([TopUp], [[UInt8]]) = ([], [])
+        var items: [TopUp] = []
+        var places: [[UInt8]] = []
         for _ in 0..<Self.scanLimit where home < Home.count {
             let history = LedgerKeys.entries(of: .platform(.gatewayClearing, Home(UInt8(home))))
             let page = try await snapshot.records(
@@ -42,7 +43,8 @@ package struct BuiltInTopUps: Sendable {
 
     /// Counts and sums the built-in top-ups that succeeded.
     func total() async throws -> (count: Int64, sums: CurrencySums) {
-        var (count, sums) = (Int64(0), CurrencySums())
+        var count = Int64(0)
+        var sums = CurrencySums()
         var topUps = ListCursor { try await list($0) }
         while let page = try await topUps.nextPage() {
             try Task.checkCancellation()

@@ -131,7 +131,9 @@ extension LedgerIdentity {
             try Ledger.post(transfer, in: txn)
         }
         record.unreviewed.add(part.amount, part.currency)
-        (record.decision, record.decidedBy, record.decidedAt) = (decision, admin, try await txn.now())
+        record.decision = decision
+        record.decidedBy = admin
+        record.decidedAt = try await txn.now()
         txn.put(record, at: EarlierTestMoney.key)
         return record
     }

@@ -49,7 +49,8 @@ package struct TopUpSettlementTask: MaintenanceTask {
     /// top-ups a scan can skip.
     package mutating func standBy(_ counts: inout MaintenanceCounts) {
         counts.topUpsProcessing = 0
-        (unfinished, since) = (nil, ReconciledSince())
+        unfinished = nil
+        since = ReconciledSince()
     }
 
     private mutating func finish(_ scan: Scan, _ counts: inout MaintenanceCounts) {
@@ -57,6 +58,9 @@ package struct TopUpSettlementTask: MaintenanceTask {
         counts.topUpsProcessing = scan.waiting
         since.looked(oldest: scan.oldest, id: scan.id)
         scansUntilFullScan -= 1
-        if scansUntilFullScan == 0 { (since, scansUntilFullScan) = (ReconciledSince(), Self.fullScanInterval) }
+        if scansUntilFullScan == 0 {
+            since = ReconciledSince()
+            scansUntilFullScan = Self.fullScanInterval
+        }
     }
 }

@@ -22,7 +22,9 @@ struct DebtSums: GlobalVerificationRule {
         case .debtSettlements: return try check(try item.record(), item)
         case .writeOffs:
             var reader = item.key
-            let (kind, id, currency) = (try reader.byte(), try reader.number(), try reader.currency())
+            let kind = try reader.byte()
+            let id = try reader.number()
+            let currency = try reader.currency()
             let debtor: Debtor =
                 kind == 1 ? .user(UserID(id)) : kind == 2 ? .event(EventID(id)) : .associate(UserID(id))
             let key = DebtKeys.writeOffs(of: DebtAccount(debtor, currency))
@@ -82,7 +84,8 @@ struct DebtSums: GlobalVerificationRule {
     }
 
     private mutating func add(_ transfer: Transfer) {
-        let (payment, amount) = (PaymentID(transfer.reference), Int128(transfer.money.amount))
+        let payment = PaymentID(transfer.reference)
+        let amount = Int128(transfer.money.amount)
         let isToGateway = if case .platform(.gatewayClearing, _) = transfer.credit { true } else { false }
         if transfer.label == .withheld { withheld[payment, default: 0] += isToGateway ? amount : -amount }
         if transfer.label == .reclaimed { reclaimed[payment, default: 0] += isToGateway ? -amount : amount }

@@ -87,7 +87,8 @@ struct PaymentSums: GlobalVerificationRule {
 
     func conclude(_ report: inout VerificationReport) {
         for counterKey in Set(counted.keys).union(spent.keys).sorted() {
-            let (count, sum) = (counted[counterKey] ?? 0, spent[counterKey] ?? 0)
+            let count = counted[counterKey] ?? 0
+            let sum = spent[counterKey] ?? 0
             guard count != sum else { continue }
             let label = "event \(counterKey.event) counts \(count) as \(counterKey.use) from its \(counterKey.purse)"
             report.breach("event-funds", "\(label), the records add up to \(sum)")

@@ -80,7 +80,8 @@ struct QueryCollector: Sendable {
 
     /// Returns the rows that `having` and `distinct` leave.
     private func keptRows() throws(QueryLimitError) -> [QueryRow] {
-        let (having, width) = (plan.having.map(evaluator.bound), plan.aggregates.count)
+        let having = plan.having.map(evaluator.bound)
+        let width = plan.aggregates.count
         var rows: [QueryRow] = []
         var seen: Set<[QueryValue]> = []
         for (index, source) in sources.enumerated() {
@@ -111,7 +112,9 @@ private struct Accumulator: Sendable {
         count += 1
         switch function {
         case .count: break
-        case .sum, .avg: (sum, value) = (sum + Int128(input.number), input)
+        case .sum, .avg:
+            sum = sum + Int128(input.number)
+            value = input
         case .min: if input.compare(to: value) < 0 { value = input }
         case .max: if value.isNull || input.compare(to: value) > 0 { value = input }
         }

@@ -48,7 +48,8 @@ struct QueryEvaluator: Sendable {
     private func outcome(of test: QueryPlan.Test, in row: QueryRow) throws(QueryLimitError) -> Bool? {
         switch test {
         case .compare(let first, let comparison, let second):
-            let (left, right) = (try value(of: first, in: row), try value(of: second, in: row))
+            let left = try value(of: first, in: row)
+            let right = try value(of: second, in: row)
             return left.isNull || right.isNull ? nil : comparison.holds(for: left.compare(to: right))
         case .isAmong(let expression, let literals):
             let left = try value(of: expression, in: row)

@@ -108,7 +108,8 @@ package struct QueryRun: Sendable {
             return batch([], percent: table.percent * Self.collectingPercent / 100, isLast: false)
         }
         guard rows.count <= limits.rows else { throw .tooManyRows }
-        (collector, collected) = (nil, rows)
+        collector = nil
+        collected = rows
         return try nextBatch(of: rows)
     }
 

@@ -32,7 +32,8 @@ struct QueryChecker {
 
     consuming func check() throws(QueryError) -> QueryPlan {
         let syntax = syntax
-        (plan.limit, plan.offset) = (syntax.limit, syntax.offset)
+        plan.limit = syntax.limit
+        plan.offset = syntax.offset
         plan.isExtended = syntax.isExtended || plan.table == .allGifts
         plan.filter = syntax.filter.flatMap { test($0, Context(rowClause: "where")) }
         for value in syntax.groups { addGroup(value) }

@@ -23,7 +23,8 @@ enum QueryOperator: String, Hashable, Sendable {
     /// Two amounts have the same currency, because they come from one row or from one group with one currency.
     func apply(_ left: QueryValue, _ right: QueryValue) throws(QueryLimitError) -> QueryValue {
         if left.isNull || right.isNull { return .null }
-        let (a, b) = (Int128(left.number), Int128(right.number))
+        let a = Int128(left.number)
+        let b = Int128(right.number)
         if b == 0, self == .divide || self == .remainder { return .null }
         let exact =
             switch self {

@@ -85,7 +85,9 @@ extension QueryParser {
         guard operators < QueryPlan.maxOperators else {
             throw error("A query has at most \(QueryPlan.maxOperators) arithmetic operators.")
         }
-        (index, operators, isExtended) = (index + 1, operators + 1, true)
+        index = index + 1
+        operators = operators + 1
+        isExtended = true
         return found
     }
 }

@@ -30,7 +30,8 @@ extension RowBuilder {
     }
 
     private static func value(of field: QueryField, in order: Order) -> QueryValue {
-        let (bill, payment) = (order.bill, order.billing.payment)
+        let bill = order.bill
+        let payment = order.billing.payment
         // An estimate is no revenue, and neither is a bill that nobody pays.
         let isBilled = order.endedAt != nil && order.status != .cancelled && payment?.status != .waived
         func money(_ amount: Int64) -> QueryValue { isBilled ? .money(Money(amount, bill.currency)) : .null }

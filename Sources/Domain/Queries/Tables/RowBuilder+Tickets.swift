@@ -40,13 +40,15 @@ extension RowBuilder {
             return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }
         }
         return rows(for: items, of: event) { item, field in
-            let (ticket, income) = (tickets[item.index], item.income)
+            let ticket = tickets[item.index]
+            let income = item.income
             // All guest users have the same name. A guest's own is stored with the purchase or with the ticket.
             let sale = sales[ticket.reservation].flatMap { ticket.isWithBuyer(of: $0) ? $0 : nil }
             let hasNoAccount = ticket.holder.isGuest || ticket.isKeptByOrganization || sale?.isKeptByStaff == true
             let guest: String? =
                 hasNoAccount ? (ticket.guestNumber == 0 ? sale?.statedName : nil) ?? ticket.attendee?.name : nil
-            let (order, zero) = (sales[ticket.reservation], Money.zero(ticket.price.currency))
+            let order = sales[ticket.reservation]
+            let zero = Money.zero(ticket.price.currency)
             func share(_ money: Money?) -> Money? { money.flatMap { order?.share(of: $0, for: ticket.id) } }
             let returnedOnline = Money(returned[ticket.id] ?? 0, zero.currency)
             return switch field {

@@ -30,7 +30,8 @@ struct RowBuilder: Sendable {
         of event: EventSummary?,
         _ value: (Item, QueryField) -> QueryValue
     ) -> [[QueryValue]] {
-        let (id, name) = (QueryValue(id: event?.id), QueryValue(text: event?.name))
+        let id = QueryValue(id: event?.id)
+        let name = QueryValue(text: event?.name)
         return items.map { item in
             fields.map { field in field == .eventId ? id : field == .event ? name : value(item, field) }
         }

@@ -76,9 +76,11 @@ struct TableReader: Sendable {
         let entries = try await scan.next(in: snapshot)
         let rows = entries.isEmpty ? [] : try await rows(from: entries, of: section)
         if scan.isAtEnd {
-            (position, self.scan) = (TablePosition(section: position.section + 1), nil)
+            position = TablePosition(section: position.section + 1)
+            self.scan = nil
         } else {
-            (position.after, self.scan) = (scan.after, scan)
+            position.after = scan.after
+            self.scan = scan
             position.entries += entries.count
         }
         return rows

@@ -53,7 +53,8 @@ package struct ReportDefinitions: Sendable {
     ///
     /// - Throws: ``DomainError`` `forbidden`, or ``TransactionError``.
     package func all(of organization: OrganizationID?, for user: UserID) async throws -> [ReportDefinition] {
-        let (snapshot, organization) = (try await database.snapshot(), organization ?? .personal(user))
+        let snapshot = try await database.snapshot()
+        let organization = organization ?? .personal(user)
         try await access.requireOrganizer(user, of: organization, in: snapshot)
         let list = ReportKeys.definitions(of: organization)
         return try await snapshot.all(ReportDefinition.ofOrganization, under: list).collect().map(\.record)

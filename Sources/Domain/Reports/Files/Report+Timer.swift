@@ -30,7 +30,8 @@ extension Report {
                 report.interruptions += 1
                 if let failure { try await failure(&report, txn) } else { try report.handOver(at: run.now, in: txn) }
             case .ready, .failed:
-                (report.status, report.timer) = (.expired, run.now.advanced(by: Self.listedTime))
+                report.status = .expired
+                report.timer = run.now.advanced(by: Self.listedTime)
                 try await report.deleteFile(at: run.now, in: txn)
             case .expired:
                 return try await reports.remove(report, in: txn)

@@ -79,7 +79,8 @@ struct ReportWorker {
             try await finish(report, .failed(.storageQuotaExceeded))
         } catch TransactionError.snapshotTooOld {
             try await commit { [now] report, txn in
-                (report.at, report.progress) = (nil, ReportProgress())
+                report.at = nil
+                report.progress = ReportProgress()
                 try report.handOver(at: now, in: txn)
             }
         } catch let error as TransactionError where error.isTemporary {
@@ -110,7 +111,8 @@ struct ReportWorker {
             writer.finish(batch)
             if batch.isLast { break }
             let pause = await reports.services.pacer?.pause() ?? .zero
-            (paused, deadline) = (paused + pause, deadline.advanced(by: pause))
+            paused = paused + pause
+            deadline = deadline.advanced(by: pause)
             if isStepwise, !writer.isPDF, !batch.rows.isEmpty {
                 return try await checkpoint(&writer, handingOverAt: now.advanced(by: .seconds(1)))
             } else if now.duration(since: began) >= Self.sliceLength {
@@ -183,7 +185,9 @@ struct ReportWorker {
         lease: Duration? = nil,
         _ change: (inout Report, Transaction) async throws -> Void
     ) async throws {
-        let (slice, now, quotas) = (slice, now, reports.quotas)
+        let slice = slice
+        let now = now
+        let quotas = reports.quotas
         let start = lastCommit.advanced(by: paused)
         let worked = now > start ? Int(now.milliseconds - start.milliseconds) : 0
         _ = try await reports.services.database.transact { txn in
@@ -204,7 +208,8 @@ struct ReportWorker {
             }
             try await txn.save(report, replacing: old)
         }
-        (lastCommit, paused) = (now, .zero)
+        lastCommit = now
+        paused = .zero
     }
 }
 

@@ -21,13 +21,18 @@ extension Reports {
             let now = try await txn.now()
             switch outcome {
             case .ready(let progress):
-                (report.status, report.progress) = (.ready, progress)
-                (report.progress.percent, report.progress.cursor) = (100, nil)
+                report.status = .ready
+                report.progress = progress
+                report.progress.percent = 100
+                report.progress.cursor = nil
             case .failed(let failure):
-                (report.status, report.reason, report.progress) = (.failed, failure.rawValue, ReportProgress())
+                report.status = .failed
+                report.reason = failure.rawValue
+                report.progress = ReportProgress()
                 try await report.deleteFile(at: now, in: txn)
             }
-            (report.finishedAt, report.notified) = (now, notified)
+            report.finishedAt = now
+            report.notified = notified
             report.timer = now.advanced(by: .days(self.settings[.reportsKeepDays]))
             try await self.dequeue(report, in: txn)
             try await txn.countForSchedule(report)
@@ -50,7 +55,8 @@ extension Reports {
         if case .failed(let failure) = outcome {
             facts.append(NoticeArgument("reason", .text(failure.rawValue)))
             // Only the owner of a schedule may be able to repair it.
-            (notice, includesCreator) = (Notices.reportFailed, true)
+            notice = Notices.reportFailed
+            includesCreator = true
         }
         var users: [UserID] = []
         for user in report.recipients.filter(report.isShared)

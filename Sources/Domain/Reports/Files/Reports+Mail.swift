@@ -10,7 +10,8 @@ extension ReportsCapability {
     /// A mail can wait for days, so the recipient's right is checked at each attempt.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         if mail.subject.type == ScheduleHandover.subjectType { return ScheduleHandover.mailContent(for: mail) }
-        let (snapshot, key) = (mail.snapshot, ReportKeys.report(ReportID(mail.subject.id)))
+        let snapshot = mail.snapshot
+        let key = ReportKeys.report(ReportID(mail.subject.id))
         guard let id = mail.user, let user = try await snapshot.user(id),
             let report = try await snapshot.record(Report.self, at: key)?.record, report.status != .expired,
             let role = try await snapshot.effectiveRole(of: id, in: report.organization),

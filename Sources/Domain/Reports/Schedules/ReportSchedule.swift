@@ -58,7 +58,8 @@ package struct ReportSchedule: Record, Hashable {
         id = try reader.id(1)
         organization = try reader.id(2)
         owner = try reader.id(3)
-        let (reference, query) = (try reader.text(ifPresent: 4), try reader.text(ifPresent: 5))
+        let reference = try reader.text(ifPresent: 4)
+        let query = try reader.text(ifPresent: 5)
         guard let found = reference.flatMap(ReportSource.init(reference:)) ?? query.map(ReportSource.query) else {
             throw RecordError("a schedule has neither a known report nor a query")
         }

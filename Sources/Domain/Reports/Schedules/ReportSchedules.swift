@@ -105,7 +105,8 @@ package struct ReportSchedules: Sendable {
         for user: UserID,
         _ page: PageRequest
     ) async throws -> Page<Stored<ReportSchedule>> {
-        let (snapshot, organization) = (try await database.snapshot(), organization ?? .personal(user))
+        let snapshot = try await database.snapshot()
+        let organization = organization ?? .personal(user)
         try await access.requireOrganizer(user, of: organization, in: snapshot)
         let list = ReportKeys.schedules(of: organization)
         return try await snapshot.page(ReportSchedule.ofOrganization, under: list, page)
@@ -192,7 +193,8 @@ package struct ReportSchedules: Sendable {
         switch (wasActive, change.isActive ?? wasActive) {
         case (true, false): schedule.pause(.requested)
         case (true, true) where isRetimed, (false, true):
-            (schedule.pauseReason, schedule.failures) = (nil, 0)
+            schedule.pauseReason = nil
+            schedule.failures = 0
             // Slots that are overdue are still caught up, at their new times.
             try Self.plan(&schedule, from: min(await txn.now(), before.nextAt ?? .latest))
         default: break

@@ -99,7 +99,8 @@ struct ReportSlotTimer: Job {
                 by: schedule.owner,
                 at: now
             )
-            (report.schedule, report.slot) = (schedule.id, slot.local)
+            report.schedule = schedule.id
+            report.slot = slot.local
             for user in schedule.recipients
             where try await reports.access.organizers.isMember(user, of: schedule.organization, in: txn) {
                 report.recipients.append(user)
@@ -114,7 +115,10 @@ struct ReportSlotTimer: Job {
 }
 
 extension ReportSchedule {
-    mutating func pause(_ reason: PauseReason) { (pauseReason, nextAt) = (reason, nil) }
+    mutating func pause(_ reason: PauseReason) {
+        pauseReason = reason
+        nextAt = nil
+    }
 }
 
 extension FeatureLevel {

@@ -12,7 +12,8 @@ struct SupportCaseErasure: Job {
     var unknownFields = UnknownFields()
 
     init(_ id: SupportCaseID, _ thread: SupportThread) {
-        (subject, revision) = (id.rawValue, thread.historyCount << 32)
+        subject = id.rawValue
+        revision = thread.historyCount << 32
     }
 
     static func handler(_ cases: SupportCases) -> JobHandler {
@@ -27,7 +28,8 @@ struct SupportCaseErasure: Job {
             return { txn in
                 guard let cursor = page.next else { return }
                 var next = job
-                (next.revision, next.cursor) = (job.revision + 1, cursor)
+                next.revision = job.revision + 1
+                next.cursor = cursor
                 try txn.schedule(next, at: run.home, due: run.now)
             }
         }

@@ -39,7 +39,8 @@ extension SupportCases {
             guard let found = try await txn.supportCase(id)?.record else { return }
             try await txn.indexRequester(of: found)
             var editor = try await SupportCaseEditor(found, settings, in: txn)
-            (editor.current.subject, editor.current.category) = (SupportMessage.erasedText, nil)
+            editor.current.subject = SupportMessage.erasedText
+            editor.current.category = nil
             editor.current.rating?.comment = nil
             editor.forgetMailID()
             try await editor.save()
@@ -84,7 +85,9 @@ extension SupportCases {
 extension SupportCase {
     fileprivate var erased: SupportCase {
         var erased = self
-        (erased.subject, erased.category, erased.correspondents) = (SupportMessage.erasedText, nil, [])
+        erased.subject = SupportMessage.erasedText
+        erased.category = nil
+        erased.correspondents = []
         erased.rating?.comment = nil
         return erased
     }

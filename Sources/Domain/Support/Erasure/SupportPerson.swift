@@ -48,7 +48,8 @@ struct SupportPerson {
                 : [SupportKeys.numbers]
         }
         let page = try await snapshot.page(SupportCase.byNumber, under: lists, request)
-        var (items, places) = ([SupportCase](), [[UInt8]]())
+        var items = [SupportCase]()
+        var places = [[UInt8]]()
         for (found, place) in zip(page.items.map(\.record), page.places) where place != places.last {
             guard matches(found.requester) || found.correspondents.contains(where: addresses.contains) else { continue }
             items.append(found)
@@ -71,7 +72,8 @@ struct SupportPerson {
         let page = try await cases(PageRequest(limit: 100, after: before), snapshot)
         guard let index = page.items.firstIndex(where: { $0.requester != .user(user) || $0.requesterRevision > 0 })
         else { return page.next }
-        let (found, place) = (page.items[index], page.places[index])
+        let found = page.items[index]
+        let place = page.places[index]
         // Another case may have become the first since the last page, so the inner position names its case.
         let inner = cursor?.dropFirst(Self.caseCursorBytes) ?? []
         let after = inner.starts(with: place) ? Array(inner.dropFirst(place.count)) : nil

@@ -42,7 +42,8 @@ package struct AgentReply: Sendable {
 
     /// Returns a text in which ``marksNote(_:)`` finds nothing.
     static func quotingNoteMarks(in text: String) -> String {
-        var (quoted, rest) = ("", text[...])
+        var quoted = ""
+        var rest = text[...]
         while !rest.isEmpty {
             let word = rest.prefix { !$0.isWhitespace }
             let space = rest[word.endIndex...].prefix(while: \.isWhitespace)

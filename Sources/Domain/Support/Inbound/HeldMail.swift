@@ -76,7 +76,8 @@ package struct HeldMail: Record, Hashable {
     }
 
     mutating func setReply(_ message: InboundMessage, _ claim: InboundMatcher.Match) {
-        (caseID, isNote) = (claim.caseID, claim.kind == .note)
+        caseID = claim.caseID
+        isNote = claim.kind == .note
         let text = message.fromAgent(as: claim.kind).replyText ?? message.text
         excerpt = InboundText.cut(InboundText.lines(text), limit: SupportLimits.textCharacters)
     }

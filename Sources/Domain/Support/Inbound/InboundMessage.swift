@@ -73,7 +73,8 @@ package struct InboundMessage: Sendable {
     package mutating func setReplyAddress(_ address: String, name: String?) {
         let party = SupportParty.mail(FoldedAddress(address).text)
         guard Profile.violatedRule(ofNewAddress: address) == nil, party != sender else { return }
-        (replyTo, senderName) = (party, name)
+        replyTo = party
+        senderName = name
     }
 
     /// A loop would follow from answering Gala's own address.

@@ -9,7 +9,9 @@ extension MailTokens {
 
     /// Overwrites the token of each agent's reply address with as many `x`.
     func maskingAgentTokens(in bytes: [UInt8]) -> [UInt8] {
-        var (masked, start, candidates) = (bytes, 0, 0)
+        var masked = bytes
+        var start = 0
+        var candidates = 0
         while candidates < Self.candidatesLimit, let end = bytes[start...].firstIndex(of: UInt8(ascii: "@")) {
             start = end + 1
             let range = end - Self.agentTokenLength..<end

@@ -36,7 +36,9 @@ extension SupportInbound {
         {
             var message = try await parse(snapshot.content(of: original))
             message.avoid(mailbox: ownMailbox)
-            (message.wantsAcknowledgement, message.isAutomatic, message.isSuspect) = (false, false, false)
+            message.wantsAcknowledgement = false
+            message.isAutomatic = false
+            message.isSuspect = false
             var match: InboundMatcher.Match?
             if let named = held.caseID, let found = try await snapshot.supportCase(following: named) {
                 guard try await cases.role(of: actor, in: found, snapshot) == .agent else {
@@ -71,9 +73,8 @@ extension SupportInbound {
         textKey: DomainKey?
     ) async throws {
         let sender = doubt(aboutSenderOf: message) == nil ? message.requester : .chat(InboundMessage.unknownSender)
-        let (draft, number) = (
-            try await stage(message, by: match?.author ?? sender, joining: match), SupportCaseNumber()
-        )
+        let draft = try await stage(message, by: match?.author ?? sender, joining: match)
+        let number = SupportCaseNumber()
         do {
             _ = try await services.database.transact { txn in
                 guard try await txn.removeHeldMail(held.id) else { return }

@@ -16,7 +16,8 @@ extension SupportInbound {
             fileBytesLimit: attachments.bytesLimit
         )
         var draft = SupportMessageDraft(try await services.ids.mint(), text: content.text, author: author)
-        (draft.isAutomatic, draft.isRedirected) = (message.isAutomatic, message.isRedirected)
+        draft.isAutomatic = message.isAutomatic
+        draft.isRedirected = message.isRedirected
         draft.language = message.language
         if author == message.requester {
             draft.authorName = message.senderName.map { InboundText.line($0, limit: SupportLimits.nameCharacters) }
@@ -28,7 +29,8 @@ extension SupportInbound {
         var envelope = SupportEnvelope(.mail)
         envelope.original = try await stageOriginal(of: message)
         if author.user == nil, author != message.sender { envelope.sentBy = message.sender.address }
-        (envelope.copies, envelope.omittedText) = (message.copies(except: ownMailbox), content.omittedText)
+        envelope.copies = message.copies(except: ownMailbox)
+        envelope.omittedText = content.omittedText
         draft.envelope = envelope
         return draft
     }

@@ -43,9 +43,11 @@ extension SupportInbound {
             subject: question.subject,
             text: question.text
         )
-        let (ids, number) = (try await services.ids.mint(2), SupportCaseNumber())
+        let ids = try await services.ids.mint(2)
+        let number = SupportCaseNumber()
         var draft = SupportMessageDraft(SupportMessageID(ids[0]), text: question.text, author: message.sender)
-        (draft.authorName, draft.language) = (question.name, question.language)
+        draft.authorName = question.name
+        draft.language = question.language
         if cases.storesEnvelopes { draft.envelope = SupportEnvelope(.form) }
         let outcome = try await commit(message) { txn in
             try await Allowance.messages(to: "visitors", perDay: settings[.supportVisitorCases]).require(

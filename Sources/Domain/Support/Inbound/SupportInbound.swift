@@ -45,7 +45,8 @@ package final class SupportInbound: Sendable {
         settings = registry[ClusterSettings.self]
         cases = registry[SupportCases.self]
         attachments = registry[Attachments.self]
-        let (mail, secrets) = (registry[NotificationSettings.self], registry[(any SecretMaker).self])
+        let mail = registry[NotificationSettings.self]
+        let secrets = registry[(any SecretMaker).self]
         matcher = InboundMatcher(cases: cases, tokens: MailTokens(mail, secrets: secrets), secrets: secrets)
         templates = TemplateCatalog(registry.capabilities)
         mailSettings = mail
@@ -151,7 +152,8 @@ package final class SupportInbound: Sendable {
     private func open(for message: InboundMessage) async throws -> Outcome {
         try await requireAllowance(for: message)
         let draft = try await stage(message, by: message.requester, joining: nil)
-        let (id, number) = (SupportCaseID(try await services.ids.mint(1)[0]), SupportCaseNumber())
+        let id = SupportCaseID(try await services.ids.mint(1)[0])
+        let number = SupportCaseNumber()
         let automatic = Allowance.messages(to: "automatic \(mailbox(of: message))", perDay: Self.automaticCasesPerDay)
         return try await commit(message) { txn in
             if message.mayBeAutomatic, try await !automatic.take(at: txn.now(), txn) {

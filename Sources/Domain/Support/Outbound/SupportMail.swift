@@ -30,7 +30,10 @@ struct SupportMail {
         else { return nil }
         let message = try await Self.message(of: mail, in: found.id)
         if role == .requester, message?.isInternal == true { return nil }
-        (self.mail, self.found, self.message, self.role) = (mail, found, message, role)
+        self.mail = mail
+        self.found = found
+        self.message = message
+        self.role = role
     }
 
     func content() async throws -> MailContent {

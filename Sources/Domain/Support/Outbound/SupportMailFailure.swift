@@ -15,7 +15,9 @@ struct SupportMailFailure: Job {
     var unknownFields = UnknownFields()
 
     init(_ status: MailStatus) {
-        (subject, revision, fate) = (status.tracking.owner, status.tracking.part, status.fate)
+        subject = status.tracking.owner
+        revision = status.tracking.part
+        fate = status.fate
     }
 
     static func handler(_ settings: ClusterSettings) -> JobHandler {

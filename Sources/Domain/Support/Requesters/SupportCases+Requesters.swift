@@ -29,7 +29,8 @@ extension SupportCases {
         try actor.require(.agent)
         try requireMailLevel()
         let ids = try await services.ids.mint(2)
-        let (id, number) = (SupportCaseID(ids[0]), SupportCaseNumber())
+        let id = SupportCaseID(ids[0])
+        let number = SupportCaseNumber()
         return try await requests.run(key, .init(.supportCase, id)) { txn in
             // A rejected effect makes the recorded result replay, without using up a number.
             if let key, try await txn.get(key.place.bytes) != nil { throw DomainError.notFound }
@@ -55,7 +56,8 @@ extension SupportCases {
             let (stored, role) = try await find(id, for: actor, txn)
             guard role == .agent else { throw DomainError.forbidden }
             try requireMailLevel()
-            let (found, new) = (stored.record, try await contact.resolve(txn))
+            let found = stored.record
+            let new = try await contact.resolve(txn)
             if new.party == found.requester, new.name == found.requesterName { return found }
             try found.requireChangeableRequester()
             var editor = try await SupportCaseEditor(found, settings, in: txn)

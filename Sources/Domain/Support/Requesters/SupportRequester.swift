@@ -80,7 +80,9 @@ extension SupportCase {
         // This may exceed the limit of correspondents, because erasure by address must find the former requester.
         if let former = requester.mailAddress { correspondents.append(former) }
         correspondents.removeAll { .mail($0) == new.party }
-        (requester, requesterName, organization) = (new.party, new.name, new.organization)
+        requester = new.party
+        requesterName = new.name
+        organization = new.organization
         requesterRevision += 1
     }
 }

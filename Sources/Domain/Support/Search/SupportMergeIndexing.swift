@@ -34,7 +34,8 @@ struct SupportMergeIndexing: Job {
                     return try await txn.remove(SupportSearchText(awaitingMessagesOf: job.merged, in: chain[1]))
                 }
                 var next = job
-                (next.revision, next.cursor) = (job.revision + 1, cursor)
+                next.revision = job.revision + 1
+                next.cursor = cursor
                 try txn.schedule(next, at: run.home, due: run.now)
             }
         }

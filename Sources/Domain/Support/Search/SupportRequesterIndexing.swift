@@ -9,7 +9,10 @@ struct SupportRequesterIndexing: Job {
     let revision: UInt64
     var unknownFields = UnknownFields()
 
-    init(_ changed: SupportCase) { (subject, revision) = (changed.id.rawValue, changed.requesterRevision) }
+    init(_ changed: SupportCase) {
+        subject = changed.id.rawValue
+        revision = changed.requesterRevision
+    }
 
     static func handler(_ database: Database) -> JobHandler {
         JobHandler.commit(Self.self) { job, run in

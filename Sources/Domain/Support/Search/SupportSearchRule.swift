@@ -57,7 +57,8 @@ struct SupportSearchRule: GlobalVerificationRule {
     mutating func finish(_ report: inout VerificationReport) {
         if cases.isEmpty { return }
         if incomplete.count < Self.maxReported { incomplete += awaited.filter { !$0.value.isEmpty }.keys.sorted() }
-        (cases, awaited) = ([:], [:])
+        cases = [:]
+        awaited = [:]
     }
 
     mutating func merge(_ later: Self, _ report: inout VerificationReport) {

@@ -19,7 +19,10 @@ package struct TicketCounts: Hashable, Sendable {
 
     private init(withoutTickets event: Event) {
         self.event = event.id
-        (sold, used, available, isComplete) = (0, 0, event.details.capacity, true)
+        sold = 0
+        used = 0
+        available = event.details.capacity
+        isComplete = true
     }
 
     /// Reads the counts of several events. The events that sell no tickets need only one round trip together.
@@ -100,7 +103,8 @@ package struct TicketCounts: Hashable, Sendable {
         from snapshot: Snapshot,
         in database: Database
     ) async throws {
-        let (tickets, batchSize) = (try await uncounted(tickets, snapshot), 25)
+        let tickets = try await uncounted(tickets, snapshot)
+        let batchSize = 25
         for start in stride(from: 0, to: tickets.count, by: batchSize) {
             _ = try await database.transact { txn in
                 for (seen, soldAt) in tickets[start...].prefix(batchSize) {

@@ -39,11 +39,13 @@ extension Doors {
             let scans: [Stored<CheckIn>] = try await txn.allRecords(under: TicketKeys.scans(of: id, at: ticket.event))
             for scan in scans.map(\.record) where scan.result == .valid && scan.undoneAt == nil {
                 var undone = scan
-                (undone.undoneAt, undone.undoneBy) = (try await txn.now(), user)
+                undone.undoneAt = try await txn.now()
+                undone.undoneBy = user
                 try await txn.save(undone, replacing: scan)
             }
             try TicketCounts.addUse(-1, of: ticket, in: txn)
-            (ticket.status, ticket.use) = (.valid, nil)
+            ticket.status = .valid
+            ticket.use = nil
             try await txn.save(ticket, replacing: old)
         }
     }

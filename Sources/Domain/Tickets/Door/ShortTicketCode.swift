@@ -30,7 +30,8 @@ package struct ShortTicketCode: Hashable, Sendable, CustomStringConvertible {
             guard let digit = Self.digits.firstIndex(of: meant) else { return nil }
             value = value << 5 | UInt64(digit)
         }
-        (locator, proof) = (value >> 20, value & 0xF_FFFF)
+        locator = value >> 20
+        proof = value & 0xF_FFFF
     }
 
     package var description: String {

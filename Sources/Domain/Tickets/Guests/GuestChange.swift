@@ -38,7 +38,10 @@ package struct GuestChange: Hashable, Sendable {
     /// Returns an attendee with this change's name and answers.
     func applied(to old: TicketAttendee?) -> TicketAttendee {
         var attendee = old ?? TicketAttendee()
-        if let name { (attendee.name, attendee.lastName) = (name?.full, name?.storedLastName) }
+        if let name {
+            attendee.name = name?.full
+            attendee.lastName = name?.storedLastName
+        }
         attendee.answers.removeAll { known in answers.contains { $0.question == known.question } }
         attendee.answers += answers.filter { !$0.text.isEmpty }
         return attendee
@@ -82,7 +85,8 @@ extension TicketAttendee {
     /// attendee has no name.
     func isNamed(_ other: String) -> Bool? {
         guard let name else { return nil }
-        let (own, others) = (Set(name.searchWords), Set(other.searchWords))
+        let own = Set(name.searchWords)
+        let others = Set(other.searchWords)
         return own.isSubset(of: others) || others.isSubset(of: own)
     }
 }

@@ -101,7 +101,8 @@ private struct GuestEditing {
     var ticketRule: String { isHost ? "must be a place at your table" : "must be a ticket of the event" }
 
     init(_ editor: GuestList.Editor, _ user: UserID, _ context: TicketContext, in view: some RecordView) async throws {
-        (self.context, self.user) = (context, user)
+        self.context = context
+        self.user = user
         switch editor {
         case .staff(let id):
             guard let event = try await view.event(id), try await context.isStaff(user, event, in: view) else {
@@ -113,7 +114,8 @@ private struct GuestEditing {
             guard let sale = try await view.reservation(id, of: user), !sale.isKeptByStaff,
                 let event = try await view.event(sale.event)
             else { throw DomainError.notFound }
-            (self.event, role) = (event, .host(id))
+            self.event = event
+            role = .host(id)
         }
         guard context.services.database.level >= .dinners else { throw DomainError.upgradeNotFinished }
     }
@@ -143,10 +145,10 @@ private struct GuestEditing {
         // One round trip fills the snapshot's cache.
         _ = try await snapshot.entries(at: changes.map { TicketKeys.ticket($0.ticket, of: event.id) })
         let sales = try await snapshot.record(TicketSales.self, at: TicketKeys.sales(of: event.id))?.record
-        let (questions, plan) = (
-            sales?.questions ?? TicketQuestions(), try await SeatingPlan.read(of: event.id, snapshot)
-        )
-        var (errors, result) = (ValidationErrorCollector(), changes)
+        let questions = sales?.questions ?? TicketQuestions()
+        let plan = try await SeatingPlan.read(of: event.id, snapshot)
+        var errors = ValidationErrorCollector()
+        var result = changes
         for (index, change) in changes.enumerated() {
             let pointer = "/guests/\(index)"
             guard let ticket = try await ticket(change.ticket, in: snapshot) else {
@@ -233,7 +235,9 @@ private struct GuestEditing {
         // remove the new details. The ticket's code stays valid.
         if try await txn.isErased(ticket.holder) {
             guard txn.level >= .guestList else { throw DomainError.upgradeNotFinished }
-            (ticket.holder, ticket.isPassedByMail, ticket.hostEntry) = (.keeper(of: event.id), false, nil)
+            ticket.holder = .keeper(of: event.id)
+            ticket.isPassedByMail = false
+            ticket.hostEntry = nil
         }
         ticket = try await txn.handOver(old, as: ticket, at: now)
         try await announce(change, from: old, to: ticket, in: txn)
@@ -290,7 +294,8 @@ private struct GuestEditing {
                 ticket.attendee = TicketAttendee(name: name, answers: ticket.attendee?.answers ?? [])
             }
             ticket.hostEntry?.email = nil
-            (ticket.holder, ticket.acceptedAt) = (holder, nil)
+            ticket.holder = holder
+            ticket.acceptedAt = nil
             ticket.isPassedByMail = holder.isGuest && holder != ticket.buyer
         }
         ticket.isBuyersOwn = holder == ticket.buyer ? email != nil : nil

@@ -43,9 +43,12 @@ package struct HostedGuest: Hashable, Sendable {
     package let isChangeable: Bool
 
     fileprivate init(_ place: Ticket) {
-        (ticket, type, guestNumber) = (place.id, place.type, place.guestNumber)
+        ticket = place.id
+        type = place.type
+        guestNumber = place.guestNumber
         entry = place.isWithHost ? HostEntry(place.attendee ?? TicketAttendee(), email: nil) : place.hostEntry
-        (isWithHost, isChangeable) = (place.isWithHost, place.status == .valid)
+        isWithHost = place.isWithHost
+        isChangeable = place.status == .valid
     }
 }
 
@@ -218,7 +221,8 @@ package struct GuestList: Sendable {
         func entries(_ tickets: [Ticket]) async throws -> [GuestListEntry] {
             var paddles = try await snapshot.paddles(on: tickets)[...]
             let sales = try await snapshot.sales(of: tickets)
-            let (prices, mails) = (sales.mapValues(\.pricesOfTickets), try await mails(of: tickets))
+            let prices = sales.mapValues(\.pricesOfTickets)
+            let mails = try await mails(of: tickets)
             return zip(tickets, try await snapshot.names(on: tickets, soldBy: sales)).map { ticket, names in
                 var found = entry(
                     ticket,

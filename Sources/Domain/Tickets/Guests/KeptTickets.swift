@@ -23,7 +23,8 @@ enum KeptTickets {
 
     /// Removes the names that the owner of a personal event has entered, when the owner is erased.
     static func eraseNames(of event: EventID, _ database: Database) async throws {
-        let (keeper, snapshot) = (UserID.keeper(of: event), try await database.snapshot())
+        let keeper = UserID.keeper(of: event)
+        let snapshot = try await database.snapshot()
         for stored in try await snapshot.allRecords(Reservation.self, under: Reservation.keys(of: keeper)) {
             _ = try await database.transact { txn in
                 guard let old = try await txn.reservation(stored.record.id, of: keeper) else { return }

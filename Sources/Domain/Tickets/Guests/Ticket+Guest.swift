@@ -44,8 +44,12 @@ extension Ticket {
         ticket.holder = holder
         ticket.revision += 1
         ticket.guestNumber += 1
-        (ticket.attendee, ticket.note, ticket.hostEntry, ticket.isBuyersOwn) = (nil, nil, nil, nil)
-        (ticket.isPassedByMail, ticket.acceptedAt) = (false, nil)
+        ticket.attendee = nil
+        ticket.note = nil
+        ticket.hostEntry = nil
+        ticket.isBuyersOwn = nil
+        ticket.isPassedByMail = false
+        ticket.acceptedAt = nil
         return ticket
     }
 }
@@ -79,7 +83,11 @@ extension Transaction {
     func handOver(_ old: Ticket, as new: Ticket, at now: Instant) async throws -> Ticket {
         var ticket = new
         // Nodes of earlier releases would not clear these fields in a transfer, so they are not stored yet.
-        if level < .guestList { (ticket.guestNumber, ticket.hostEntry, ticket.isBuyersOwn) = (0, nil, nil) }
+        if level < .guestList {
+            ticket.guestNumber = 0
+            ticket.hostEntry = nil
+            ticket.isBuyersOwn = nil
+        }
         try await Paddles(in: self).handOver(old, as: &ticket)
         try await save(ticket, replacing: old)
         try await scheduleListing(ofChanged: ticket, at: now)

@@ -35,7 +35,8 @@ extension Snapshot {
         }
         var people = try await disclose(named)[...]
         return tickets.map { ticket in
-            let (buyer, holder) = (people.removeFirst(), people.removeFirst())
+            let buyer = people.removeFirst()
+            let holder = people.removeFirst()
             // All guest users have the same placeholder name. A guest's real name is stored with their purchase.
             let sale = sales[ticket.reservation]
             let buyerName = sale?.statedName ?? (buyer.id.isGuest ? nil : buyer.name)

@@ -40,9 +40,11 @@ package struct TicketQuestions: Record, Hashable {
             faults.add("/questions", "out-of-range", "must be at most \(Self.limit) questions")
         }
         var new = self
-        (new.lastID, new.unknownFields) = (old.lastID, old.unknownFields)
+        new.lastID = old.lastID
+        new.unknownFields = old.unknownFields
         for (position, question) in questions.prefix(Self.limit).enumerated() {
-            let (pointer, earlier) = ("/questions/\(position)", questions[..<position])
+            let pointer = "/questions/\(position)"
+            let earlier = questions[..<position]
             question.validate(at: pointer, types: types, &faults)
             if earlier.contains(where: { $0.label.searchable == question.label.searchable }) {
                 faults.add(pointer + "/label", "duplicate", "must differ from the other questions")

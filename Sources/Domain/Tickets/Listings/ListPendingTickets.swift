@@ -15,7 +15,11 @@ struct ListPendingTickets: Job {
     var revision: UInt64 { holder.rawValue }
     var unknownFields = UnknownFields()
 
-    init(_ pending: PendingListing) { (event, holder, first) = (pending.event, pending.holder, pending.tickets[0]) }
+    init(_ pending: PendingListing) {
+        event = pending.event
+        holder = pending.holder
+        first = pending.tickets[0]
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         event = try reader.id(1)

@@ -71,7 +71,8 @@ struct ListingWriter {
         let tickets: [Ticket] = try await snapshot.records(at: references.map(\.ticketKey)).map(\.record)
         snapshot.expect(tickets.map { DomainKey.user($0.holder) })
         let old = try await snapshot.entries(at: keys)
-        let (names, events) = try await (snapshot.names(on: tickets), snapshot.events(ofTickets: Array(references)))
+        let names = try await snapshot.names(on: tickets)
+        let events = try await snapshot.events(ofTickets: Array(references))
         return try tickets.indices.map { index in
             let stored = try old[index].map { try Stored<TicketListing>($0, at: keys[index].bytes) }
             return (stored, TicketListing(tickets[index], names[index], events[index]))

@@ -45,7 +45,10 @@ struct PendingListing: TableRecord {
     var references: [TicketIndexEntry] { tickets.map { TicketIndexEntry($0, of: event) } }
 
     fileprivate init(_ tickets: [TicketID], of event: EventID, holder: UserID, since: Instant) {
-        (self.tickets, self.event, self.holder, self.since) = (tickets, event, holder, since)
+        self.tickets = tickets
+        self.event = event
+        self.holder = holder
+        self.since = since
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {

@@ -18,9 +18,15 @@ struct RelistTickets: Job {
     private(set) var revision: UInt64 = 0
     var unknownFields = UnknownFields()
 
-    init(of event: EventID) { (source, subject) = (.event, event.rawValue) }
+    init(of event: EventID) {
+        source = .event
+        subject = event.rawValue
+    }
 
-    init(naming user: UserID) { (source, subject) = (.user, user.rawValue) }
+    init(naming user: UserID) {
+        source = .user
+        subject = user.rawValue
+    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         source = try reader.choice(1)
@@ -55,7 +61,8 @@ struct RelistTickets: Job {
 
     private func resuming(after cursor: [UInt8], revision: UInt64) -> Self {
         var next = self
-        (next.after, next.revision) = (cursor, revision)
+        next.after = cursor
+        next.revision = revision
         return next
     }
 

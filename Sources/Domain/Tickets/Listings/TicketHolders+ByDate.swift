@@ -39,7 +39,8 @@ private struct TicketsByDate {
 
     init(of user: UserID, _ context: TicketContext) async throws {
         let snapshot = try await context.services.database.snapshot()
-        (self.context, self.snapshot) = (context, snapshot)
+        self.context = context
+        self.snapshot = snapshot
         holders = [user] + (try await snapshot.guestUsers(of: user))
         isIndexed = try await snapshot.state(of: TicketListing.backfill) == .readable
         var tickets: [TicketIndexEntry] = []

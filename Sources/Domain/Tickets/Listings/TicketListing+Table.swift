@@ -22,7 +22,8 @@ extension TicketListing: TableRecord {
         entries: { $0.wordEntries },
         record: { entry in
             var reader = entry.key
-            let (event, _) = (EventID(try reader.number()), try reader.byte())
+            let event = EventID(try reader.number())
+            _ = try reader.byte()
             return key(TicketID(try reader.wordPosition()), of: event)
         }
     )
@@ -54,7 +55,8 @@ extension TicketListing: TableRecord {
         key: "user │ end │ ticket",
         value: .record(TicketDate.self),
         entries: { listing in
-            let (list, date) = (Table.ticketsByEnd.rows(of: listing.holder), listing.date)
+            let list = Table.ticketsByEnd.rows(of: listing.holder)
+            let date = listing.date
             return [IndexEntry(list.appending(date.overAt.milliseconds).appending(date.ticket), date)]
         },
         record: { key(try $0.record()) }

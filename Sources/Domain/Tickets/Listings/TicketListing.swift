@@ -28,7 +28,9 @@ struct TicketListing: Record, Hashable {
     }()
 
     init(_ ticket: Ticket, _ names: TicketNames, _ event: Event) {
-        (date, type, holder) = (TicketDate(ticket.id, event), ticket.type, ticket.holder)
+        date = TicketDate(ticket.id, event)
+        type = ticket.type
+        holder = ticket.holder
         self.names = names
     }
 

@@ -46,7 +46,8 @@ struct TicketListingRule: GlobalVerificationRule {
         }
         missing += unmatched.count
         firstMissing = firstMissing ?? unmatched.keys.min()
-        (unmatched, differences) = ([:], [:])
+        unmatched = [:]
+        differences = [:]
     }
 
     mutating func merge(_ later: Self, _ report: inout VerificationReport) {

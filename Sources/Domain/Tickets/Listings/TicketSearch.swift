@@ -31,7 +31,9 @@ struct TicketSearch {
         )
         guard let words = try await WordSearch(required, scopes: fields.map { $0.scope(of: event) }, in: snapshot)
         else { return nil }
-        (self.snapshot, self.event, self.words) = (snapshot, event, words)
+        self.snapshot = snapshot
+        self.event = event
+        self.words = words
         typeLists = fewest.map { TicketListing.tickets(of: $0, at: event) }
         pending = try await snapshot.pendingTickets(of: event)
     }

@@ -14,7 +14,8 @@ package struct EventCalendarFile: Sendable {
     ///
     /// - Parameter site: The platform's URL.
     package init?(_ stored: Stored<Event>, site: String) {
-        let (event, changed) = (stored.record, stored.version.instant)
+        let event = stored.record
+        let changed = stored.version.instant
         guard let starts = event.details.starts else { return nil }
         var writer = CalendarWriter()
         writer.component("VCALENDAR") { writer in

@@ -13,7 +13,8 @@ package enum TicketMail {
     /// Returns the valid tickets that an email concerns and that its recipient still holds.
     package static func tickets(in mail: MailContext) async throws -> [Ticket] {
         guard let user = mail.user else { return [] }
-        let (snapshot, id) = (mail.snapshot, mail.subject.id)
+        let snapshot = mail.snapshot
+        let id = mail.subject.id
         var tickets: [Ticket] = []
         if mail.subject.type == "event" {
             tickets = try await snapshot.tickets(of: user, for: EventID(id))
@@ -76,7 +77,8 @@ package enum TicketMail {
 
     static func content(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
-        let (words, site) = (TicketMailWords.in(mail.language), mail.settings.siteURL)
+        let words = TicketMailWords.in(mail.language)
+        let site = mail.settings.siteURL
         if mail.isOne(of: [Notices.paymentRequested]) {
             guard let order = try await reservation(in: mail), order.isHeld || order.isUnpaid else { return nil }
             if let name = order.statedName { content.greeting = .named(name) }

@@ -12,7 +12,10 @@ struct OrderBalanceRule: VerificationRule {
 
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard item.table == .offlineSales else { return [] }
-        if item.bucket != bucket { (bucket, payments) = (item.bucket, [:]) }
+        if item.bucket != bucket {
+            bucket = item.bucket
+            payments = [:]
+        }
         let sale: OfflineSale = try item.record()
         payments[sale.order, default: []].append(sale)
         let seen = payments[sale.order, default: []].map(\.payment)

@@ -79,7 +79,8 @@ extension StaffOrders {
         if !old.isSold {
             // Refuse while a card payment is undecided, because its late success could still buy the places.
             guard old.sale == nil else { throw DomainError.paymentInProgress }
-            (entry.isFinal, entry.allowsExcess) = (false, true)
+            entry.isFinal = false
+            entry.allowsExcess = true
         }
         guard var terms = old.staffOrder, let event = try await txn.event(old.event) else { throw DomainError.notFound }
         let id = terms.paidOffline == nil ? old.id : newID

@@ -241,7 +241,9 @@ package struct StaffOrders: Sendable {
         order.items = held.items.map { $0.discounted(by: $0.price) }
         order.isComplimentary = true
         // Clear what is left of an online payment: the guest may have tried a card, or chosen a gift to pay with it.
-        (order.payment, order.addedGift, order.includesGift) = (nil, nil, false)
+        order.payment = nil
+        order.addedGift = nil
+        order.includesGift = false
         var tickets = order.makeTickets(ids, services)
         if order.isKeptByStaff { for index in tickets.indices { tickets[index].acceptedAt = now } }
         try order.take(.pay)

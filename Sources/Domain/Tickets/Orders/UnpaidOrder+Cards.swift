@@ -54,7 +54,9 @@ extension Reservation {
         order.staffOrder?.pendingPayment = nil
         order.staffOrder?.pendingSale = nil
         if isPaid {
-            (order.sale, order.payment, order.gatewayMethod) = (sale, payment.id, payment.gatewayMethod)
+            order.sale = sale
+            order.payment = payment.id
+            order.gatewayMethod = payment.gatewayMethod
             order.charged = payment.chargeTime(unlessNear: now)
         }
         try await txn.save(order, replacing: self)

@@ -30,7 +30,8 @@ package struct Paddles {
     /// Gives a party a number that all its guests share, unless they have their own.
     func set(_ number: Int64, of party: ReservationID, at event: EventID) async throws {
         guard Paddle.numbers.contains(number) else { throw DomainError.paddleOutOfRange }
-        let (known, current) = (try await txn.paddle(number, at: event), try await txn.paddle(of: party, at: event))
+        let known = try await txn.paddle(number, at: event)
+        let current = try await txn.paddle(of: party, at: event)
         if current?.number == number { return }
         var paddle = Paddle(number, of: party, at: event, level: txn.level)
         if let known, known.party == party, !known.isForGuests {
@@ -52,7 +53,8 @@ package struct Paddles {
         if new.guestNumber == old.guestNumber { return try await correct(old, as: &new) }
         if let id = new.promiser.take(), var left = try await txn.storedPromiser(id, at: old.event), left.ticket != nil
         {
-            (left.name, left.ticket) = (old.attendee?.name ?? left.name, nil)
+            left.name = old.attendee?.name ?? left.name
+            left.ticket = nil
             try await txn.keep(left)
         }
         guard let number = try await txn.paddle(on: old), let paddle = try await txn.paddle(number, at: old.event)
@@ -61,7 +63,10 @@ package struct Paddles {
         if old.paddle == nil, try await txn.sale(old.reservation, of: old.event).tickets.count > 1 { return }
         if paddle.tickets == (paddle.isForGuests ? [old.id] : []), try await !isUsed(paddle) {
             new.paddle = number
-            try await Change(paddle) { ($0.isForGuests, $0.tickets) = (true, [old.id]) }.save(in: txn)
+            try await Change(paddle) {
+                $0.isForGuests = true
+                $0.tickets = [old.id]
+            }.save(in: txn)
         } else {
             new.paddle = Ticket.noPaddle
             try await Change(paddle) { $0.tickets.removeAll { $0 == old.id } }.save(in: txn)
@@ -79,7 +84,8 @@ package struct Paddles {
         }
         var promiser = try await txn.promiser(id, at: old.event)
         if promiser.hasBuyersAddress {
-            (new.promiser, promiser.ticket) = (nil, nil)
+            new.promiser = nil
+            promiser.ticket = nil
         } else {
             new.promiser = id
             promiser.follow(holderOf: new, soldBy: sale)
@@ -101,7 +107,8 @@ package struct Paddles {
         var new: Paddle
 
         init(_ old: Paddle, _ change: (inout Paddle) -> Void) {
-            (self.old, new) = (old, old)
+            self.old = old
+            new = old
             change(&new)
         }
 
@@ -124,7 +131,8 @@ package struct Paddles {
     /// Takes a guest's paddle off their ticket. Returns the unsaved change to that paddle, or nil if the guest had no
     /// paddle or it remains a party's paddle.
     private func leave(_ ticket: inout Ticket) async throws -> Change? {
-        let (old, ofParty) = (ticket, try await txn.paddle(of: ticket.reservation, at: ticket.event))
+        let old = ticket
+        let ofParty = try await txn.paddle(of: ticket.reservation, at: ticket.event)
         ticket.paddle = ofParty == nil ? nil : Ticket.noPaddle
         if let number = old.paddle, let paddle = try await txn.paddle(number, at: old.event) {
             let change = Change(paddle) { $0.tickets.removeAll { $0 == old.id } }
@@ -152,7 +160,8 @@ package struct Paddles {
                     let reason = "Somebody else has promised with paddle \(number). Choose another number."
                     throw DomainError(.conflict, "paddle-taken", reason)
                 }
-                (paddle.isReplaced, paddle.isForGuests) = (false, true)
+                paddle.isReplaced = false
+                paddle.isForGuests = true
             }
         }
         var ticket = old

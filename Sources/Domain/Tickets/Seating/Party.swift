@@ -50,10 +50,13 @@ extension Snapshot {
         let users = try await disclose(
             people.map { NamedUser($0.user ?? $0.buyer, $0.user == nil ? .invited : $0.consent) }
         )
-        let (names, paddles) = (try await names(on: tickets), try await paddles(on: tickets))
+        let names = try await names(on: tickets)
+        let paddles = try await paddles(on: tickets)
         let ofParties = try await self.paddles(of: people.filter(\.isBuyer).map(\.party), at: event)
         return people.indices.map { index in
-            let (person, ticket, user) = (people[index], tickets[index], users[index])
+            let person = people[index]
+            let ticket = tickets[index]
+            let user = users[index]
             let isPresent = person.ticket != nil
             let stated = (isPresent ? ticket.attendee?.name : nil) ?? person.name
             var own = person.isBuyer ? names[index].buyer : stated ?? (user.id.isGuest ? nil : user.name)

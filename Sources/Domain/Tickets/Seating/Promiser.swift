@@ -53,7 +53,9 @@ package struct Promiser: Record, Hashable {
     /// Creates the promiser of a sale's buyer or, if `id` is given, of another guest of that sale.
     package init(_ id: PromiserID? = nil, of sale: Reservation) {
         self.id = id ?? PromiserID(buyerOf: sale.id)
-        (event, party, buyer) = (sale.event, sale.id, sale.holder)
+        event = sale.event
+        party = sale.id
+        buyer = sale.holder
         user = id == nil && !sale.isKeptByStaff ? sale.holder : nil
         consent = sale.namedHolder.consent
     }
@@ -135,7 +137,8 @@ extension Promiser: TableRecord {
 
     private static func eraseName(in stored: Stored<Promiser>, _ context: inout ErasureContext) {
         var erased = stored.record
-        (erased.name, erased.ticket) = (nil, nil)
+        erased.name = nil
+        erased.ticket = nil
         if erased != stored.record { context.replace(stored, with: erased) }
     }
 }
@@ -176,7 +179,8 @@ extension RecordView {
         if ticket.acceptedAt != nil, found.user == ticket.holder { found.consent = .accepted }
         found.paddle = try await paddle(on: ticket) ?? found.paddle
         if let user = found.user, try await isErased(user) { return found }
-        (found.ticket, found.name) = (ticket.id, ticket.attendee?.name ?? found.name)
+        found.ticket = ticket.id
+        found.name = ticket.attendee?.name ?? found.name
         return found
     }
 }
@@ -208,7 +212,8 @@ extension Transaction {
     /// - Returns: Whether the recipient has changed.
     package func setAddress(_ address: String, of promiser: Promiser, _ secrets: any SecretMaker) async throws -> Bool {
         var changed = promiser
-        (changed.user, changed.consent) = (try await guestUser(for: address, secrets).id, .accepted)
+        changed.user = try await guestUser(for: address, secrets).id
+        changed.consent = .accepted
         try await keep(changed)
         return changed.user != promiser.user
     }

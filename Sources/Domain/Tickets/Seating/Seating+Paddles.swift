@@ -71,9 +71,11 @@ extension Seating {
             under: Table.paddles.rows(ownedBy: event)
         )
         let taken = Set(given.map(\.record.number))
-        var (waiting, next) = (receivers.map(\.rawValue)[...], first)
+        var waiting = receivers.map(\.rawValue)[...]
+        var next = first
         while !waiting.isEmpty {
-            let (batch, start) = (waiting.prefix(Self.paddlesPerCommit), next)
+            let batch = waiting.prefix(Self.paddlesPerCommit)
+            let start = next
             try await change(event, by: user) { txn in
                 next = start
                 for receiver in batch {

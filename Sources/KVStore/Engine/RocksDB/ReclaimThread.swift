@@ -30,7 +30,10 @@ final class ReclaimThread: @unchecked Sendable {
     /// Cancels all work, and waits until the thread has released the database. Must not run concurrently with `add`.
     func stop(_ database: RocksDatabase) {
         let running = lock.withLock {
-            defer { (waiting, thread) = ([], nil) }
+            defer {
+                waiting = []
+                thread = nil
+            }
             lock.wakeAll()
             return thread
         }

@@ -43,7 +43,8 @@ struct OpenedStorage {
         let opened = try Self.openLog(in: directory, options.log)
         engine = try Self.openEngine(environment)
         if let opened {
-            (log, found) = (opened.log, opened.recovery)
+            log = opened.log
+            found = opened.recovery
             return
         }
         guard try Self.isEmpty(engine) else { throw .logMissing }

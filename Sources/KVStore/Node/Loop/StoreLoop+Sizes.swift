@@ -76,6 +76,7 @@ extension ServedPartition {
         if let sampledAt, now > sampledAt {
             requestsPerSecond = Int(Double(requests) / ((now - sampledAt) / .seconds(1)))
         }
-        (requests, sampledAt) = (0, now)
+        requests = 0
+        sampledAt = now
     }
 }

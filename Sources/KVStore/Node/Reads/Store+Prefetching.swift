@@ -113,7 +113,8 @@ extension Store {
     }
 
     private func removingCached(_ rows: [[UInt8]], of replica: Replica) -> [[UInt8]] {
-        var (count, bytes) = (0, 0)
+        var count = 0
+        var bytes = 0
         return rows.filter { row in
             guard count < Self.maxProbedRows, bytes < Self.maxProbedBytes else { return true }
             count += 1
@@ -143,7 +144,8 @@ extension Store {
 
     private func warm(_ batch: CollectionBatch, of replica: Replica, completion: @escaping () -> Void) {
         var rows: [[UInt8]] = []
-        let (keys, facts) = (replica.machine.keys, replica.machine.facts)
+        let keys = replica.machine.keys
+        let facts = replica.machine.facts
         readPool?.warm([batch], in: Self.collectionLane) { [engine] in
             rows = try $0.readRanges(keys, facts, in: engine)
         } completion: { [weak self] in

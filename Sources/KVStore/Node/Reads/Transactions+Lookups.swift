@@ -57,7 +57,9 @@ extension Transactions {
         guard admit(lookups.read, to: ReadLane(tenant, .short)) else { return }
         let missed = readCachedKeys(of: lookups)
         lookups.runningCount = missed.count
-        let (reader, timestamp, valueBytes) = (lookups.read.machine.reader, lookups.timestamp, lookups.valueBytes)
+        let reader = lookups.read.machine.reader
+        let timestamp = lookups.timestamp
+        let valueBytes = lookups.valueBytes
         for index in missed {
             loop.readPool.read(for: tenant, extent: .rows) { [key = lookups.keys[index]] () throws(StateMachineError) in
                 try reader.entry(of: key, at: timestamp ?? .max, valueBytes: valueBytes)

@@ -99,7 +99,8 @@ extension Transactions {
         guard !loop.isEnding, loop.store.diskLevel < .tight, now - startedAt >= .milliseconds(20) else { return }
         if let last = scanCompactedAt, now - last < .seconds(60) { return }
         scanCompactedAt = now
-        let (machine, range) = (scan.read.machine, scan.rest)
+        let machine = scan.read.machine
+        let range = scan.rest
         try? machine.engine.reclaim(KeyRange(machine.keys.current(range.lower), machine.keys.current(range.upper)))
     }
 }

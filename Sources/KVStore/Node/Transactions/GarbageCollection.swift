@@ -84,7 +84,9 @@ struct GarbageCollectionSchedule {
     /// Records that a batch failed or that its outcome is unknown.
     mutating func failed(_ options: GarbageCollectionOptions, at tick: Int) {
         isUnderWay = false
-        (isInPass, credit, restingSince) = (false, 0, tick)
+        isInPass = false
+        credit = 0
+        restingSince = tick
         dueTick = tick + options.waitTicks
     }
 
@@ -101,7 +103,8 @@ struct GarbageCollectionSchedule {
             dueTick = credit >= options.pieceRows ? tick : tick + options.stepTicks
             return
         }
-        (credit, restingSince) = (0, tick)
+        credit = 0
+        restingSince = tick
         let isQuiet = lastIndex.map { index.rawValue <= $0.rawValue + batches } ?? false
         waitTicks = isQuiet ? min(2 * waitTicks, options.longestWaitTicks) : options.waitTicks
         dueTick = tick + max(waitTicks, restTicks)

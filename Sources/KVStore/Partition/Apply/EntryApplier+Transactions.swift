@@ -122,7 +122,8 @@ extension EntryApplier {
         of command: CommandID,
         at position: LogPosition
     ) throws(StateMachineError) -> AppliedEntry.Outcome {
-        let (id, primary) = (TransactionID(command.rawValue), step.footprint.anchorPart)
+        let id = TransactionID(command.rawValue)
+        let primary = step.footprint.anchorPart
         let settled = try settledRecords(step.settlements)
         let outcome: TransactionOutcome
         if let record = try record(of: id, at: primary) {

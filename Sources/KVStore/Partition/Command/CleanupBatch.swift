@@ -49,7 +49,8 @@ extension CleanupBatch {
         var reader = FieldReader(bytes)
         try reader.version("command version", upTo: Self.version)
         for _ in 0..<(try reader.count("resolutions", upTo: Self.maxItems)) {
-            let (id, anchor) = (try reader.transactionID("id"), try reader.key("anchor"))
+            let id = try reader.transactionID("id")
+            let anchor = try reader.key("anchor")
             resolutions.append(Resolution(id: id, anchor: anchor, timestamp: try reader.timestamp("timestamp")))
         }
         settlements = try reader.settlements()

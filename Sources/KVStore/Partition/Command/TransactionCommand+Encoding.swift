@@ -142,7 +142,8 @@ extension TransactionCommand {
         case Tag.commitOnce: self = .commitOnce(try OneRoundCommit(from: &reader))
         case Tag.prepare: self = .prepare(try TransactionPrepare(from: &reader))
         case Tag.primaryCommit:
-            let (participants, settlements) = (try reader.preparedParticipants(), try reader.settlements())
+            let participants = try reader.preparedParticipants()
+            let settlements = try reader.settlements()
             var commit = try OneRoundCommit(from: &reader)
             commit.participants = participants
             commit.settlements = settlements

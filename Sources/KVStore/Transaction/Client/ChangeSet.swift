@@ -67,7 +67,8 @@ struct ChangeSet {
     /// Returns a key's index or insertion point, by binary search.
     private func search(_ key: [UInt8]) -> (index: Int, isTaken: Bool) {
         let mark = Self.mark(key)
-        var (lower, upper) = (0, changes.count)
+        var lower = 0
+        var upper = changes.count
         while lower < upper {
             let middle = (lower + upper) / 2
             let other = Self.mark(changes[middle].key)

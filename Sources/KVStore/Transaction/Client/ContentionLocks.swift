@@ -12,7 +12,9 @@ extension TransactionBackend {
         guard let node = self as? any LoopTransactionBackend else { return }
         var rest = range
         while !rest.isEmpty {
-            let (unlocked, before, timeout) = (rest, attempt, remaining(until: deadline))
+            let unlocked = rest
+            let before = attempt
+            let timeout = remaining(until: deadline)
             guard timeout > .zero else { throw .conflict(key: rest.lower) }
             let part: LockedPart = try await node.transacting(orElse: .stopping) { loop, reply in
                 loop.transactions.lockFirstPart(of: unlocked, before, ticks: loop.ticks(of: timeout), reply: reply)
@@ -30,7 +32,9 @@ extension TransactionBackend {
     ) async throws(TransactionError) {
         var rest = keys.sorted { KeyOrder.compare($0, $1) < 0 }
         while let first = rest.first {
-            let (unlocked, before, timeout) = (rest, attempt, remaining(until: deadline))
+            let unlocked = rest
+            let before = attempt
+            let timeout = remaining(until: deadline)
             guard timeout > .zero else { throw .conflict(key: first) }
             guard let node = self as? any LoopTransactionBackend else {
                 _ = try await readLocking(rest.removeFirst(), &attempt, patience: timeout)

@@ -105,7 +105,8 @@ public struct Database: Sendable {
             backend.abandon(transaction.attempt)
             return Committed(value: value, at: draft.start ?? .zero)
         }
-        let (timeout, generation) = (backend.remaining(until: deadline), scope?.generation ?? 0)
+        let timeout = backend.remaining(until: deadline)
+        let generation = scope?.generation ?? 0
         let timestamp: Timestamp
         do throws(TransactionError) {
             timestamp = try await backend.commit(draft, transaction.attempt, patience: timeout)

@@ -106,7 +106,8 @@ package final class ReadScope: @unchecked Sendable {
     /// Returns the shared snapshot, and takes a new one if it is outdated.
     func snapshot(timeout: Duration) async throws(TransactionError) -> Snapshot {
         if let last, !last.isOutdated { return last.snapshot }
-        let (generation, backend) = (generation, database.backend)
+        let generation = generation
+        let backend = database.backend
         let timestamp = try await backend.timestamp(patience: timeout)
         let snapshot = Snapshot(backend, at: timestamp, SnapshotCache())
         share(snapshot, requestedIn: generation)

@@ -310,7 +310,8 @@ public final class Transaction {
 
     private func begin() async throws(TransactionError) -> Snapshot {
         if let snapshot { return snapshot }
-        let (first, timeout) = (scope?.last, backend.remaining(until: deadline))
+        let first = scope?.last
+        let timeout = backend.remaining(until: deadline)
         let begun: Snapshot
         if let first, first.isOutdated, !hasUsedTime {
             begun = first.snapshot
@@ -351,7 +352,8 @@ public final class Transaction {
             if !expected.isEmpty {
                 view = view.remembering()
                 view.expect(expected)
-                (snapshot, expected) = (view, [])
+                snapshot = view
+                expected = []
             }
             entry = try await view.get([key], timeout: backend.remaining(until: deadline))[0]
             if partialValues.isEmpty || partialValues.removeValue(forKey: HashedKey(key)) == nil { reads.append(key) }

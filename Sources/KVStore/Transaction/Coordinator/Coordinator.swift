@@ -427,7 +427,8 @@ extension TransactionDraft {
     /// The indexes of the changes with the smallest and the largest key; nil if there are no changes.
     var ends: (least: Int, greatest: Int)? {
         if changes.isEmpty { return nil }
-        var (least, greatest) = (0, 0)
+        var least = 0
+        var greatest = 0
         for index in changes.indices.dropFirst() {
             // The changes are usually sorted.
             if KeyOrder.compare(changes[greatest].key, changes[index].key) < 0 {

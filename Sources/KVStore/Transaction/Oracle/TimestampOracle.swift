@@ -116,7 +116,11 @@ struct TimestampOracle {
     /// - Returns: The requests that will not be served.
     mutating func roundFailed() -> [UInt64] {
         isConfirming = false
-        defer { (confirming, queued, confirmed) = ([], [], []) }
+        defer {
+            confirming = []
+            queued = []
+            confirmed = []
+        }
         return (confirming + queued + confirmed).map(\.number)
     }
 

@@ -9,8 +9,12 @@ struct WrittenData {
     init?(_ request: PartitionRequest) {
         let draft: DraftParts
         switch request {
-        case .commitOnce(let commit): (draft, deadline) = (commit.draft.parts, commit.deadline)
-        case .prepare(let prepare): (draft, deadline) = (DraftParts(prepare.draft), prepare.deadline)
+        case .commitOnce(let commit):
+            draft = commit.draft.parts
+            deadline = commit.deadline
+        case .prepare(let prepare):
+            draft = DraftParts(prepare.draft)
+            deadline = prepare.deadline
         default: return nil
         }
         guard !draft.changes.isEmpty, !draft.mayUseReserve else { return nil }

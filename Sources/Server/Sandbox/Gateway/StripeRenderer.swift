@@ -146,7 +146,8 @@ struct StripeRenderer: Sendable {
     // MARK: Balance
 
     func balance(of book: inout SandboxBook, at now: Int64) -> StripeView {
-        var (available, pending) = ([StripeView](), [StripeView]())
+        var available = [StripeView]()
+        var pending = [StripeView]()
         for (currency, amount) in book.balance(at: now) {
             let part = book.pendingFunds(in: currency)
             available.append(["currency": .text(currency), "amount": .number(amount &- part)])

@@ -116,7 +116,8 @@ import Testing
         isEventPersonal: Bool
     ) async throws {
         try await Scene.run(isEventPersonal: isEventPersonal) { scene in
-            let (client, owner) = (scene.client, scene.owner)
+            let client = scene.client
+            let owner = scene.owner
             let other = try await client.send(.post, "/v1/organizations", as: owner, body: #"{"name": "Other"}"#)
             let key = try await client.apiKey(
                 of: require(other.json["id"].string),

@@ -37,7 +37,8 @@ import Testing
 
     @Test(arguments: endings) func aTokenThatAnotherOwnerHasReadEndsWithTheirRight(ending: Grant.Ending?) async throws {
         try await CharityWorld.run { world in
-            let (carl, berta) = (try await world.addOwner("carl"), try await world.client.user("berta"))
+            let carl = try await world.addOwner("carl")
+            let berta = try await world.client.user("berta")
             let mailed = try await world.invite("berta", as: "owner", by: world.owner)
             let list = try await world.get(world.uri + "/invitations", as: carl)
             let page = try await world.browser(carl).open("/organizations/\(world.organization)/team")
@@ -58,7 +59,8 @@ import Testing
     /// Grant `order-payment-links` ends with: block, removal, hiding.
     @Test(arguments: endings) func aQueuedLinkToPayForTicketsStops(ending: Grant.Ending?) async throws {
         try await CharityWorld.run(sandbox: SandboxWorld()) { world in
-            let (carl, event) = (try await world.addOwner("carl"), "/v1/events/\(world.event)")
+            let carl = try await world.addOwner("carl")
+            let event = "/v1/events/\(world.event)"
             let seat = try await world.create(event + "/ticket-types", #"{"name": "Seat", "price": 5000}"#)
             let order =
                 #"{"ticketTypeId": "\#(seat)", "name": "Grace", "email": "grace@example.org", "payment": "link"}"#
@@ -73,7 +75,8 @@ import Testing
         ending: Grant.Ending?
     ) async throws {
         try await CharityWorld.run(sandbox: SandboxWorld()) { world in
-            let (berta, event) = (try await world.client.user("berta"), "/v1/events/\(world.event)")
+            let berta = try await world.client.user("berta")
+            let event = "/v1/events/\(world.event)"
             let seat = try await world.create(event + "/ticket-types", #"{"name": "Seat", "price": 0}"#)
             let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(seat)", "quantity": 1}]}"#
             try await world.create("/v1/reservations", places, as: berta)
@@ -212,7 +215,8 @@ import Testing
     /// Grant `ticket-announcements` ends with: hiding.
     @Test func aHiddenEventMailsNoTicketHolderUntilItIsShown() async throws {
         try await Site.test { site async throws in
-            let (event, organization) = ("/v1/events/\(site.event)", "/v1/organizations/\(site.olga.id)")
+            let event = "/v1/events/\(site.event)"
+            let organization = "/v1/organizations/\(site.olga.id)"
             let present = #", "complimentary": true, "userId": "\#(site.dora.id)""#
             try await expectEqual(site.reserve(as: site.olga, more: present).status, 201)
             try await expectEqual(site.admin(organization + "/approve"), 204)
@@ -278,7 +282,8 @@ import Testing
 
     @Test func onlyAMemberWhoHadAcceptedIsToldOfTheirRemoval() async throws {
         try await CharityWorld.run { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             try await expectEqual(world.accept(world.invite("carl", as: "member", by: world.owner), as: carl), 200)
             try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
             for user in [berta, carl] { try await world.end(.removal, for: user) }

@@ -29,7 +29,8 @@ import Testing
             let rows = RouteAccess.table.keys.filter { $0.contains(":user") || $0.contains("/users/:") }
             expect(Set(Self.forAccounts.keys).isSubset(of: rows))
             for row in rows.sorted() {
-                let (parts, body) = (row.split(separator: " "), Self.forAccounts[row])
+                let parts = row.split(separator: " ")
+                let body = Self.forAccounts[row]
                 let method = try require(HTTPRequest.Method(String(parts[0])))
                 let isForAdmins = if case .admins = RouteAccess.table[row] { true } else { false }
                 expect(body != nil || isForAdmins || [.get, .delete].contains(method), "list \(row) with a valid body")

@@ -224,7 +224,8 @@ import Testing
     @Test(arguments: ["guest", "attempt"])
     func oneHiddenFieldOfTheOwnersFormDoesNotGiveTheirVisit(field: String) async throws {
         try await GuestScene.run { scene in
-            let (owner, stranger) = (Browser(scene.client.client), Browser(scene.client.client))
+            let owner = Browser(scene.client.client)
+            let stranger = Browser(scene.client.client)
             var typed = ["name": "Vera Verity", "email": GuestScene.address, "amount": "40"]
             let form = try await owner.open("/causes/\(scene.event)").form()
             _ = try await owner.send(form, typed)
@@ -280,7 +281,8 @@ import Testing
 
     @Test func anOutcomeBelongsToItsVisit() async throws {
         try await GuestScene.run { scene in
-            let (owner, stranger) = (try await scene.visit(), try await scene.visit("Mallory"))
+            let owner = try await scene.visit()
+            let stranger = try await scene.visit("Mallory")
             try await expectEqual(scene.send(.post, "/v1/donations", owner, scene.gift(), key: "k").status, 201)
             let pass = try require(scene.server.tokens.guests.pass(in: owner[...]))
             let key = RequestKey(caller: pass.user, route: "POST /v1/donations", key: "k", fingerprint: [])

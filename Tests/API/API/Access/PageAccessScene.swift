@@ -35,7 +35,8 @@ struct PageAccessScene {
     private var strangersIDs: [String: String] = [:]
 
     init(_ server: TestServer, _ client: TestServer.Client) async throws {
-        (self.server, self.client) = (server, client)
+        self.server = server
+        self.client = client
         for name in ["owner", "stranger", "former", "staff", "colleague"] {
             users[name] = try await client.user("the" + name)
         }
@@ -130,7 +131,8 @@ struct PageAccessScene {
     func submissions(_ row: PageMatrix.Row, on page: Browser.Window? = nil) -> [[String: String]] {
         var forms: [[String: String]] = []
         for part in (page?.html ?? "").components(separatedBy: "<form").dropFirst() {
-            let (head, body) = (String(part.prefix { $0 != ">" }), part.components(separatedBy: "</form>")[0])
+            let head = String(part.prefix { $0 != ">" })
+            let body = part.components(separatedBy: "</form>")[0]
             let form = Browser.WebForm(head: head, body: body, on: page?.address ?? "")
             guard form.isPost,
                 form.action.prefix(while: { $0 != "?" }) == filled(row.address).prefix(while: { $0 != "?" })

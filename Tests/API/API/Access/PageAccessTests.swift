@@ -113,7 +113,8 @@ extension PageAccessScene {
         opens: Bool = true,
         _ isExpected: (Browser.Window) -> Bool
     ) async throws {
-        let (person, address) = (try person(name), other ?? filled(row.address))
+        let person = try person(name)
+        let address = other ?? filled(row.address)
         func check(_ method: String, _ request: () async throws -> Browser.Window) async throws {
             let (page, hasWritten) = try await undoing(request)
             guard hasWritten || !isExpected(page) else { return }

@@ -60,7 +60,8 @@ import Testing
             }
             var ids = ids
             if route.pattern.hasSuffix("/receipt") || route.pattern.hasSuffix("/:reservation/invoice") {
-                (ids["reservations"], ids["gifts"]) = (ids["valued-sale"], ids["offline-gifts"])
+                ids["reservations"] = ids["valued-sale"]
+                ids["gifts"] = ids["offline-gifts"]
             }
             var parts: [String] = []
             for part in route.pattern.split(separator: "/").map(String.init) {

@@ -44,7 +44,8 @@ import Testing
     @Test func neitherDecliningNorAnOrganizersEntryIsConsent() async throws {
         try await ConsentScene.run { scene in
             for kind in Invitation.Kind.allCases { try await scene.invite(kind) }
-            let (ticket, mia) = (try require(TicketID(scene["ticket"])), try require(UserID(scene.api.mia.id)))
+            let ticket = try require(TicketID(scene["ticket"]))
+            let mia = try require(UserID(scene.api.mia.id))
             _ = try await scene.api.server.platform.tickets.doors.admit(ticket, gate: "A", nonce: "1", by: mia)
             try await scene.answerAll("decline")
             let entry = "/v1/meetings/\(scene["meeting"])/attendees/\(scene["attendee"])/rsvp"

@@ -20,8 +20,10 @@ import Testing
     @Test func invitationsOfAllKindsAreListedInPagesAndOnlyTheirUserAnswersThem() async throws {
         try await ConsentScene.run { scene in
             for kind in Invitation.Kind.allCases { try await scene.invite(kind) }
-            let (client, other) = (scene.api.client, try await scene.api.client.user("otto"))
-            var (kinds, query) = ([String](), Optional(""))
+            let client = scene.api.client
+            let other = try await scene.api.client.user("otto")
+            var kinds = [String]()
+            var query = Optional("")
             while let cursor = query {
                 let page = try await scene.api.get(ConsentScene.invitations + "?limit=1" + cursor, as: scene.zelda).json
                 query = page["nextCursor"].string.map { "&cursor=" + $0 }
@@ -83,7 +85,8 @@ import Testing
     @Test func acceptingATicketNeedsLevelFourAndDoesNotBindItsNextHolder() async throws {
         try await ConsentScene.run { scene in
             try await scene.invite(.ticket)
-            let (api, choice) = (scene.api, ["kind": "ticket", "id": scene["ticket"]])
+            let api = scene.api
+            let choice = ["kind": "ticket", "id": scene["ticket"]]
             api.server.backend.level = .realMoney
             try await expectEqual(
                 api.client.post(Self.accept, strings: choice, as: scene.zelda).code,
@@ -99,7 +102,8 @@ import Testing
 
     @Test func theAgeOfAnInvitedHolderIsNotCounted() async throws {
         try await ConsentScene.run { scene in
-            let (api, event) = (scene.api, scene["event"])
+            let api = scene.api
+            let event = scene["event"]
             api.server.platform.registry[ClusterSettings.self].set(.analyticsMinimumGroup, to: 5)
             let place = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(scene["type"])", "quantity": 1}]}"#
             for number in 0..<4 {

@@ -82,7 +82,8 @@ import Testing
 
     private static func giveFromWallet(_ scene: inout CostScene) async throws {
         let world = scene.world
-        let (ugo, vera) = (try await donor("ugo", world), try await donor("vera", world))
+        let ugo = try await donor("ugo", world)
+        let vera = try await donor("vera", world)
         let gift = walletGift(to: world.event)
         let gifts: [(TestUser, String?)] = [
             (ugo, nil), (vera, "a first wallet gift"), (vera, "a repeated wallet gift"),

@@ -52,7 +52,8 @@ struct CostScene {
         hasCards: Bool = false,
         _ script: @Sendable (inout CostScene) async throws -> Void
     ) async throws -> [String] {
-        let (outside, sandbox) = (SimulatedOutbound(seed: 1), SandboxWorld())
+        let outside = SimulatedOutbound(seed: 1)
+        let sandbox = SandboxWorld()
         let server = try await TestServer(
             .unthrottled,
             sandbox: hasCards ? sandbox : nil,

@@ -41,7 +41,8 @@ struct GrowthScript {
             case "times": blocks.append((.scaled(try require(Int(words[1]), "\(line)")), []))
             case "open": addresses[words[1], default: []] += words.dropFirst(2)
             case "bounded":
-                let (rows, reason) = (try require(Int(words[1])), try require(words.firstIndex(of: "--"), "\(line)"))
+                let rows = try require(Int(words[1]))
+                let reason = try require(words.firstIndex(of: "--"), "\(line)")
                 bounds += words[2..<reason].map { ($0, rows) }
             case "grows", "skip", "cached":
                 let reason = try require(words.firstIndex(of: "--"), "\(line) needs a reason")

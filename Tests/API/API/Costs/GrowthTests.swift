@@ -75,7 +75,9 @@ private struct GrowingSite {
     var routes: [String] { (server.service.pages + server.service.routes).filter { $0.method == .get }.map(\.path) }
 
     init(_ server: TestServer, _ client: TestServer.Client) async throws {
-        (self.server, self.client, script) = (server, client, try GrowthScript())
+        self.server = server
+        self.client = client
+        script = try GrowthScript()
         scene = try await PageAccessScene(server, client)
         for line in try PageMatrix().lines {
             switch line {
@@ -105,7 +107,8 @@ private struct GrowingSite {
         for step in steps {
             switch step {
             case .request(var request):
-                (request.uri, request.body) = (numbered(request.uri), request.body.map(numbered))
+                request.uri = numbered(request.uri)
+                request.body = request.body.map(numbered)
                 try await scene.run(request)
             case .user(let role): try await scene.addUser(numbered("{name}"), as: role)
             case .upload(let rows, let template): try await upload(rows * factor, template)

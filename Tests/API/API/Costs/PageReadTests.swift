@@ -22,7 +22,8 @@ import Testing
             try await world.record(500)
             try await world.runJobs()
             let browser = try await Self.organizer(of: world, using: CostScene.UncachedClient(server: world.server))
-            let (event, organization) = ("/organize/\(world.event)", "/organizations/\(world.organization)")
+            let event = "/organize/\(world.event)"
+            let organization = "/organizations/\(world.organization)"
             let paths = [
                 event, event + "/edit", event + "/gifts", event + "/analytics", organization, organization + "/donors",
                 organization + "/gifts", organization + "/team",
@@ -66,7 +67,8 @@ import Testing
     ])
     func aGetSeesItsOwnWriteAndOthersOnlyOutsideAScope(path: String, expected: String) async throws {
         let server = try await TestServer()
-        let (database, key) = (server.platform.services.database, Array("key".utf8))
+        let database = server.platform.services.database
+        let key = Array("key".utf8)
         @Sendable func read() async throws -> String {
             guard case .bytes(let value) = try await database.snapshot().get(key)?.content else { return "absent" }
             return String(decoding: value, as: UTF8.self)

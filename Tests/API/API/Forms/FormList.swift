@@ -21,7 +21,10 @@ struct FormList {
             try requireComparison(parts.count, ==, 4, "\(line)")
             try requireComparison(words.count, >=, 4, "\(line)")
             try requireComparison(words[0], ==, "edit", "\(line)")
-            (template, user, address, otherAddress) = (words[1], words[2], words[3], words.dropFirst(4).first)
+            template = words[1]
+            user = words[2]
+            address = words[3]
+            otherAddress = words.dropFirst(4).first
             field = String(parts[1].prefix { $0 != "=" })
             theirs = String(parts[1].dropFirst(field.count + 1))
             rival = parts[2]
@@ -55,7 +58,8 @@ struct FormList {
     ///
     /// - Parameter files: The page files by name, such as `Templates/summary.mustache`.
     func differences(from files: [String: String]) -> [String] {
-        var (unused, differences) = (exempt, [String]())
+        var unused = exempt
+        var differences = [String]()
         let edited = Set(edits.map(\.template))
         for (path, text) in files where path.hasSuffix(".mustache") {
             let name = String(path.dropFirst("Templates/".count).dropLast(".mustache".count))

@@ -44,7 +44,8 @@ import Testing
             var point = 0
             while true {
                 point += 1
-                let (form, value) = (try await browser.open(address).editForm(), "\(point)")
+                let form = try await browser.open(address).editForm()
+                let value = "\(point)"
                 let remaining = NIOLockedValueBox(point)
                 let interrupt: @Sendable () async -> Void = {
                     let isDue = remaining.withLockedValue { count in
@@ -70,7 +71,8 @@ import Testing
 
     @Test func aGuestIsReplacedOnceAndNeverUnseen() async throws {
         try await TestServer().test { client async throws in
-            let (olga, browser) = (try await client.user("olga"), Browser(client.client))
+            let olga = try await client.user("olga")
+            let browser = Browser(client.client)
             func make(_ uri: String, _ body: String) async throws -> String {
                 try await PersonalDataWorld.post(client, uri, body, as: olga).requiredID()
             }
@@ -100,7 +102,8 @@ import Testing
     @Test func aSignInKeepsALongTextAndTheBaseline() async throws {
         try await TestServer().browse { browser async throws in
             let address = try await Self.organization(browser) + "/profile"
-            let (form, terms) = (try await browser.open(address).editForm(), String(repeating: "条", count: 8_000))
+            let form = try await browser.open(address).editForm()
+            let terms = String(repeating: "条", count: 8_000)
             _ = try await browser.send(form, ["legalName": "Wells Trust"])
             browser.session = nil
             let signIn = try await browser.send(form, ["terms": terms])

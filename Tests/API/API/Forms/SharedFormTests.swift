@@ -34,10 +34,13 @@ import Testing
     }
 
     private static func check(_ edit: FormList.Edit, _ scene: PageAccessScene) async throws {
-        let (browser, address) = (try scene.person(edit.user).browser, scene.filled(edit.address))
-        let (field, theirs) = (scene.filled(edit.field), scene.filled(edit.theirs))
+        let browser = try scene.person(edit.user).browser
+        let address = scene.filled(edit.address)
+        let field = scene.filled(edit.field)
+        let theirs = scene.filled(edit.theirs)
         let fields = URLText.fields(scene.filled(edit.mine))
-        let (mine, button) = (fields.filter { !$0.key.hasPrefix("!") }, fields.first { $0.key.hasPrefix("!") })
+        let mine = fields.filter { !$0.key.hasPrefix("!") }
+        let button = fields.first { $0.key.hasPrefix("!") }
         func save(_ form: Browser.WebForm, _ typed: [String: String], status: Int) async throws -> Browser.Window {
             var typed = typed
             if let button { typed[String(button.key.dropFirst())] = button.value }
@@ -58,9 +61,8 @@ import Testing
         _ = try await save(other, [field: theirs], status: 200)
 
         let conflict = try await save(opened, [field: edit.rival], status: 409)
-        let (showsTheirs, kept) = (
-            conflict.html.contains("saved-text\">\(theirs)<"), try conflict.editForm().fields[field]
-        )
+        let showsTheirs = conflict.html.contains("saved-text\">\(theirs)<")
+        let kept = try conflict.editForm().fields[field]
         expect(showsTheirs, "\(edit.address) does not show both texts")
         expectEqual(kept, edit.rival, "\(edit.address) does not show both texts")
 

@@ -49,18 +49,22 @@ extension MarkerCrawl {
         _ route: SiteMap.Route,
         as reader: Reader
     ) async throws {
-        var (headers, body) = (reader.headers(for: route), content)
+        var headers = reader.headers(for: route)
+        var body = content
         if let operation = route.operation {
             if operation.hasVersion {
                 headers[.ifMatch] = try await scene.client.send(.get, path, headers).head.headerFields[.eTag] ?? "\"1\""
             }
-            (headers[.contentType], headers[.idempotencyKey]) = (operation.body?.mediaType, UUID().uuidString)
+            headers[.contentType] = operation.body?.mediaType
+            headers[.idempotencyKey] = UUID().uuidString
         } else {
-            (headers[.contentType], headers[.fetchSite]) = ("application/x-www-form-urlencoded", "same-origin")
+            headers[.contentType] = "application/x-www-form-urlencoded"
+            headers[.fetchSite] = "same-origin"
             body += "&token=\(reader.formToken)&attempt=\(UUID())"
         }
         let backend = scene.base.backend
-        let (start, commits) = (try await scene.base.database.snapshot().timestamp, backend.commits)
+        let start = try await scene.base.database.snapshot().timestamp
+        let commits = backend.commits
         let reply = try await scene.client.send(route.method, path, headers, body: body)
         try inspect(reply, to: path + body, from: "\(route.method):\(route.path)", as: reader.name)
         if backend.commits != commits { backend.revert(to: start) }

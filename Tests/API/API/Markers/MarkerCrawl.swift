@@ -27,7 +27,9 @@ struct MarkerCrawl {
     private(set) var readRoutes: Set<String> = []
 
     init(_ scene: MarkerScene) {
-        (self.scene, markers, feeds) = (scene, scene.markers, scene.feeds)
+        self.scene = scene
+        markers = scene.markers
+        feeds = scene.feeds
         map = scene.map
         for route in map.reads {
             let queries = map.queries(of: route, scene.values)
@@ -38,7 +40,9 @@ struct MarkerCrawl {
 
     mutating func read(as reader: Reader, isEntitled: Bool) async throws {
         var links = try await readMail(of: reader.name)
-        var (pending, seenLinks, seenVariants) = (targets, Set<String>(), knownVariants)
+        var pending = targets
+        var seenLinks = Set<String>()
+        var seenVariants = knownVariants
         let ownID = scene.base.variables[reader.name, default: ""]
         while true {
             for link in links where seenLinks.insert(link).inserted {

@@ -41,7 +41,9 @@ struct MarkerScene {
     static func script() throws -> [WriteStep] { try WriteStep.script(named: "scene.txt", in: MarkerRules.folder) }
 
     init(_ base: WriteScene, _ client: StreamingClient) async throws {
-        (self.base, self.client, steps) = (base, client, try Self.script())
+        self.base = base
+        self.client = client
+        steps = try Self.script()
         map = SiteMap(base.site.server.service)
         for step in steps {
             for name in step.inputs where Markers.isMarker(name) && self.base.variables[name] == nil {
@@ -115,7 +117,8 @@ extension MarkerScene.Reader {
     func headers(for route: SiteMap.Route) -> HTTPFields {
         var headers = HTTPFields()
         if route.isPage {
-            (headers[.cookie], headers[.accept]) = (cookie, "text/html")
+            headers[.cookie] = cookie
+            headers[.accept] = "text/html"
         } else {
             headers[.authorization] = authorization
         }

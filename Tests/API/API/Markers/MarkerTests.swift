@@ -40,7 +40,8 @@ import Testing
 
     @Test func everyTextFieldHasAMarkerOrAReason() async throws {
         let server = try await TestServer(sandbox: SandboxWorld())
-        let (map, writes) = (SiteMap(server.service), WriteOperations(server))
+        let map = SiteMap(server.service)
+        let writes = WriteOperations(server)
         var marked: [String: [String]] = [:]
         for step in try MarkerScene.script() where step.isWrite && step.caller != "outsiders" {
             let operation = try require(writes.operation(of: step), "\(step.origin)")

@@ -15,7 +15,8 @@ enum PageLinks {
     /// Returns an address for each option and text field of the forms that are sent with `GET`.
     private static func filters(in html: String, at path: String, _ values: [String: [String]]) -> [String] {
         var addresses: [String] = []
-        var (action, name): (String?, String) = (nil, "")
+        var action: String? = nil
+        var name: String = ""
         guard html.parts(after: "<form", upTo: ">").contains(where: isFilter) else { return [] }
         for tag in html.parts(after: "<", upTo: ">") {
             if tag.hasPrefix("form"), isFilter(tag) { action = attribute("action", of: tag) ?? path }

@@ -17,7 +17,9 @@ struct SiteMap {
         let segments: [String]
 
         init(_ method: HTTPRequest.Method, _ path: String, _ operation: APIKit.Operation? = nil) {
-            (self.method, self.path, self.operation) = (method, path, operation)
+            self.method = method
+            self.path = path
+            self.operation = operation
             segments = path.split(separator: "/").map(String.init)
         }
 
@@ -36,7 +38,8 @@ struct SiteMap {
         }
         // Literal paths take precedence over parameters.
         all.sort { $0.path < $1.path }
-        (reads, writes) = (all.filter { $0.method == .get }, all.filter { $0.method != .get })
+        reads = all.filter { $0.method == .get }
+        writes = all.filter { $0.method != .get }
         contract = Contract.of(service)
     }
 
@@ -66,7 +69,8 @@ struct SiteMap {
         if parameters.contains(where: { $0["name"].string == "waitSeconds" }) { return ["?waitSeconds=0"] }
         var filters: [String] = []
         for parameter in parameters.map(contract.resolved) where parameter["in"].string == "query" {
-            let (name, schema) = (parameter["name"].string ?? "", contract.resolved(parameter["schema"]))
+            let name = parameter["name"].string ?? ""
+            let schema = contract.resolved(parameter["schema"])
             let listed = (schema["enum"].array ?? schema["x-extensible-enum"].array)?.compactMap(\.string)
             let flags = schema["type"].string == "boolean" ? ["true", "false"] : nil
             guard let choices = values["?" + name] ?? listed ?? flags else {

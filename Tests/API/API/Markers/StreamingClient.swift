@@ -33,7 +33,8 @@ struct StreamingClient: Sendable {
     private let feeds = NIOLockedValueBox<[Task<Void, any Error>]>([])
 
     init<App: ApplicationProtocol>(_ application: App) async throws {
-        let (responder, logger) = (try await application.responder, application.logger)
+        let responder = try await application.responder
+        let logger = application.logger
         let channel = NIOAsyncTestingChannel()
         respond = { request in
             let source = ApplicationRequestContextSource(channel: channel, logger: logger)

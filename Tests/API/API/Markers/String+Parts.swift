@@ -6,7 +6,8 @@ extension String {
     /// Uses the C library, because searching by character would take most of a crawl's time.
     func parts(after prefix: String, upTo terminators: String) -> [String] {
         withCString { start in
-            var (rest, parts) = (start, [String]())
+            var rest = start
+            var parts = [String]()
             while let match = strstr(rest, prefix) {
                 rest = UnsafePointer(match) + prefix.utf8.count
                 let bytes = UnsafeRawBufferPointer(start: rest, count: Int(strcspn(rest, terminators)))

@@ -146,7 +146,8 @@ import Testing
 
     @Test func moneyOrALastOwnershipPreventsAnErasure() async throws {
         try await World.run { world in
-            let (client, zelda) = (world.client, world.zelda)
+            let client = world.client
+            let zelda = world.zelda
             func expectRefusal(_ code: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
                 let before = world.server.backend.contents
                 try await expectEqual(world.deleteAccount().code, code, sourceLocation: sourceLocation)
@@ -208,7 +209,8 @@ import Testing
 
     @Test func aBlockedManagerLeavesNoBlockAndNoActiveWebhook() async throws {
         try await World.run { world in
-            let (client, organization) = (world.client, "/v1/organizations/\(world.organization)")
+            let client = world.client
+            let organization = "/v1/organizations/\(world.organization)"
             let member = "\(organization)/members/\(world.zelda.id)"
             _ = try await client.send(.put, member, as: world.organizer, body: #"{"role": "manager"}"#)
             let hook = try await world.create(

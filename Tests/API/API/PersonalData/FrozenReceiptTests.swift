@@ -65,7 +65,8 @@ import Testing
 
     @Test func afterAnErasureOnlyAdminsAndTheIssuerReadAReceiptAndNeverAnAnonymousOne() async throws {
         try await World.run { world in
-            let (client, stranger) = (world.client, try await world.client.user("berta"))
+            let client = world.client
+            let stranger = try await world.client.user("berta")
             try await world.topUp(1_000)
             let donations = [try await world.give(500), try await world.give(500, #", "anonymous": true"#)]
             let transactions = try await world.ids(in: "/v1/events/\(world.event)/donations", as: world.organizer)

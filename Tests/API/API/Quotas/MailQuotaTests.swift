@@ -122,7 +122,8 @@ extension DonorWorld {
 
     @Test func walletReceiptsCountUntilTheAddressIsConfirmedAndCardReceiptsNever() async throws {
         try await GuestScene.run { scene in
-            let (olga, wallet) = (scene.organizer, #"{"type": "wallet"}"#)
+            let olga = scene.organizer
+            let wallet = #"{"type": "wallet"}"#
             func receipts(afterGiving gifts: [String]) async throws -> Int {
                 for gift in gifts { _ = try await scene.make("/v1/donations", gift, olga.accessToken) }
                 try await scene.runJobs()

@@ -77,7 +77,8 @@ extension DonorWorld {
     }
 
     @Test func verificationFindsAWrongSumAndAChargeWithoutAFile() async throws {
-        let (database, user) = (Database(ModelBackend()), UserID(7))
+        let database = Database(ModelBackend())
+        let user = UserID(7)
         _ = try await database.transact { try await Quotas().charge(5, at: .user(user), to: user, in: $0) }
         try await expectEqual(Verification(database).run().breaches.count, 1)
         _ = try await database.transact { $0.delete(Table.storageUsage.rows(of: user)) }

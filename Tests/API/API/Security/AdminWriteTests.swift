@@ -60,7 +60,8 @@ import Testing
 
     @Test func anAdminsWorkInTheirOwnTeamNeedsNoRecentLogin() async throws {
         try await StaffScene.run { scene in
-            let (old, olga) = (try await scene.oldAdmin().user, try await scene.client.user("olga"))
+            let old = try await scene.oldAdmin().user
+            let olga = try await scene.client.user("olga")
             for (owner, status) in [(old, 200), (olga, 403)] {
                 let id = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: owner)
                 try await expectEqual(
@@ -102,7 +103,8 @@ import Testing
     @Test func onlyASessionNeedsARecentLoginToWriteANamespacesKeys() async throws {
         try await StaffScene.run { scene in
             try await scene.client.createNamespace("shop")
-            let (old, put) = (try await scene.oldAdmin().user, "PUT /namespaces/shop/kv/price 5")
+            let old = try await scene.oldAdmin().user
+            let put = "PUT /namespaces/shop/kv/price 5"
             try await expectEqual(scene.send(put, as: old).code, "recent-login-needed")
             for (caller, entries) in [(nil, 0), (try await scene.signIn(old).user, 1)] as [(TestUser?, Int)] {
                 try await expectComparison(scene.send(put, as: caller).status, <, 300)

@@ -108,7 +108,8 @@ import Testing
         policy.requiresAdminSecondFactor = isRequired
         let site = try await MailedSite(policy)
         try await site.test { client in
-            let (ada, rita) = (try await client.user("ada"), try await client.user("rita"))
+            let ada = try await client.user("ada")
+            let rita = try await client.user("rita")
             var headers = HTTPFields()
             headers[.ifMatch] = try await client.send(.get, "/v1/users/\(ada.id)").headers[.eTag]
             _ = try await client.send(.put, "/v1/users/\(ada.id)/roles", headers, body: #"{"roles": ["admin"]}"#)

@@ -11,7 +11,8 @@ import Testing
             let charity = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: olga)
             try await scene.must("POST /organizations/\(charity)/approve")
             if hasSecondFactor { try await scene.enroll(olga) }
-            let (browser, path) = (try await scene.signIn(olga).browser, "/organizations/\(charity)/messages")
+            let browser = try await scene.signIn(olga).browser
+            let path = "/organizations/\(charity)/messages"
             let letter = try await browser.open(path).form()
             try await scene.site.advance(seconds: 86_401)
 

@@ -32,7 +32,8 @@ import Testing
         try await StaffScene.run { scene in
             let old = try await scene.signIn(scene.client.user("olga"))
             let home = try await "/organizations/" + scene.must(#"POST /organizations {"name": "A"}"#, as: old.user)
-            let (client, path) = (scene.client, "/v1\(home)/invitations")
+            let client = scene.client
+            let path = "/v1\(home)/invitations"
             let headers: HTTPFields = [.authorization: old.user.authorization, .idempotencyKey: "once"]
             let body = #"{"email": "new@example.org", "role": "owner"}"#
             let token = try require(try await client.send(.post, path, headers, body: body).json["token"].string)

@@ -30,7 +30,8 @@ import Testing
     func aRemovalLinksToTheKeysAndKeepsThem(request: String) async throws {
         try await StaffScene.run(isStrict: false) { scene in
             let (ada, keys) = try await Self.admin(&scene)
-            let (ben, link) = (try await scene.client.user("ben"), try require(HTTPField.Name("Link")))
+            let ben = try await scene.client.user("ben")
+            let link = try require(HTTPField.Name("Link"))
             let response = try await scene.send(request.replacing("ID", with: ada.user.id))
             expectEqual(response.headers[link], #"</v1/api-keys?createdBy=\#(ada.user.id)>; rel="related""#)
             try await expectEqual(Self.listed(scene, of: ada.user), keys)

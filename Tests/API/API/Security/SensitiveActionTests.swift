@@ -77,7 +77,8 @@ import Testing
     @Test(arguments: [false, true])
     func eachNeedsARecentLoginAndIsLogged(usesPages: Bool) async throws {
         try await StaffScene.run { scene in
-            let (olga, ada) = (try await scene.client.user("olga"), try await scene.client.user("ada"))
+            let olga = try await scene.client.user("olga")
+            let ada = try await scene.client.user("ada")
             let ids = try await Self.prepare(&scene, owner: olga, admin: ada)
             scene.wait(minutes: 24 * 60)
             let old = ["owner": try await scene.signIn(olga), "admin": try await scene.signIn(ada)]
@@ -89,7 +90,9 @@ import Testing
             ) {
                 let parts = line.split(separator: " | ").map(String.init)
                 let words = parts[0].split(separator: " ").map(String.init)
-                let (action, stale, fresh) = (words[0], try require(old[words[1]]), try require(recent[words[1]]))
+                let action = words[0]
+                let stale = try require(old[words[1]])
+                let fresh = try require(recent[words[1]])
                 let before = try await Self.entries(scene).count
                 if usesPages {
                     let refused = try await Self.visit(parts[2], in: stale.browser)
@@ -125,7 +128,8 @@ import Testing
             try await scene.must(#"POST /namespaces {"name": "shop"}"#)
             let old = try await scene.signIn(ada)
             scene.wait(minutes: 15)
-            let (query, export) = (#"POST /queries {"query": "select at from gifts"}"#, "GET /namespaces/shop/export")
+            let query = #"POST /queries {"query": "select at from gifts"}"#
+            let export = "GET /namespaces/shop/export"
             let preview = "/reports/of/\(ada.id)/queries/new step=preview&format=csv&query=select at from gifts"
             func logged() async throws -> [String] {
                 let actions = try await scene.log().compactMap { $0["action"].string }
@@ -178,9 +182,11 @@ import Testing
         admin: TestUser
     ) async throws -> [String: String] {
         var ids = try await RouteAccessTests.resources(of: owner, scene.client, isEventPersonal: false).ids
-        let (organization, event) = ("/organizations/\(ids["organizations"] ?? "")", ids["events"] ?? "")
+        let organization = "/organizations/\(ids["organizations"] ?? "")"
+        let event = ids["events"] ?? ""
         let tom = try await scene.client.user("tom")
-        (ids["org"], ids["tom"]) = (organization, tom.id)
+        ids["org"] = organization
+        ids["tom"] = tom.id
         try await scene.must(#"PUT \#(organization)/members/\#(tom.id) {"role": "member"}"#, as: owner)
         try await scene.must(#"PUT \#(organization)/bank-account {"bankAccount": "Ours"}"#)
         try await scene.fund(event, as: owner)

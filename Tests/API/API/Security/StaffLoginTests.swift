@@ -73,7 +73,8 @@ import Testing
 
     @Test func anAdminLearnsOfABlockThatHidAPromotion() async throws {
         try await StaffScene.run { scene in
-            let (berta, second) = (try await scene.client.user("berta"), try await scene.client.user("second"))
+            let berta = try await scene.client.user("berta")
+            let second = try await scene.client.user("second")
             try await scene.promote(berta)
             try await scene.must("POST /users/\(berta.id)/block")
             try await scene.promote(second)
@@ -88,7 +89,8 @@ import Testing
     @Test func blockingAnOwnerHasItsOwnEntry() async throws {
         try await StaffScene.run { scene in
             let olga = try await Self.charity(scene).owner
-            let (ada, dan) = (try await scene.client.user("ada"), try await scene.client.user("dan"))
+            let ada = try await scene.client.user("ada")
+            let dan = try await scene.client.user("dan")
             try await scene.promote(ada)
             let old = try await scene.signIn(ada).user
             scene.wait(minutes: 15)
@@ -108,7 +110,8 @@ import Testing
 
     @Test func aPromotionIsMailedAndApprovesNoPayoutForADay() async throws {
         try await StaffScene.run { scene in
-            var (ada, second) = (try await scene.client.user("ada"), try await scene.client.user("second"))
+            var ada = try await scene.client.user("ada")
+            var second = try await scene.client.user("second")
             try await scene.promote(ada)
             scene.wait(minutes: Self.day)
             _ = try await scene.site.mails(to: "ada@example.org")
@@ -182,7 +185,8 @@ import Testing
     @Test func anOrganizationRequiresAFactorOfManagersButNotOfDoorStaff() async throws {
         try await StaffScene.run(isStrict: false) { scene in
             let (olga, path) = try await Self.charity(scene)
-            let (mia, dan) = (try await scene.client.user("mia"), try await scene.client.user("dan"))
+            let mia = try await scene.client.user("mia")
+            let dan = try await scene.client.user("dan")
             try await scene.must(#"PUT \#(path)/members/\#(mia.id) {"role": "manager"}"#, as: olga)
             try await scene.must(#"PUT \#(path)/members/\#(dan.id) {"role": "member"}"#, as: olga)
             let key = try await scene.client.apiKey(of: path.filter(\.isNumber), APIKeyScope.ofOrganizations, as: mia)
@@ -193,7 +197,8 @@ import Testing
 
             try await expectEqual(scene.send("GET \(path)/donors", as: mia).code, "second-factor-needed")
             try await expectEqual(scene.client.send(.get, "/v1\(path)/donors.csv", key.headers).status, 200)
-            let (manager, door) = (try await scene.signIn(mia).browser, try await scene.signIn(dan).browser)
+            let manager = try await scene.signIn(mia).browser
+            let door = try await scene.signIn(dan).browser
             for page in [path, path + "/donors"] {
                 expect(try await manager.open(page).html.contains("requires a second factor"), "\(page)")
             }
@@ -225,7 +230,8 @@ import Testing
         try await StaffScene.run { scene in
             let (olga, path) = try await Self.charity(scene)
             try await scene.enroll(olga)
-            let (browser, thief) = (try await scene.signIn(olga).browser, Browser(scene.client.client))
+            let browser = try await scene.signIn(olga).browser
+            let thief = Browser(scene.client.client)
             thief.session = browser.session
             scene.wait(minutes: 15)
             let asked = try await browser.send(browser.open(path + "/team").form(), ["email": "o'neil+a&b@example.org"])
@@ -262,8 +268,10 @@ import Testing
     @Test func anOperatorsBrowserHasTheSameRules() async throws {
         try await StaffScene.run { scene in
             let export = "/console/personal-data/\(try await scene.client.user("ada").id)/export.json"
-            let (browser, copy) = (Browser(scene.client.client), Browser(scene.client.client))
-            let (server, login) = (scene.site.server, ["username": "admin", "password": "secret"])
+            let browser = Browser(scene.client.client)
+            let copy = Browser(scene.client.client)
+            let server = scene.site.server
+            let login = ["username": "admin", "password": "secret"]
             func isSignedIn(_ browser: Browser) async throws -> Bool {
                 try await browser.open("/console/personal-data").address == "/console/personal-data"
             }

@@ -32,7 +32,8 @@ import Testing
 
     @Test func aWebhookAndAScheduleCanBeStoppedButNotResumed() async throws {
         try await StaffScene.run { scene in
-            let (client, olga) = (scene.client, try await scene.client.user("olga"))
+            let client = scene.client
+            let olga = try await scene.client.user("olga")
             let id = try await scene.must(#"POST /organizations {"name": "Water"}"#, as: olga)
             let url = #"{"url": "https://example.org/hook"}"#
             let webhook = try await scene.must("POST /organizations/\(id)/webhooks \(url)", as: olga)

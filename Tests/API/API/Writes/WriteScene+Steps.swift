@@ -16,7 +16,8 @@ import Testing
 extension WriteScene {
     /// - Throws: ``Refusal`` if the step fails, or its result lacks a member to capture.
     mutating func perform(_ step: WriteStep, for kind: OwnerKind) async throws {
-        let (target, body) = (try filled(step.target), try filled(step.body))
+        let target = try filled(step.target)
+        let body = try filled(step.body)
         let now = Int64(backend.estimatedNow.milliseconds)
         var result = ReadJSON.null
         sent = nil
@@ -62,7 +63,8 @@ extension WriteScene {
 
     private mutating func makeOwner(_ kind: OwnerKind) async throws {
         guard kind != .operator else {
-            (variables["owner"], variables["org"]) = (site.server.admin.id, site.server.admin.id)
+            variables["owner"] = site.server.admin.id
+            variables["org"] = site.server.admin.id
             return
         }
         let owner = try await signUp("owner")
@@ -76,7 +78,8 @@ extension WriteScene {
         // Refills the limit per address.
         site.server.advance(seconds: 2)
         let user = try await client.user(name)
-        (variables[name], variables[name + "Token"]) = (user.id, user.accessToken)
+        variables[name] = user.id
+        variables[name + "Token"] = user.accessToken
         return user
     }
 
@@ -92,7 +95,8 @@ extension WriteScene {
     // MARK: Money that no request brings in
 
     private func chargeWithoutPayment(at now: Int64) async throws -> String {
-        let (ledger, usd) = (try await site.server.platform.payments.ledger.id(), try require(Currency("USD")))
+        let ledger = try await site.server.platform.payments.ledger.id()
+        let usd = try require(Currency("USD"))
         return sandbox.chargeForeign(Money(1_250, usd), payment: PaymentID(5), ledger: ledger, at: now)
     }
 
@@ -146,7 +150,8 @@ extension WriteScene {
 
     /// Signs a body as the social gateway, the mail server and the payment gateway would.
     private static func signatures(of body: [UInt8]) throws -> HTTPFields {
-        let (now, gateway) = (WallClock.now() / 1_000, try require(HTTPField.Name("Stripe-Signature")))
+        let now = WallClock.now() / 1_000
+        let gateway = try require(HTTPField.Name("Stripe-Signature"))
         var headers = TestServer.socialSignature(of: String(decoding: body, as: UTF8.self))
         headers[.galaSignature] = BodySignature.value(for: body, secret: TestServer.inboundSecret, at: now)
         headers[gateway] = BodySignature.value(for: body, secret: CardSettings.secret, at: now)

@@ -42,7 +42,8 @@ import Testing
 
     @Test func orphanedPromoCodesAndFeedsAreBreaches() async throws {
         try await WriteScene.run { scene in
-            let (client, user) = (scene.client, try await scene.client.user("ada"))
+            let client = scene.client
+            let user = try await scene.client.user("ada")
             let event = try require(EventID(try await client.event(as: user)))
             let code = #"{"code": "EARLY", "percentOff": 10}"#
             _ = try await client.send(.post, "/v1/events/\(event)/promo-codes", as: user, body: code)

@@ -23,7 +23,8 @@ import Testing
         let sandbox: SandboxWorld
 
         static func run(_ script: @Sendable (Scene) async throws -> Void) async throws {
-            let (outside, sandbox) = (Site.RecordingTransport(), SandboxWorld())
+            let outside = Site.RecordingTransport()
+            let sandbox = SandboxWorld()
             try await Site.test(outside: outside, sandbox: sandbox) { site async throws in
                 let scene = Scene(site: site, outside: outside, sandbox: sandbox)
                 try await scene.subscribe(site.olga, at: "named")
@@ -75,7 +76,8 @@ import Testing
 
     @Test(arguments: [true, false]) func refundsAndDisputesCarryTheGiftsSums(isWon: Bool) async throws {
         try await Scene.run { scene in
-            let (site, disputes) = (scene.site, scene.site.server.platform.disputes)
+            let site = scene.site
+            let disputes = scene.site.server.platform.disputes
             func sums() async throws -> [GiftSums] {
                 try await scene.bodies().map {
                     GiftSums(
@@ -114,9 +116,8 @@ import Testing
         try await Scene.run { scene in
             let site = scene.site
             _ = try await site.give()
-            let (path, order) = (
-                "/v1/events/\(site.event)/payouts", #"{"from": "gifts", "amount": 200, "bankAccount": "A"}"#
-            )
+            let path = "/v1/events/\(site.event)/payouts"
+            let order = #"{"from": "gifts", "amount": 200, "bankAccount": "A"}"#
             let paid = try await site.make(path, order, as: site.olga)
             try await expectEqual(
                 site.client.send(.post, "/v1/payouts/\(paid)/approve", body: #"{"override": true}"#).status,

@@ -9,7 +9,8 @@ import Testing
 
     @Test func aNewWebhookShowsItsSecretOnce() async throws {
         try await CharityWorld.run { world in
-            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
+            let browser = try await world.browser(world.owner)
+            let home = "/organizations/\(world.organization)"
             expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
             var form = try await browser.open(home + "/webhooks").form()
             expectEqual(form.fields["event.updated"], "on")
@@ -36,7 +37,8 @@ import Testing
                 #"{"url": "\#(Self.url)", "events": ["event.updated"]}"#
             )
             let browser = try await world.browser(world.owner)
-            let (path, uri) = ("/organizations/\(world.organization)/webhooks/\(id)", "/v1/webhooks/\(id)")
+            let path = "/organizations/\(world.organization)/webhooks/\(id)"
+            let uri = "/v1/webhooks/\(id)"
             func press(_ step: String, delivery: String = "") async throws -> String {
                 try await browser.send(browser.open(path).form(), ["step": step, "delivery": delivery]).text
             }

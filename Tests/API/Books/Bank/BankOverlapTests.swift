@@ -5,9 +5,9 @@ import Testing
 
 /// Files without balances. An upload without `layout` fails if the page asks anything.
 @Suite struct BankOverlapTests {
-    private static let (ben, ada, tom) = (
-        "2031-03-02,Ben Birch,20.00", "2031-03-03,Ada Alder,50.00", "2031-03-04,Tom Shaw,60.00"
-    )
+    private static let ben = "2031-03-02,Ben Birch,20.00"
+    private static let ada = "2031-03-03,Ada Alder,50.00"
+    private static let tom = "2031-03-04,Tom Shaw,60.00"
 
     private static func file(_ rows: [String]) -> String { (["Date,Name,Amount"] + rows).joined(separator: "\n") }
 

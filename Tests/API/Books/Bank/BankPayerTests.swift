@@ -65,7 +65,8 @@ import Testing
 
     @Test func linesOfEarlierImportsDoNotComeBack() async throws {
         try await TreasurerScene.run { scene in
-            let (header, row) = ("Date,Name,Amount", "2031-03-03,Ada Alder,50.00")
+            let header = "Date,Name,Amount"
+            let row = "2031-03-03,Ada Alder,50.00"
             try await scene.create(scene.previewStatement([row], header: header) + "/confirm")
             let decided = ["2031-03-04,Tom Shaw,,60.00,,60.00"]
             try await scene.confirmStatement(scene.previewStatement(decided))

@@ -157,7 +157,9 @@ extension Browser.Window {
 extension String {
     /// Returns the texts between two marks.
     fileprivate func pieces(from start: String, to end: String, limit: Int = .max) -> [String] {
-        let (bytes, start, end) = (Array(utf8), Array(start.utf8), Array(end.utf8))
+        let bytes = Array(utf8)
+        let start = Array(start.utf8)
+        let end = Array(end.utf8)
         func index(of mark: [UInt8], from offset: Int) -> Int? {
             var index = offset
             while index < bytes.count {
@@ -166,7 +168,8 @@ extension String {
             }
             return nil
         }
-        var (found, offset) = ([String](), 0)
+        var found = [String]()
+        var offset = 0
         while found.count < limit, let first = index(of: start, from: offset),
             let last = index(of: end, from: first + start.count)
         {

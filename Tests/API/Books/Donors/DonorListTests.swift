@@ -9,7 +9,8 @@ import Testing
 @Suite struct DonorListTests {
     @Test func anonymousGiftsAreInNoRowSumOrSearchHit() async throws {
         try await DonorWorld.run { world in
-            let (ada, bo) = (try await world.client.user("amelie"), try await world.client.user("berta"))
+            let ada = try await world.client.user("amelie")
+            let bo = try await world.client.user("berta")
             let named = try await world.give(1_000, by: ada)
             try await world.give(300, by: ada, to: world.cause())
             try await world.give(7_000, by: ada, #", "anonymous": true, "message": "from amelie""#)
@@ -85,7 +86,8 @@ import Testing
             for (path, limit) in [
                 ("/gifts?", 1), ("/gifts?", 3), ("/donors?", 1), ("/gifts?donorId=\(donors[0].id)&", 2),
             ] {
-                var (found, cursor): ([ReadJSON], String?) = ([], "")
+                var found: [ReadJSON] = []
+                var cursor: String? = ""
                 while let after = cursor {
                     let page = try await world.get(world.root + path + "limit=\(limit)" + after).json
                     found += try require(page["items"].array)

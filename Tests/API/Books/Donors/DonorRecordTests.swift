@@ -62,7 +62,8 @@ import Testing
         try await DonorWorld.run { world in
             let user = try await world.named("amelie", "Amy Roth")
             try await world.give(1_000, by: user)
-            let (first, second) = (try await world.cheque(200, "A. Roth"), try await world.cheque(30, "Mrs Rot"))
+            let first = try await world.cheque(200, "A. Roth")
+            let second = try await world.cheque(30, "Mrs Rot")
             try await world.regroup("merge", first, second)
             for _ in 0..<2 { try await world.regroup("merge", user.id, first) }
             try await expectEqual(world.cheque(4, "Mrs Rot"), second)
@@ -108,7 +109,8 @@ import Testing
 
     @Test func giftsMoveBetweenDonorsUnlessTheyAreAnonymous() async throws {
         try await DonorWorld.run { world in
-            let (user, hidden) = (try await world.named("amelie", "Amy"), try await world.client.user("berta"))
+            let user = try await world.named("amelie", "Amy")
+            let hidden = try await world.client.user("berta")
             let online = try await world.give(1_000, by: user)
             let anonymous = try await world.give(9, by: hidden, #", "anonymous": true"#)
             let firm = try await world.cheque(200, "Acme")
@@ -206,13 +208,17 @@ import Testing
 
     @Test func verificationFindsAWrongSumAndABrokenMerge() async throws {
         try await DonorWorld.run { world in
-            let (first, second) = (try await world.cheque(100, "Al"), try await world.cheque(20, "Bo"))
+            let first = try await world.cheque(100, "Al")
+            let second = try await world.cheque(20, "Bo")
             try await world.regroup("merge", first, second)
             let database = Database(world.server.backend)
-            let (id, organization) = (try require(DonorID(first)), try require(OrganizationID(world.organization)))
+            let id = try require(DonorID(first))
+            let organization = try require(OrganizationID(world.organization))
             let record = try await database.snapshot().contact(id, of: organization).record
-            var (miscounted, alone) = (record, record)
-            (miscounted.giftCount, alone.members) = (2, [])
+            var miscounted = record
+            var alone = record
+            miscounted.giftCount = 2
+            alone.members = []
             for (stored, rules) in [(miscounted, ["donor-record"]), (alone, ["donor-record"]), (record, [])] {
                 world.server.backend.damage(DonorRecord.table.key(record).bytes, .bytes(stored.encoded))
                 try await expectEqual(Verification(database).run().breaches.map(\.rule), rules)
@@ -224,7 +230,8 @@ import Testing
         try await DonorWorld.run { world in
             let leeds = try await world.cheque(500, "John Smith", address: "Leeds")
             let york = try await world.cheque(20, "John Smith", address: "York")
-            let (browser, root) = (Browser(world.client.client), "/organizations/\(world.organization)")
+            let browser = Browser(world.client.client)
+            let root = "/organizations/\(world.organization)"
             _ = try await browser.send(
                 browser.open("/sign-in").form(),
                 ["username": "tess", "password": world.tess.password]
@@ -301,7 +308,8 @@ extension DonorWorld {
     }
 
     fileprivate func oneByOne(_ path: String) async throws -> [ReadJSON] {
-        var (found, cursor): ([ReadJSON], String?) = ([], "")
+        var found: [ReadJSON] = []
+        var cursor: String? = ""
         while let after = cursor, found.count < 100 {
             let page = try await get(root + path + "limit=1" + after).json
             found += try require(page["items"].array)

@@ -35,7 +35,8 @@ import Testing
     private static func seed(_ count: Int, of organization: OrganizationID, in model: ModelBackend) async throws {
         let version = try await Database(model).snapshot().timestamp
         let entry = OfflineGiftEntry(amount: 1, date: CalendarDate(daysSince1970: 1), method: .cheque, donor: nil)
-        let (euro, now) = (try require(Currency("EUR")), version.instant)
+        let euro = try require(Currency("EUR"))
+        let now = version.instant
         var rows: [IndexEntry] = []
         for number in 0..<count {
             let details = ContactDetails(name: name(number), email: "a\(number)@example.org")
@@ -61,7 +62,8 @@ import Testing
     @Test(arguments: sizes) func aSearchReadsAtMostAsMuchAsTwoPagesOfTheList(count: Int) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let (tess, model) = (try await client.user("tess"), server.backend)
+            let tess = try await client.user("tess")
+            let model = server.backend
             try await Backfills(Database(model), capabilities: [DonorsCapability.self]).complete()
             try await Self.seed(count, of: require(OrganizationID(tess.id)), in: model)
             func cost(
@@ -69,7 +71,8 @@ import Testing
                 finds numbers: [Int],
                 continues: Bool = false
             ) async throws -> (reads: Int, rows: Int, next: String?) {
-                let (reads, rows) = (model.reads, model.rowsRead)
+                let reads = model.reads
+                let rows = model.rowsRead
                 let page = try await client.send(
                     .get,
                     "/v1/organizations/\(tess.id)/donors?limit=50&prefix=true&q=" + query,

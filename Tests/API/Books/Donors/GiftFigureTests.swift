@@ -38,7 +38,8 @@ import Testing
                 expectEqual(["raised", "offline", "total"].map { found?[$0]["amount"].int }, [14_000, 50_000, 64_000])
                 expectEqual(found?["totalGifts"].int, 2)
             }
-            let (browser, event) = (try await scene.organizerBrowser(), "/organize/\(scene.event)")
+            let browser = try await scene.organizerBrowser()
+            let event = "/organize/\(scene.event)"
             for (path, part) in [
                 (event, "Raised $640"), (event, "Quiet Quentin"), (event + "/analytics", "Raised $640"),
                 (event + "/gifts", "Quiet Quentin"), ("/organizations/\(scene.organizer.id)/gifts", "Sum: $640"),

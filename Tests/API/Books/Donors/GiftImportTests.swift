@@ -151,7 +151,9 @@ import Testing
             try await expectEqual(world.post("/v1/imports/\(second)/confirm").code, "import-running")
 
             var odds = FailureOdds()
-            (odds.unknownWithEffect, odds.unknownWithoutEffect, odds.unknownWithLateEffect) = (120, 120, 120)
+            odds.unknownWithEffect = 120
+            odds.unknownWithoutEffect = 120
+            odds.unknownWithLateEffect = 120
             let registry = world.server.platform.registry
             let handlers = JobHandlers(registry.jobHandlers.filter { $0.kind.name == "import" })
             for round in 0..<16 {

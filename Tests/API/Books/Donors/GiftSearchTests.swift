@@ -119,7 +119,8 @@ import Testing
 
     @Test func aSearchAndAPeriodDoNotReadTheOtherGifts() async throws {
         try await DonorWorld.run { world in
-            let (ada, bo) = (try await world.client.user("amelie"), try await world.client.user("berta"))
+            let ada = try await world.client.user("amelie")
+            let bo = try await world.client.user("berta")
             let backend = world.server.backend
             func addOthers(_ amounts: Range<Int>) async throws {
                 for amount in amounts { try await world.give(amount, by: bo) }

@@ -155,7 +155,8 @@ import Testing
             try await expectEqual(scene.deposit(cheques).status, 201)
             let file = "Name,Amount,Date\n,300,2031-03-10\nCheque deposit,300,2031-02-10\n"
             let id = try await scene.create(scene.uri + "/imports?eventId=\(scene.event)", file)
-            let (browser, path) = (try await scene.browser(), "/organizations/\(scene.organization)/imports/\(id)")
+            let browser = try await scene.browser()
+            let path = "/organizations/\(scene.organization)/imports/\(id)"
             var page = try await browser.open(path)
             page.text.expect(has: "Probably known as a deposit")
             page = try await browser.send(require(form("answer", in: page)), ["answer-2": "skip"])
@@ -305,7 +306,8 @@ import Testing
                 scene.uri + "/imports?eventId=\(scene.event)",
                 "Name,Amount,Date\nAda,5,2022-03-01"
             )
-            let (browser, path) = (try await scene.browser(), "/organizations/\(scene.organization)/imports/\(id)")
+            let browser = try await scene.browser()
+            let path = "/organizations/\(scene.organization)/imports/\(id)"
             try await browser.open(path).text.expect(has: "closed through 28 February 2031")
             try await scene.put("/books/first-day", #"{"firstDay": "2031-01-01"}"#)
             let text = try await browser.open(path).text

@@ -85,7 +85,9 @@ import Testing
 
     @Test func monthlyAndCumulativeFilesAgree() async throws {
         try await DonorWorld.run { world async throws in
-            let (january, february, march) = (Self.row(1), Self.row(2), Self.row(3))
+            let january = Self.row(1)
+            let february = Self.row(2)
+            let march = Self.row(3)
             try await expectEqual(Self.counts(january, february, in: world), [2, 0, 0, 0])
             try await expectEqual(Self.counts(february, in: world), [0, 0, 1, 0])
             try await expectEqual(Self.counts(march, february, january, in: world), [1, 0, 2, 0])

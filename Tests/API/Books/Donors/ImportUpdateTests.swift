@@ -69,7 +69,8 @@ import Testing
     @Test func aRefundInALaterFileIsDeductedOnce() async throws {
         try await DonorWorld.run { world in
             let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
-            let (gift, refund) = ("T1,,Donation,Ada,100,2024-11-30", "T2,T1,Refund,Ada,-30,2024-12-02")
+            let gift = "T1,,Donation,Ada,100,2024-11-30"
+            let refund = "T2,T1,Refund,Ada,-30,2024-12-02"
             try await world.importLines(header, gift)
             try await expectEqual(world.importLines(header, refund), [0, 1, 0])
             try await expectEqual(world.importLines(header, refund), [0, 0, 0])
@@ -126,7 +127,8 @@ import Testing
     ])
     func rowsBookedWithoutRulesAreRecognized(file: String, before: Int64, after: Int64) async throws {
         try await DonorWorld.run(level: .realMoney) { world in
-            let (cause, bytes) = (try await world.causeInNewYork(currency: "USD"), try DonorWorld.sampleExport(file))
+            let cause = try await world.causeInNewYork(currency: "USD")
+            let bytes = try DonorWorld.sampleExport(file)
             let old = try await world.upload(bytes, to: cause)
             try await expectEqual(world.correctImport(old, #"{"lines": [{"line": 2, "include": false}]}"#).status, 422)
             if file.hasPrefix("stripe") {

@@ -15,7 +15,8 @@ import Testing
         try await TreasurerScene.run { scene in
             if isFromLevel5 { scene.server.backend.level = .importPlans }
             let (gift, donor) = try await scene.recordTransfer(10_000, from: "Tom Shaw")
-            let (header, row) = ("Date,Name,Amount", "2031-03-06,Tom Shaw,100")
+            let header = "Date,Name,Amount"
+            let row = "2031-03-06,Tom Shaw,100"
             let first = try await scene.previewStatement([row], header: header)
             try await scene.json(.patch, first, #"{"otherAnswers": {"probablyKnown": "skip"}}"#)
             try await scene.create(first + "/confirm")
@@ -61,7 +62,8 @@ import Testing
 
     @Test func anEqualLineWithAnotherBalanceMayBeASecondPayment() async throws {
         try await TreasurerScene.run { scene in
-            let (second, third) = ("2031-03-06,Tom Shaw,,100.00,,200.00", "2031-03-06,Tom Shaw,,100.00,,300.00")
+            let second = "2031-03-06,Tom Shaw,,100.00,,200.00"
+            let third = "2031-03-06,Tom Shaw,,100.00,,300.00"
             try await scene.confirmStatement(scene.previewStatement([Self.tom]))
             let upload = try await scene.previewStatement([second])
             try await expectEqual(

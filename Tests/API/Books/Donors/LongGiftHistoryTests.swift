@@ -12,7 +12,8 @@ import Testing
         try await CharityWorld.run { world in
             let donor = try await world.client.user("berta")
             try await world.give(100, as: donor)
-            let (id, database) = (try require(UserID(donor.id)), world.server.platform.services.database)
+            let id = try require(UserID(donor.id))
+            let database = world.server.platform.services.database
             let gift = try require(try await database.snapshot().donations(of: id, PageRequest()).items.first).record
                 .encoded
             // Copies stand in for real gifts, and are removed before the store is verified.

@@ -21,7 +21,8 @@ import Testing
 
     @Test func onlyNamedDonorsWhoAgreedGetItOnceUntilTheyUnsubscribe() async throws {
         try await DonorWorld.run { world in
-            let (ada, bo) = (try await world.client.user("amelie"), try await world.client.user("berta"))
+            let ada = try await world.client.user("amelie")
+            let bo = try await world.client.user("berta")
             for amount in [100, 200] { try await world.give(amount, by: ada, #", "allowContact": true"#) }
             try await world.give(100, by: bo)
             try await world.give(200, by: bo, #", "anonymous": true"#)

@@ -69,7 +69,8 @@ import Testing
             }
             return ("Buchungstag;Auftraggeber;Betrag;Referenz", rows)
         }
-        let (half, most) = (gifts.count / 2, 3 * gifts.count / 4)
+        let half = gifts.count / 2
+        let most = 3 * gifts.count / 4
         return [
             platform(gifts[..<most], isLater: false), platform(gifts[7...], isLater: true), bank(gifts[..<most]),
             bank(gifts[half...]),

@@ -50,7 +50,8 @@ struct SampleWorkbook {
         func fields(_ width: Int, _ values: Int...) -> [UInt8] {
             values.flatMap { value in (0..<width).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) } }
         }
-        var (archive, directory) = ([UInt8](), [UInt8]())
+        var archive = [UInt8]()
+        var directory = [UInt8]()
         for (name, xml) in parts {
             // A gzip file has a header of 10 bytes, the deflated data, its checksum and its size.
             let gzip = Self.gzip(Array(xml.utf8))
@@ -78,8 +79,10 @@ struct SampleWorkbook {
         return input.withUnsafeMutableBufferPointer { input in
             [UInt8](unsafeUninitializedCapacity: input.count + 1_024) { output, count in
                 var stream = z_stream()
-                (stream.next_in, stream.avail_in) = (input.baseAddress, UInt32(input.count))
-                (stream.next_out, stream.avail_out) = (output.baseAddress, UInt32(output.count))
+                stream.next_in = input.baseAddress
+                stream.avail_in = UInt32(input.count)
+                stream.next_out = output.baseAddress
+                stream.avail_out = UInt32(output.count)
                 withUnsafeMutablePointer(to: &stream) {
                     precondition(
                         gala_gzip_init($0, 1) == Z_OK && deflate($0, Z_FINISH) == Z_STREAM_END,

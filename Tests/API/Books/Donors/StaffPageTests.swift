@@ -13,7 +13,8 @@ import Testing
     @Test func aTypedNameCreatesNoSecondDonorUnasked() async throws {
         try await TreasurerScene.run { scene in
             let grace = try await scene.create(scene.uri + "/contacts", CharityWorld.grace)
-            let (browser, home) = (try await scene.browser(), "/organizations/\(scene.organization)")
+            let browser = try await scene.browser()
+            let home = "/organizations/\(scene.organization)"
             func record(_ fields: [String: String]) async throws -> Browser.Window {
                 let usual = ["amount": "4", "event": scene.event, "method": "cash"]
                 return try await browser.send(
@@ -43,7 +44,8 @@ import Testing
     @Test func aKnownDonorPaysAPromise() async throws {
         try await TreasurerScene.run { scene in
             let grace = try await scene.create(scene.uri + "/contacts", CharityWorld.grace)
-            let (order, event) = (try await order(scene), "/v1/events/\(scene.event)")
+            let order = try await order(scene)
+            let event = "/v1/events/\(scene.event)"
             _ = try await scene.client.send(
                 .put,
                 event + "/parties/\(order)/paddle",
@@ -83,7 +85,8 @@ import Testing
             try await scene.advance(to: "2031-04-02T15:00:00Z")
             try await scene.refund(1_000, of: gift)
             try await scene.give(3_000)
-            let (browser, path) = (try await scene.browser(), "/dashboards/\(scene.organization)")
+            let browser = try await scene.browser()
+            let path = "/dashboards/\(scene.organization)"
             try await browser.open(path).text.expect(
                 has: "February $200 $7 March $50 $0 April $20 $0 May $0",
                 "Total $270 $7",
@@ -114,7 +117,8 @@ import Testing
         try await TreasurerScene.run { scene in
             for amount in [1_250, 9_900] { try await scene.cheque(amount) }
             try await scene.give(500)
-            let (browser, home) = (try await scene.browser(), "/organizations/\(scene.organization)")
+            let browser = try await scene.browser()
+            let home = "/organizations/\(scene.organization)"
             try await browser.open(home + "/gifts?amount=12.50").text.expect(has: "No. 1250", lacks: "No. 9900")
             try await browser.open(home + "/receipts?number=margaret+oka").text.expect(
                 has: "$12.50",
@@ -135,7 +139,8 @@ import Testing
 
     @Test func anInvoiceSaysWhatIsDue() async throws {
         try await TreasurerScene.run { scene in
-            let (order, browser) = (try await order(scene), try await scene.browser())
+            let order = try await order(scene)
+            let browser = try await scene.browser()
             for state in ["$40.00 due", "Paid"] {
                 try await scene.create(
                     "/v1/reservations/\(order)/offline-payment",

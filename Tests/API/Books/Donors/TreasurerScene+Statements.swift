@@ -56,7 +56,8 @@ extension TreasurerScene {
 
     /// Confirms an import that must ask nothing and change nothing.
     func expectNoEffect(of upload: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
-        let (preview, before) = try await (json(.get, upload), everything(Self.march))
+        let preview = try await json(.get, upload)
+        let before = try await everything(Self.march)
         expectEqual(preview["questions"].array, [], sourceLocation: sourceLocation)
         expectEqual(preview["plan"]["warnings"].array, [], sourceLocation: sourceLocation)
         expectEqual(preview["plan"]["bookable"].int, 0, sourceLocation: sourceLocation)

@@ -28,7 +28,8 @@ import Testing
     }
 
     @Test func ordinaryVariantsGiveTheSameGifts() async throws {
-        let (header, plain) = (Self.header, Self.plain)
+        let header = Self.header
+        let plain = Self.plain
         let variants: [Book] = [
             plain,
             Book(header, Self.gift(name: #"<c t="s"><v>1</v></c>"#)).with {

@@ -29,9 +29,8 @@ import Testing
                 expectEqual(next["gifts"].array, [])
                 expectEqual(next["held"].array?.map { $0["doubt"].string }, [doubt])
             }
-            let (browser, root) = (
-                try await world.browser(world.owner), "/organizations/\(world.organization)/gift-aid"
-            )
+            let browser = try await world.browser(world.owner)
+            let root = "/organizations/\(world.organization)/gift-aid"
             try await browser.open(root + "/next-claim").text.expect(has: "Held back")
             try await world.put("/gift-aid/declarations/\(id)/details", GiftAidScene.home("Mrs Ann"))
             try await expectEqual(scene.claim(), ["Ann 700"])
@@ -102,7 +101,8 @@ import Testing
 
     @Test func aChargebackIsRepaidAndClaimedAgainIfTheDisputeIsWon() async throws {
         try await GiftAidScene.run { scene, world in
-            let (berta, disputes) = (try await scene.confirmedUser(), world.server.platform.disputes)
+            let berta = try await scene.confirmedUser()
+            let disputes = world.server.platform.disputes
             try await scene.give(4_000, as: berta, scene.declaring("all"))
             try await scene.claim()
             let now = Int64(world.server.backend.estimatedNow.milliseconds)
@@ -200,9 +200,8 @@ import Testing
     @Test(arguments: [false, true])
     func undoingAnImportKeepsDeclarationsAndClaimedGifts(isClaimed: Bool) async throws {
         try await GiftAidScene.run { scene, world in
-            let (uploads, file) = (
-                world.uri + "/imports?eventId=\(scene.event)", "name,amount,date\nGrace Hopper,4,2026-01-15\n"
-            )
+            let uploads = world.uri + "/imports?eventId=\(scene.event)"
+            let file = "name,amount,date\nGrace Hopper,4,2026-01-15\n"
             func finish(_ id: String, _ step: String) async throws {
                 try await expectEqual(world.post("/v1/imports/\(id)/\(step)", "{}").status, 202)
                 try await world.runJobs()
@@ -249,7 +248,8 @@ import Testing
             try await scene.claim()
             try await scene.post("/gift-aid/claims/1/withdraw")
             try await scene.claim()
-            let (database, id) = (scene.services.database, try require(OrganizationID(world.organization)))
+            let database = scene.services.database
+            let id = try require(OrganizationID(world.organization))
             let first = try await database.snapshot().giftAidSchedule(GiftAidClaimID(1), of: id)
             var revived = first
             revived.claim.isWithdrawn = false
@@ -300,7 +300,8 @@ import Testing
         )
         expectEqual([details.scheduleFirstName, details.scheduleLastName], ["Sárka", "O'Neil Müller"])
         expectEqual(details.scheduleHouse, "1 Rue Haute Lyon France 69001")
-        (details.firstName, details.lastName) = ("明", String(repeating: "a", count: 95))
+        details.firstName = "明"
+        details.lastName = String(repeating: "a", count: 95)
         details.street = details.lastName
         expectEqual(details.nonLatinParts, ["firstName"])
         expectEqual([details.scheduleLastName.count, details.scheduleHouse.count], [35, 40])

@@ -120,7 +120,8 @@ import Testing
 
     @Test func badDeclarationsNameTheirField() async throws {
         try await GiftAidScene.run { scene, world in
-            let (berta, donor) = (try await scene.confirmedUser(), try await scene.cheque(700).donor)
+            let berta = try await scene.confirmedUser()
+            let donor = try await scene.cheque(700).donor
             let gift = GiftAidScene.cardGift(500, to: scene.event, scene.declaring("gift"))
             let gifts = [
                 (gift.replacing("ba11aa", with: "BA1"), "/taxReceipt/postalCode"),

@@ -44,9 +44,8 @@ import Testing
             try await scene.post("/offline-gifts/\(gift)/void", "")
             try await scene.cheque(20_00)
             try await scene.claim()
-            let (browser, path) = (
-                try await world.browser(world.owner), "/organizations/\(world.organization)/gift-aid/claims/2"
-            )
+            let browser = try await world.browser(world.owner)
+            let path = "/organizations/\(world.organization)/gift-aid/claims/2"
             try await browser.open(path).text.expect(has: "£25.00 to repay", "Record your repayment")
             try await browser.send(browser.open(path + "/payment").form(), [:]).text.expect(has: "You repaid £25.00")
             let accounts = try await world.get(world.uri + "/books?from=2026-01-01&to=2026-12-31").json["accounts"]
@@ -75,7 +74,8 @@ import Testing
 
     @Test func mergedRecordsKeepTheirOwnDeclarations() async throws {
         try await GiftAidScene.run { scene, world in
-            let (berta, grace) = (try await scene.confirmedUser(), try await scene.cheque(700).donor)
+            let berta = try await scene.confirmedUser()
+            let grace = try await scene.cheque(700).donor
             let paper = try await scene.declare(grace)
             try await scene.give(100, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", berta.id, grace)
@@ -88,7 +88,8 @@ import Testing
 
     @Test func aMergeDoesNotUndoACancellation() async throws {
         try await GiftAidScene.run { scene, world in
-            let (berta, grace) = (try await scene.confirmedUser(), try await scene.cheque(700).donor)
+            let berta = try await scene.confirmedUser()
+            let grace = try await scene.cheque(700).donor
             try await scene.declare(grace)
             let id = try await scene.give(100, as: berta, scene.declaring("all"))
             try await expectEqual(world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status, 200)
@@ -99,9 +100,8 @@ import Testing
 
     @Test func anUnconfirmedAccountSpeaksForNoOtherRecord() async throws {
         try await GiftAidScene.run { scene, world in
-            let (berta, grace) = (
-                try await world.client.user("berta"), try await scene.cheque(700, on: "2026-06-10").donor
-            )
+            let berta = try await world.client.user("berta")
+            let grace = try await scene.cheque(700, on: "2026-06-10").donor
             let id = try await scene.give(100, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", grace, berta.id)
             try await expectEqual(scene.pending(), ["Berta 100"])
@@ -113,9 +113,8 @@ import Testing
 
     @Test func aMovedGiftIsRepaidAndClaimedForItsNewDonor() async throws {
         try await GiftAidScene.run { scene, _ in
-            let (cheque, ida) = (
-                try await scene.cheque(700), try await scene.cheque(100, from: #"{"name": "Ida"}"#).donor
-            )
+            let cheque = try await scene.cheque(700)
+            let ida = try await scene.cheque(100, from: #"{"name": "Ida"}"#).donor
             try await scene.declare(cheque.donor)
             try await scene.declare(ida, "Ida")
             try await scene.claim()
@@ -184,7 +183,8 @@ import Testing
 
     @Test func anErasureAfterAnOnlineGiftWasMovedBackIsStillRepaid() async throws {
         try await GiftAidScene.run { scene, world in
-            let (berta, grace) = (try await scene.confirmedUser(), try await scene.cheque(100).donor)
+            let berta = try await scene.confirmedUser()
+            let grace = try await scene.cheque(100).donor
             try await scene.declare(grace)
             try await scene.give(700, as: berta)
             let gifts = try await world.get(world.uri + "/gifts")

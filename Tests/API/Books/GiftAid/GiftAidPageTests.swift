@@ -59,9 +59,12 @@ import Testing
 
     @Test func aTreasurerRecordsADeclarationAndClaims() async throws {
         try await GiftAidScene.run { scene, world in
-            let (cheque, raffle) = (try await scene.cheque(20_000), try await scene.cheque(500).gift)
-            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
-            let (root, donor) = (home + "/gift-aid", "/donors/\(cheque.donor)")
+            let cheque = try await scene.cheque(20_000)
+            let raffle = try await scene.cheque(500).gift
+            let browser = try await world.browser(world.owner)
+            let home = "/organizations/\(world.organization)"
+            let root = home + "/gift-aid"
+            let donor = "/donors/\(cheque.donor)"
             try await browser.expectLinks(along: [home, home + "/books", root])
             try await browser.open(home + donor).html.expect(has: root + donor)
             let fields = Self.home.merging(["madeOn": "2026-03-01", "from": "2026-03-01"]) { $1 }

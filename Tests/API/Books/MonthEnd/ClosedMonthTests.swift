@@ -17,7 +17,8 @@ import Testing
 
     @Test func laterCorrectionsAreBookedInTheOpenMonth() async throws {
         try await TreasurerScene.run { scene in
-            let (donation, cheque) = try await (scene.give(10_000), scene.cheque(500))
+            let donation = try await scene.give(10_000)
+            let cheque = try await scene.cheque(500)
             // Still March in New York.
             try await scene.advance(to: "2031-04-01T02:00:00Z")
             try await scene.give(3_000)
@@ -99,7 +100,8 @@ import Testing
 
     @Test func aClosingIsRefusedIfItsSumsAreOutdated() async throws {
         try await TreasurerScene.run { scene in
-            let (books, day) = (try scene.books, try require(CalendarDate("2031-02-28")))
+            let books = try scene.books
+            let day = try require(CalendarDate("2031-02-28"))
             for change in [{ _ = try await scene.cheque(500, on: "2031-02-20") }, { try await scene.close("2031-01") }]
             {
                 let snapshot = try await books.snapshot()
@@ -120,9 +122,9 @@ import Testing
                 try await scene.cheque(amount, on: "2031-03-0\(5 - amount)")
             }
             let period = try await scene.books.summary(of: .days(from: nil, to: nil)).period
-            var (whole, batched, lines) = (
-                BookLineReader(period, batchSize: 100), BookLineReader(period, batchSize: 3), [BookLine]()
-            )
+            var whole = BookLineReader(period, batchSize: 100)
+            var batched = BookLineReader(period, batchSize: 3)
+            var lines = [BookLine]()
             while batched.hasMore { lines += try await batched.next() }
             try await expectEqual(whole.next(), lines)
             expectEqual(lines.count, 20)

@@ -58,7 +58,8 @@ import Testing
 
     @Test func onlyTheOrganizationsChequesAndCashCanBeDeposited() async throws {
         try await TreasurerScene.run { scene in
-            let (gift, void) = try await (scene.cheque(1), scene.cheque(2))
+            let gift = try await scene.cheque(1)
+            let void = try await scene.cheque(2)
             try await scene.void(void)
             let others = try await [
                 void, gift, "5", scene.cheque(3, method: "transfer"),
@@ -98,7 +99,8 @@ import Testing
             try requireComparison(response.status, <, 300, "\(response.text)")
             for _ in 0..<3 { try await scene.runJobs() }
 
-            let (snapshot, id) = (try await scene.services.database.snapshot(), try scene.books.organization)
+            let snapshot = try await scene.services.database.snapshot()
+            let id = try scene.books.organization
             let bookings = try await snapshot.allRecords(Booking.self, under: Table.bookings.rows(ownedBy: id))
             let deposits = try await snapshot.allRecords(Deposit.self, under: BookKeys.deposits(of: id))
             expectEqual(

@@ -25,7 +25,8 @@ import Testing
                 scene.lines(of: payout),
                 [PaidLine(kind: "gift", gross: 3_350, fee: 34), PaidLine(kind: "refund", gross: -335, fee: 0)]
             )
-            let (own, path) = (try await scene.get("/gateway-payouts/\(payout.id)"), "/gateway-payouts/\(payout.id)")
+            let own = try await scene.get("/gateway-payouts/\(payout.id)")
+            let path = "/gateway-payouts/\(payout.id)"
             let theirs = try await scene.client.send(
                 .get,
                 "/v1/organizations/\(scene.owner.id)" + path,

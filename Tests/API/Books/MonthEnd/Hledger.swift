@@ -6,11 +6,13 @@ enum Hledger {
         let file = FileManager.default.temporaryDirectory.appending(path: "books-\(UUID()).journal")
         try Data(journal.utf8).write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }
-        let (process, output) = (Process(), Pipe())
+        let process = Process()
+        let output = Pipe()
         process.executableURL = URL(filePath: "/usr/bin/hledger")
         process.arguments = ["-f", file.path, "balance", "--no-total", "-O", "csv"] + query
         process.environment = ["LANG": "C.UTF-8"]
-        (process.standardOutput, process.standardError) = (output, output)
+        process.standardOutput = output
+        process.standardError = output
         try process.run()
         let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
         process.waitUntilExit()

@@ -30,7 +30,8 @@ import Testing
             try await scene.cheque(864, method: "cash")
             try await scene.advance(to: "2031-04-02T15:00:00Z")
 
-            let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            let tess = try await scene.browser()
+            let root = "/organizations/\(scene.organization)/books"
             try await expectEqual(tess.open("/console/reconciliation").status, 403)
             expect(try await tess.open(root + "/payouts").html.contains("\(root)/payouts/\(payout.id)"))
             let explained = try await tess.open(root + "/payouts/\(payout.id)").text
@@ -78,7 +79,8 @@ import Testing
 
     @Test func theBooksShowEachCausesPartOfTheNetIncome() async throws {
         try await TreasurerScene.run { scene in
-            let (wells, euros) = (try await scene.cause("Wells"), try await scene.cause("Alps", currency: "EUR"))
+            let wells = try await scene.cause("Wells")
+            let euros = try await scene.cause("Alps", currency: "EUR")
             _ = try await scene.cause("Unused")
             try await scene.refund(1_000, of: scene.give(10_000))
             try await scene.create(
@@ -91,7 +93,8 @@ import Testing
             try await scene.cheque(900, to: euros)
             try await scene.payOut(4_000, reference: "TR-1")
 
-            let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            let tess = try await scene.browser()
+            let root = "/organizations/\(scene.organization)/books"
             let causes = [
                 "Net income by cause", "Alps Gifts €9.00 €9.00",
                 "Roofs Gifts $100.00 · Tickets $45.00 · Refunds −$10.00 · Card fees −$1.45 $133.55",
@@ -134,7 +137,8 @@ import Testing
             let id = try await scene.payOut(5_000, reference: "TR-2")
             try await scene.give(700)
 
-            let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            let tess = try await scene.browser()
+            let root = "/organizations/\(scene.organization)/books"
             expect(try await tess.open("/organize/\(scene.event)/money").text.contains("Bank reference: TR-2"))
             expect(try await tess.open(root + "/payouts").html.contains("?payout=\(id)"))
             let page = try await tess.open(root + "?payout=\(id)").text
@@ -159,7 +163,8 @@ import Testing
 
     @Test func badPeriodsAreExplained() async throws {
         try await TreasurerScene.run { scene in
-            let (tess, root) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            let tess = try await scene.browser()
+            let root = "/organizations/\(scene.organization)/books"
             for query in ["from=2031-03-02&to=2031-03-01", "from=soon", "to=0001-01-01"] {
                 expect(try await tess.open("\(root)/export?\(query)").text.contains("One thing to change"))
                 try await expectEqual(

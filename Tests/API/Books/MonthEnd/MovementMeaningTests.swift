@@ -22,7 +22,8 @@ import Testing
     @Test func aCorrectedDepositKeepsItsBouncedCheque() async throws {
         try await TreasurerScene.run { scene in
             let (id, gifts) = try await depositWithBounce(scene)
-            let (browser, forgotten) = (try await scene.browser(), try await scene.cheque(500))
+            let browser = try await scene.browser()
+            let forgotten = try await scene.cheque(500)
             let path = "/organizations/\(scene.organization)/books/deposits/\(id)/correct"
             var form = try await browser.open(path).form()
             try await browser.send(form, ["date": "2031-03-11"]).text.expect(has: "when one of its cheques bounced")
@@ -46,7 +47,8 @@ import Testing
         try await TreasurerScene.run { scene in
             let (cancelled, gifts) = try await depositWithBounce(scene)
             try await scene.create(scene.uri + "/deposits/\(cancelled)/cancel")
-            let (id, browser) = (try await scene.deposit([gifts[1]]).json["id"].plain, try await scene.browser())
+            let id = try await scene.deposit([gifts[1]]).json["id"].plain
+            let browser = try await scene.browser()
             let page = try await browser.open("/organizations/\(scene.organization)/books/deposits/\(id)/correct")
             page.text.expect(has: "Bounced on 10 March 2031 $200.00")
             try await browser.send(page.form(), ["gift-\(gifts[0])": "yes"]).text.expect(has: "Paid in $230.00")

@@ -16,10 +16,12 @@ import Testing
 
     @Test func totalsBooksAndReceiptsFollowAMoveAndARefund() async throws {
         try await TreasurerScene.run { scene in
-            let (gift, wells) = try await (scene.cheque(10_000, on: "2031-02-11"), scene.cause("Wells"))
+            let gift = try await scene.cheque(10_000, on: "2031-02-11")
+            let wells = try await scene.cause("Wells")
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2031-02-01")
-            let (tess, page) = (try await scene.browser(), "/organizations/\(scene.organization)/offline-gifts/\(gift)")
+            let tess = try await scene.browser()
+            let page = "/organizations/\(scene.organization)/offline-gifts/\(gift)"
             let move = try await tess.send(tess.open(page + "/cause").form(), ["purpose": "gift-" + wells])
             expect(try await tess.send(move.form(), ["step": "confirm"]).text.contains("for Wells"))
             try await scene.runJobs()
@@ -50,7 +52,8 @@ import Testing
 
     @Test func impossibleChangesAreRefused() async throws {
         try await TreasurerScene.run { scene in
-            let (gift, euro) = try await (scene.cheque(500), scene.cause("Euro", currency: "EUR"))
+            let gift = try await scene.cheque(500)
+            let euro = try await scene.cause("Euro", currency: "EUR")
             let other = try await scene.create("/v1/events", #"{"name": "B", "currency": "USD"}"#, as: scene.dora)
             let path = scene.uri + "/offline-gifts/\(gift)/"
             for (step, body, words) in [

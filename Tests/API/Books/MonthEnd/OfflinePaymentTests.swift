@@ -18,7 +18,8 @@ import Testing
             let gift = try await scene.cheque(2_000, on: "2031-02-11")
             try await expectEqual(scene.deposit([gift], on: "2031-02-12").status, 201)
             try await scene.close("2031-02")
-            let (closed, tess) = (try await scene.everything(february), try await scene.browser())
+            let closed = try await scene.everything(february)
+            let tess = try await scene.browser()
             let form = try await tess.open(scene.page(of: gift) + "/correct").form()
             expect(try await tess.send(form, ["date": "2031-02-13"]).text.contains("after its deposit on 2031-02-12"))
 
@@ -95,7 +96,8 @@ import Testing
 
     @Test func moneyThatIsHandedBackNeverReachesTheBank() async throws {
         try await TreasurerScene.run { scene in
-            let (cheque, cash) = try await (scene.cheque(800), scene.cheque(100, method: "cash"))
+            let cheque = try await scene.cheque(800)
+            let cash = try await scene.cheque(100, method: "cash")
             let part = #"{"amount": 30, "date": "2031-03-06", "from": "hand"}"#
             expect(try await scene.post("/v1" + scene.page(of: cheque) + "/refunds", part).text.contains("as a whole"))
             try await scene.change(cheque, "refunds", #"{"amount": 800, "date": "2031-03-06", "from": "hand"}"#)
@@ -109,7 +111,8 @@ import Testing
 
     @Test func aDayCanMoveIntoAndOutOfAClosedMonth() async throws {
         try await TreasurerScene.run { scene in
-            let (early, late) = try await (scene.cheque(500, on: "2031-02-11"), scene.cheque(70))
+            let early = try await scene.cheque(500, on: "2031-02-11")
+            let late = try await scene.cheque(70)
             try await scene.close("2031-02")
             let closed = try await scene.everything(february)
             try await scene.change(early, "correct", #"{"date": "2031-03-04"}"#)
@@ -123,7 +126,8 @@ import Testing
     @Test func aVoidOfAnEarlierLevelIsABounceThatCanBeCorrected() async throws {
         try await TreasurerScene.run { scene in
             scene.server.backend.level = .wholeBooks
-            let (gift, other) = try await (scene.cheque(500), scene.cheque(70))
+            let gift = try await scene.cheque(500)
+            let other = try await scene.cheque(70)
             try await expectEqual(scene.deposit([gift, other]).status, 201)
             try await scene.void(gift)
             let early = try await scene.post("/v1" + scene.page(of: other) + "/bounce", #"{"date": "2031-03-10"}"#)
@@ -144,7 +148,8 @@ import Testing
     @Test func aChequeFromBeforeTheFirstDayEntersTheBooksWithItsDeposit() async throws {
         try await TreasurerScene.run { scene in
             try await scene.put("/books/first-day", #"{"firstDay": "2031-03-01"}"#)
-            let (gift, tess) = try await (scene.cheque(500, on: "2031-02-27"), scene.browser())
+            let gift = try await scene.cheque(500, on: "2031-02-27")
+            let tess = try await scene.browser()
             expect(try await tess.open(scene.page(of: gift)).text.contains("Record its deposit"))
             let form = try await tess.open("/organizations/\(scene.organization)/books/deposits?history").form()
             expect(try await tess.send(form, ["gift-\(gift)": "yes"]).text.contains("Deposit of"))
@@ -177,7 +182,8 @@ import Testing
     func theFormsOfEarlierReleasesStillChangeAGift(level: FeatureLevel) async throws {
         try await TreasurerScene.run { scene in
             scene.server.backend.level = level
-            let (gift, tess) = try await (scene.cheque(2_000, method: "transfer"), scene.browser())
+            let gift = try await scene.cheque(2_000, method: "transfer")
+            let tess = try await scene.browser()
             func form(_ name: String) async throws -> Browser.WebForm {
                 let path = "/organizations/\(scene.organization)/offline-gifts/\(gift)/"
                 var form = Browser.WebForm(head: #"action="?send""#, body: "", on: path + name)
@@ -198,7 +204,8 @@ import Testing
 
     @Test func thePagesOfferToCloseOnlyAMonthThatHasEnded() async throws {
         try await TreasurerScene.run { scene in
-            let (tess, books) = (try await scene.browser(), "/organizations/\(scene.organization)/books")
+            let tess = try await scene.browser()
+            let books = "/organizations/\(scene.organization)/books"
             expect(try await !tess.open(books).text.contains("Close March"))
             expect(try await !tess.open(books + "/close?month=2031-03").text.contains("Close the month"))
             expect(try await tess.open(books + "?" + february).text.contains("Close February"))
@@ -228,7 +235,8 @@ extension TreasurerScene {
     fileprivate func changes(_ query: String) async throws -> [String: Int] {
         var changes: [String: Int] = [:]
         for account in try await get("/books?" + query).json["accounts"].array ?? [] {
-            let (debits, credits) = (account["debits"].int ?? 0, account["credits"].int ?? 0)
+            let debits = account["debits"].int ?? 0
+            let credits = account["credits"].int ?? 0
             if debits != credits { changes[account["account"].string ?? ""] = debits - credits }
         }
         return changes

@@ -33,7 +33,8 @@ import Testing
             expectContains(rows, "online helpers 100.00 card 2031-000001")
             expectNotContains(rows.joined(), "unassigned")
 
-            let (browser, books) = (try await scene.browser(), "/organizations/\(treasurer.organization)/books")
+            let browser = try await scene.browser()
+            let books = "/organizations/\(treasurer.organization)/books"
             try await browser.open(books).text.expect(has: "Owed to helpers", "Tax owed on orders", "Net income $13.80")
             let page = try await browser.open("\(books)/payouts/\(payout.id)").text
             expectContains(page, "chargebacks and fees $118.80")
@@ -62,7 +63,8 @@ import Testing
 
     @Test func cashWalletsRepaymentsAndWriteOffsNeedNoReconciliation() async throws {
         try await SellerScene.run { scene in
-            let (alan, ten) = (scene.api.alan, #"{"amount": 1000, "currency": "USD"}"#)
+            let alan = scene.api.alan
+            let ten = #"{"amount": 1000, "currency": "USD"}"#
             try await scene.treasurer.ownSite()
             let order = try await scene.sellForCash()
             try await expectEqual(scene.balances(), ["helpers": 3_500, "tax": -2_000, "commission": -1_500])

@@ -172,7 +172,8 @@ import Testing
     @Test func anEntryThatCommitsLongAfterItsIDIsFound() async throws {
         try await TreasurerScene.run { scene in
             for _ in 0..<20 { try await scene.give(1_000) }
-            let (model, event) = (scene.server.backend, try require(EventID(scene.event)))
+            let model = scene.server.backend
+            let event = try require(EventID(scene.event))
             let list = LedgerKeys.entries(of: .cause(event)).bytes.dropFirst(3)
             let oldest = try require(model.contents.last { $0.key.dropFirst(3).starts(with: list) })
             let entry = try ScannedEntry(oldest).record(LedgerEntry.self)
@@ -197,7 +198,8 @@ import Testing
     @Test func aLateGiftAndALateRefundOfTheSameAmountAreFound() async throws {
         try await TreasurerScene.run { scene in
             try await scene.refund(1_000, of: scene.give(1_000))
-            let (model, event) = (scene.server.backend, try require(EventID(scene.event)))
+            let model = scene.server.backend
+            let event = try require(EventID(scene.event))
             let list = LedgerKeys.entries(of: .cause(event)).bytes.dropFirst(3)
             let late = try model.contents.filter { $0.key.dropFirst(3).starts(with: list) }
                 .map { (key: $0.key, entry: try ScannedEntry($0).record(LedgerEntry.self)) }
@@ -222,7 +224,8 @@ import Testing
         try await TreasurerScene.run { scene in
             let rows = (0..<400).map { "Ada,1,\(CalendarDate(daysSince1970: 21_000 + $0)),transfer\n" }
             try await scene.importFile("Name,Amount,Date,Method\n" + rows.joined())
-            let (recent, old) = (try await scene.cheque(500), try await scene.cheque(700, on: "2020-01-01"))
+            let recent = try await scene.cheque(500)
+            let old = try await scene.cheque(700, on: "2020-01-01")
             try await expectEqual(scene.books.undepositedGifts(PageRequest()).items.map { "\($0.id)" }, [recent, old])
             try await expectEqual(scene.deposit([old]).status, 201)
             let before = scene.server.backend.rowsRead
@@ -310,7 +313,8 @@ extension TreasurerScene {
             }
             return all
         }
-        let (stored, backfill) = (try await figures(), Backfill.offlineSums)
+        let stored = try await figures()
+        let backfill = Backfill.offlineSums
         try await requireComparison(services.database.snapshot().state(of: backfill), ==, .readable)
         server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: false)))
         try await expectEqual(figures(), stored)
@@ -320,9 +324,9 @@ extension TreasurerScene {
     fileprivate func expectBatchesToMatch(_ query: String, lines count: Int) async throws {
         let days = query.split(separator: "&").map { CalendarDate(String($0.suffix(10))) }
         let period = try await books.summary(of: .days(from: days[0], to: days.count > 1 ? days[1] : nil)).period
-        var (whole, batched, lines) = (
-            BookLineReader(period, batchSize: 1_000), BookLineReader(period, batchSize: 7), [BookLine]()
-        )
+        var whole = BookLineReader(period, batchSize: 1_000)
+        var batched = BookLineReader(period, batchSize: 7)
+        var lines = [BookLine]()
         while batched.hasMore { lines += try await batched.next() }
         try await expectEqual(whole.next(), lines)
         expectEqual(lines.count, count)

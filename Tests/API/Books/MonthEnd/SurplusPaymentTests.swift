@@ -32,7 +32,8 @@ import Testing
 
     @Test func itIsRecordedAndReturnedWithoutChangingTheSale() async throws {
         try await Self.afterCardSale { scene, id in
-            let (path, browser) = ("/v1/reservations/\(id)", try await scene.browser())
+            let path = "/v1/reservations/\(id)"
+            let browser = try await scene.browser()
             func documents() async throws -> [[UInt8]] {
                 try await scene.runJobs()
                 var found: [[UInt8]] = []

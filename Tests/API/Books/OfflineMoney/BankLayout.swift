@@ -19,7 +19,9 @@ enum BankLayout: CaseIterable {
 
     func row(_ line: ModelCharity.BankLine, reference: String, balance: Int) -> String {
         let parts = line.day.description.split(separator: "-")
-        let (year, month, day) = (parts[0], parts[1], parts[2])
+        let year = parts[0]
+        let month = parts[1]
+        let day = parts[2]
         switch self {
         case .payerAndBalance:
             let amounts = line.amount > 0 ? "\(line.amount.dollars)," : ",\((-line.amount).dollars)"

@@ -40,7 +40,8 @@ extension Clerk {
             if let option = whole(.match, .bounced, of: payment) { return .match(option) }
             return isTypedCorrectly(payment) ? whole(.bounce, .bounced, of: payment).map(Decision.record) : nil
         case .refund(let payment, let position):
-            let (truth, entered) = (charity.payments[payment], entries[payment]?.payment.refunds ?? [])
+            let truth = charity.payments[payment]
+            let entered = entries[payment]?.payment.refunds ?? []
             if entered.starts(with: truth.refunds[...position]) {
                 return whole(.match, .refunded, of: payment).map(Decision.match)
             }
@@ -67,11 +68,13 @@ extension Clerk {
         switch truth.purpose {
         case .gift(let cause): return .gift(payer: truth.payer, offeredCause(for: cause))
         case .order(let order):
-            (debt, kind, isOpen) = (dinner.orders[order].id, .invoice, charity.orders[order].hasInvoice)
+            debt = dinner.orders[order].id
+            kind = .invoice
+            isOpen = charity.orders[order].hasInvoice
         case .promise(let promise):
-            (debt, kind, isOpen) = (
-                dinner.promises[promise].promiser, .promise, !dinner.wrongWriteOffs.contains(promise)
-            )
+            debt = dinner.promises[promise].promiser
+            kind = .promise
+            isOpen = !dinner.wrongWriteOffs.contains(promise)
         }
         // What is due depends on the earlier payments.
         let earlier = charity.payments(for: truth.purpose).filter { $0 < index }

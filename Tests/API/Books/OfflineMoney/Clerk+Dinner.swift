@@ -30,15 +30,19 @@ extension Clerk {
     /// An order is on invoice, or comes with a cheque for an agreed price.
     func takeOrder() async throws {
         if charity.isDinnerCancelled { return }
-        let (buyer, seats) = (dice.number(in: ModelCharity.guests), dice.number(in: 1...2))
+        let buyer = dice.number(in: ModelCharity.guests)
+        let seats = dice.number(in: 1...2)
         let hasInvoice = charity.orders.isEmpty || dice.oneIn(3)
         let price = seats * (ModelCharity.seatPrice - (hasInvoice ? 0 : ModelCharity.discount))
         var body: [String: Any] = ["ticketTypeId": dinner.seat, "quantity": seats, "name": ModelCharity.names[buyer]]
         body["email"] = Self.email(buyer)
         if hasInvoice {
-            (body["payment"], body["address"]) = ("invoice", Self.address(buyer))
+            body["payment"] = "invoice"
+            body["address"] = Self.address(buyer)
         } else {
-            (body["payment"], body["amount"], body["date"]) = ("cheque", price, today.description)
+            body["payment"] = "cheque"
+            body["amount"] = price
+            body["date"] = today.description
         }
         let order = try await send(.post, dinner.path + "/staff-orders", body)
         let invoice = hasInvoice ? try await items("/ticket-invoices").first?["number"].string : nil
@@ -77,14 +81,16 @@ extension Clerk {
     /// Returns whether the payments for an order exceed its price, for example since a seat was cancelled.
     func isOverpaid(_ purpose: ModelCharity.Purpose) -> Bool {
         guard case .order(let index) = purpose else { return false }
-        let (order, paid) = (charity.orders[index], charity.payments.filter { $0.purpose == purpose }.map(\.amount))
+        let order = charity.orders[index]
+        let paid = charity.payments.filter { $0.purpose == purpose }.map(\.amount)
         return order.isOverpaid || order.seats < dinner.orders[index].tickets.count && paid.total > order.price
     }
 
     /// Cancels the dinner, an order or one of its seats. Money for them may have arrived without being entered.
     func cancelSomething() async throws {
         guard let index = dice.pick(charity.orders.indices) else { return }
-        let (order, path) = (charity.orders[index], "/v1/reservations/\(dinner.orders[index].id)/refunds")
+        let order = charity.orders[index]
+        let path = "/v1/reservations/\(dinner.orders[index].id)/refunds"
         switch dice.number(in: 1...5) {
         case 1:
             try await send(.post, dinner.path + "/cancel")

@@ -50,7 +50,8 @@ extension Clerk {
     /// Merges two people, works on, and separates them again.
     func mergeByMistake() async throws {
         let pair = dice.shuffled(ModelCharity.otherDonors)
-        let (kept, other) = (try await donorID(pair[0]), try await donorID(pair[1]))
+        let kept = try await donorID(pair[0])
+        let other = try await donorID(pair[1])
         try await completeDonors()
         try await runJobs()
         try await send(.post, "/donors/\(kept)/merge", ["donorId": other])

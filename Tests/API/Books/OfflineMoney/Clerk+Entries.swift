@@ -64,7 +64,8 @@ extension Clerk {
     private func enter(_ index: Int, mistakenly isMistaken: Bool) async throws {
         try await settlePayments(before: index)
         var payment = charity.payments[index]
-        (payment.bouncedOn, payment.refunds) = (nil, [])
+        payment.bouncedOn = nil
+        payment.refunds = []
         if isMistaken { mistype(&payment) }
         entries[index] = try await record(payment)
     }
@@ -122,7 +123,8 @@ extension Clerk {
 
     func enterAgain() async throws {
         guard var payment = dice.pick(charity.payments.filter { $0.purpose == .gift(.roof) }) else { return }
-        (payment.bouncedOn, payment.refunds) = (nil, [])
+        payment.bouncedOn = nil
+        payment.refunds = []
         duplicates.append(try await record(payment))
     }
 

@@ -38,7 +38,9 @@ extension Clerk {
 
     /// Each open day must agree. Closed months agree together with the first open day, which has their corrections.
     private func compareBooks() async throws {
-        var (found, predicted, sums) = ([String: Int](), [String: Int](), [String: Int]())
+        var found = [String: Int]()
+        var predicted = [String: Int]()
+        var sums = [String: Int]()
         let period = "?from=\(firstDay)&to=\(today)"
         for row in try await get("/books.csv" + period).columns("Date", "Debit", "Credit", "Amount")
         where !row.contains("") {
@@ -148,7 +150,8 @@ extension Clerk {
             try await get(paths[2]).columns("at", "amount").map { [$0[0].prefix(10), $0[1]] },
             charity.payments.flatMap(\.refunds).map { [$0.day, $0.amount.dollars] }
         )
-        var (found, predicted) = ([String: Int](), [String: Int]())
+        var found = [String: Int]()
+        var predicted = [String: Int]()
         for row in try await get(paths[1]).columns("at", "amount", "returned") {
             found[String(row[0].prefix(10)), default: 0] += Self.cents(row[1]) - Self.cents(row[2])
         }

@@ -25,7 +25,9 @@ extension Clerk {
         }
         while !table.rows.isEmpty {
             let offered = try await imports.openLines(of: organization, PageRequest(limit: 50), for: user).items
-            var (decided, booked, taken) = ([Int](), [Int](), Set<String>())
+            var decided = [Int]()
+            var booked = [Int]()
+            var taken = Set<String>()
             for (row, offer) in zip(table.rows, offered) {
                 table.set("decision", of: row, to: "")
                 guard let line = lines[row.id], !postponing || !dice.oneIn(8),
@@ -62,7 +64,8 @@ extension Clerk {
     func reopenOutdatedLines(of table: inout BankTable) async throws {
         if table.outdated.isEmpty { return }
         for decision in try await imports.remainders(of: organization, for: user).outdated {
-            let (line, seen) = (try line(of: decision), try require(decision.appearances.last))
+            let line = try line(of: decision)
+            let seen = try require(decision.appearances.last)
             if statements.booked.contains(line) { throw Failure("line \(line) has lost what it has booked") }
             _ = try await imports.decide(
                 line: seen.line,

@@ -84,8 +84,11 @@ struct ModelCharity {
     static let names = ["Priya Nair", "Hugh Dalton", "Ada Alder", "Ben Birch", "Tom Reed"]
     /// Tom pays from another's account, which some banks print like Ada's.
     static let accountHolders = Array(names.dropLast()) + ["Alan Alder"]
-    static let (guests, otherDonors) = (0...1, 2...4)
-    static let (seatPrice, seatValue, discount) = (40_000, 6_000, 5_000)
+    static let guests = 0...1
+    static let otherDonors = 2...4
+    static let seatPrice = 40_000
+    static let seatValue = 6_000
+    static let discount = 5_000
 
     var today: CalendarDate
     /// The name on each payer's account.

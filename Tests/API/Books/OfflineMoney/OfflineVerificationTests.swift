@@ -29,7 +29,8 @@ import Testing
     @Test func whatAnEarlierLevelLeftWrongIsAWarningUntilStaffCorrectIt() async throws {
         try await TreasurerScene.run { scene in
             scene.server.backend.level = 5
-            let (order, gift) = (try await partlyPaidOrder(scene), try await scene.cheque(200))
+            let order = try await partlyPaidOrder(scene)
+            let gift = try await scene.cheque(200)
             let day = #""date": "2031-03-06""#
             try await scene.create("/v1/events/\(scene.event)/offline-sales/\(order)/return", "{\(day)}")
             try await scene.create(scene.uri + "/offline-gifts/\(gift)/refunds", #"{"amount": 50, \#(day)}"#)

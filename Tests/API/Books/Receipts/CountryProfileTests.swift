@@ -171,7 +171,8 @@ import Testing
     @Test func aTicketsReceiptStatesTheDeductiblePartAsSold() async throws {
         try await CharityWorld.runWithRegister { world in
             try await world.choose(country: "US")
-            let (berta, types) = (try await world.client.user("berta"), "/v1/events/\(world.event)/ticket-types")
+            let berta = try await world.client.user("berta")
+            let types = "/v1/events/\(world.event)/ticket-types"
             let type = try await world.create(types, #"{"name": "Dinner", "price": 15000, "valueReceived": 6000}"#)
             let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 2}]}"#
             let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))

@@ -30,7 +30,8 @@ import Testing
             expectEqual(mailed.map { $0.contains("Cancelled on") }, [true, true])
             try await expectEqual(world.corrections(), ["Otto Post to-post", "Otto Post to-post"])
 
-            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
+            let browser = try await world.browser(world.owner)
+            let home = "/organizations/\(world.organization)"
             for path in ["/receipts", "/statements"] {
                 try await browser.open(home + path).text.expect(has: "Send the corrections")
             }
@@ -170,7 +171,8 @@ import Testing
 
     @Test func thePromiserWhoGotAnotherPayersReceiptGetsItsCorrectionsUntilErased() async throws {
         try await PaymentScene.run(in: "US") { scene in
-            let (world, zelda) = (scene.world, try await scene.world.client.user("zelda"))
+            let world = scene.world
+            let zelda = try await scene.world.client.user("zelda")
             let seat = try await scene.hold(.init(claim: .person, amount: 100), as: zelda)
             try await scene.post("/v1/reservations/\(seat)/payment", #"{"source": \#(PaymentScene.card)}"#, as: zelda)
             try await scene.post(scene.event + "/paddles", #"{"perGuest": true}"#)
@@ -224,8 +226,10 @@ import Testing
 
     @Test func aChequeForTicketsIsCertifiedForTheDayOfItsPostmark() async throws {
         try await PaymentScene.run(in: "US") { scene in
-            let (world, order) = (scene.world, try await scene.order(Self.table, Self.byInvoice))
-            let (browser, id) = (try await world.browser(world.owner), order.trimmingPrefix("/v1/reservations/"))
+            let world = scene.world
+            let order = try await scene.order(Self.table, Self.byInvoice)
+            let browser = try await world.browser(world.owner)
+            let id = order.trimmingPrefix("/v1/reservations/")
             let page = try await browser.open("/organize/\(scene.id)/sales/\(id)/payment")
             var fields = ["method": "cheque", "date": "2026-01-04", "postmarkedOn": "2026-01-05"]
             let refused = try await browser.send(page.form(), fields)
@@ -319,7 +323,8 @@ import Testing
     @Test func anInvoiceHasItsDateOfSupplyUnitPricesAndNote() async throws {
         try await PaymentScene.run(in: "FR") { scene in
             let world = scene.world
-            let (browser, home) = (try await world.browser(world.owner), "/organizations/\(world.organization)")
+            let browser = try await world.browser(world.owner)
+            let home = "/organizations/\(world.organization)"
             try await browser.open(home + "/ticket-invoices").text.expect(has: "must say why it has no VAT")
             try await world.edit(scene.event, #"{"startsAt": "2026-11-08T01:00:00Z", "timeZone": "America/New_York"}"#)
             let settings =
@@ -398,7 +403,9 @@ import Testing
             try await scene.post(order + "/refunds", "{}")
             try await world.rewriteRegister { receipt in
                 if !receipt.isValid {
-                    (receipt.cancelledAt, receipt.isRecalled, receipt.lines[0].valueReceived) = (nil, false, 0)
+                    receipt.cancelledAt = nil
+                    receipt.isRecalled = false
+                    receipt.lines[0].valueReceived = 0
                 }
             }
             try await world.upgrade()
@@ -493,7 +500,8 @@ extension CharityWorld {
 
     /// Runs the backfill, which must change no document, mail nobody and leave the store consistent.
     fileprivate func upgrade() async throws {
-        let (documents, mails) = (try await register(), sentMails.count)
+        let documents = try await register()
+        let mails = sentMails.count
         server.backend.level = .newest
         let database = server.platform.services.database
         // The scene has completed it on an empty store.

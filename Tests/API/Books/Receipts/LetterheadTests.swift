@@ -19,7 +19,8 @@ import Testing
     @Test func noMailOrDocumentShowsAnIDOrUTC() async throws {
         try await CharityWorld.runWithRegister { world in
             try await world.setLogo(Self.red)
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             let documents = try await world.useCapabilities(berta, carl)
             func check(_ text: String) {
                 text.replacing(#/http://\S+/#, with: "")
@@ -92,7 +93,8 @@ import Testing
 
     @Test func ownersLearnTheNameOfAMemberWhoHasAccepted() async throws {
         try await CharityWorld.run { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
             let mail = try require(try await world.mails("manager-added", to: "amelie").first).firstText
             mail.expect(has: "Name of amelie made an invited person a manager", "/team", lacks: "berta")
@@ -111,7 +113,8 @@ import Testing
     @Test func anIssuedReceiptKeepsItsLetterheadOnPaperAndOnItsPage() async throws {
         try await CharityWorld.runWithRegister { world in
             let version = try await world.setLogo(Self.red)
-            let (platform, berta) = (world.server.platform, try await world.client.user("berta"))
+            let platform = world.server.platform
+            let berta = try await world.client.user("berta")
             let png = try require(try await platform.services.database.snapshot().logo(version))
             let gift = try await world.create(
                 "/v1/donations",

@@ -25,7 +25,8 @@ import Testing
 
     @Test func aReceiptUsesTheDonorsLanguage() async throws {
         try await TestServer(sandbox: SandboxWorld()).test { client async throws in
-            let (organizer, donor) = (try await client.user("amelie"), try await client.user("berta"))
+            let organizer = try await client.user("amelie")
+            let donor = try await client.user("berta")
             func post(_ uri: String, as user: TestUser, _ body: String) async throws -> String {
                 let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: uri]
                 return try Self.id(try await client.send(.post, uri, headers, body: Array(body.utf8)))
@@ -91,7 +92,8 @@ import Testing
 
     @Test func onlyTheHolderGetsTheTicket() async throws {
         try await TestServer(sandbox: SandboxWorld()).test { client async throws in
-            let (organizer, guest) = (try await client.user("amelie"), try await client.user("berta"))
+            let organizer = try await client.user("amelie")
+            let guest = try await client.user("berta")
             func post(_ uri: String, as user: TestUser, _ body: String) async throws -> APIResponse {
                 let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: uri]
                 return try await client.send(.post, uri, headers, body: Array(body.utf8))
@@ -134,7 +136,8 @@ import Testing
                 let dispute = try require(scene.world.dispute(intent, amount: 2_000, at: scene.now))
                 try await platform.disputes.heard(ofDispute: dispute)
             } else {
-                let (path, body) = ("/v1/donations/\(donation)/refunds", #"{"allocations": [\#(first)]}"#)
+                let path = "/v1/donations/\(donation)/refunds"
+                let body = #"{"allocations": [\#(first)]}"#
                 _ = try Self.id(try await PersonalDataWorld.post(scene.client, path, body, as: scene.organizer))
             }
             let contents = DocumentContents(

@@ -171,7 +171,8 @@ struct PaymentScene: Sendable {
     var today: CalendarDate { CalendarDate(daysSince1970: Int(now.milliseconds / 86_400_000)) }
 
     static func run(in country: String, _ script: @Sendable (PaymentScene) async throws -> Void) async throws {
-        let (sandbox, currency) = (SandboxWorld(), country == "GB" ? "GBP" : "USD")
+        let sandbox = SandboxWorld()
+        let currency = country == "GB" ? "GBP" : "USD"
         try await CharityWorld.runWithRegister(sandbox: sandbox) { world in
             try await world.advance(to: "2026-06-10T16:00:00Z")
             try await world.choose(country: country)

@@ -35,7 +35,8 @@ import Testing
     @Test(arguments: ["amelie", "berta"])
     func donationsToItsEventsHaveReceiptsAndStatementsWithoutAnOrganization(donorName: String) async throws {
         try await TestServer(sandbox: SandboxWorld()).test { client async throws in
-            let (owner, other) = (try await client.user("amelie"), try await client.user("berta"))
+            let owner = try await client.user("amelie")
+            let other = try await client.user("berta")
             let donor = donorName == owner.username ? owner : other
             let event = try await Self.event(of: owner, client)
             let topUp = #"{"amount": 500, "currency": "EUR", "source": "tok_ok"}"#
@@ -63,7 +64,8 @@ import Testing
 
     @Test func ticketsForItsEventsCanBePrinted() async throws {
         try await TestServer().test { client async throws in
-            let (owner, guest) = (try await client.user("amelie"), try await client.user("berta"))
+            let owner = try await client.user("amelie")
+            let guest = try await client.user("berta")
             let event = try await Self.event(of: owner, client)
             let free = #"{"name": "Guest", "price": 0}"#
             let made = try await Self.post("/v1/events/\(event)/ticket-types", free, as: owner, client)
@@ -77,7 +79,8 @@ import Testing
 
     @Test func itsUserIsItsOnlyMemberAndOthersCannotSeeIt() async throws {
         try await TestServer().test { client async throws in
-            let (owner, other) = (try await client.user("amelie"), try await client.user("berta"))
+            let owner = try await client.user("amelie")
+            let other = try await client.user("berta")
             let uri = "/v1/organizations/\(owner.id)/members"
             let listed = try await client.send(.get, uri, as: owner)
             let members = try require(listed.json["items"].array, "\(listed.text)")

@@ -106,7 +106,8 @@ import Testing
 
     @Test func eachOrganizationRegistersOnlyItsPartOfASplitGift() async throws {
         try await CharityWorld.runWithRegister { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
             let other = try await world.create("/v1/events", #"{"name": "Wells", "currency": "USD"}"#, as: carl)
             let split = world.cardGift(500).replacing("}]", with: #"}, {"eventId": "\#(other)", "amount": 800}]"#)
             let donation = try await world.create("/v1/donations", split, as: berta)
@@ -123,7 +124,8 @@ import Testing
 
     @Test func theReceiptsOfTicketsWithAGiftStateTheWholePayment() async throws {
         try await CharityWorld.runWithRegister { world in
-            let (berta, types) = (try await world.client.user("berta"), "/v1/events/\(world.event)/ticket-types")
+            let berta = try await world.client.user("berta")
+            let types = "/v1/events/\(world.event)/ticket-types"
             let type = try await world.create(types, #"{"name": "Dinner", "price": 4000, "valueReceived": 0}"#)
             let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
             let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
@@ -147,10 +149,10 @@ import Testing
     @Test func aDraftFromAnEarlierSnapshotUndoesNoRefund() async throws {
         try await CharityWorld.runWithRegister { world in
             let donation = try await world.give(1_000, as: world.client.user("berta"))
-            let (database, id) = (
-                world.server.platform.services.database, try require(OrganizationID(world.organization))
-            )
-            let (snapshot, donationID) = (try await database.snapshot(), try require(DonationID(donation)))
+            let database = world.server.platform.services.database
+            let id = try require(OrganizationID(world.organization))
+            let snapshot = try await database.snapshot()
+            let donationID = try require(DonationID(donation))
             let stored = try require(try await snapshot.donation(donationID))
             let drafts = try await ReceiptDrafter(of: id, snapshot).drafts(of: [stored])
             let late = try await RegisterUpdate([RegisterTarget(drafts[0])], of: id, snapshot)
@@ -277,7 +279,8 @@ import Testing
     @Test func aTicketsReceiptFollowsADispute() async throws {
         let sandbox = SandboxWorld()
         try await CharityWorld.runWithRegister(sandbox: sandbox) { world in
-            let (berta, types) = (try await world.client.user("berta"), "/v1/events/\(world.event)/ticket-types")
+            let berta = try await world.client.user("berta")
+            let types = "/v1/events/\(world.event)/ticket-types"
             let type = try await world.create(types, #"{"name": "Dinner", "price": 4000, "valueReceived": 0}"#)
             let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
             let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
@@ -313,9 +316,8 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             try await world.recordCheque(700)
             try await world.runJobs()
-            let (browser, path) = (
-                try await world.browser(world.owner), "/organizations/\(world.organization)/receipts"
-            )
+            let browser = try await world.browser(world.owner)
+            let path = "/organizations/\(world.organization)/receipts"
             try await browser.open(path).text.expect(has: "R-000001", "Grace Hopper", "$7.00")
             try await browser.open(path + "?number=1").text.expect(has: "2 Hill, Bath")
             try await browser.open(path + "?number=x").text.expect(has: "No document has this number")
@@ -337,9 +339,8 @@ import Testing
         try await CharityWorld.runWithRegister { world in
             for amount in [100, 200] { try await world.recordCheque(amount) }
             try await world.runJobs()
-            let (database, id) = (
-                world.server.platform.services.database, try require(OrganizationID(world.organization))
-            )
+            let database = world.server.platform.services.database
+            let id = try require(OrganizationID(world.organization))
             for position: UInt64 in [1, 2] {
                 let receipt = try require(try await database.snapshot().receipt(.serial(position), of: id))
                 _ = try await database.transact { try await $0.remove(receipt) }

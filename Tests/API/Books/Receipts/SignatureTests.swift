@@ -12,7 +12,8 @@ import Testing
     @Test(arguments: ["CA", "FR"]) func withoutASignatureDonorsGetAnAcknowledgement(country: String) async throws {
         try await CharityWorld.runWithRegister { world in
             try await world.choose(country: country, signed: false)
-            let (berta, browser) = (try await world.client.user("berta"), try await world.browser(world.owner))
+            let berta = try await world.client.user("berta")
+            let browser = try await world.browser(world.owner)
             try await world.create("/v1/donations", world.cardGift(900, CharityWorld.taxDetails), as: berta)
             try await world.attachedTexts("donation-receipt", to: "berta").joined()
                 .expect(has: "not a tax receipt", lacks: "Amelie Roy")
@@ -32,7 +33,8 @@ import Testing
     @Test func anIssuedReceiptKeepsItsSignatureAndAReplacementNeedsThePresentOne() async throws {
         try await CharityWorld.runWithRegister { world in
             try await world.choose(country: "CA")
-            let (berta, uri) = (try await world.client.user("berta"), world.uri + "/receipt-signature")
+            let berta = try await world.client.user("berta")
+            let uri = world.uri + "/receipt-signature"
             let gift = try await world.create("/v1/donations", world.cardGift(900, CharityWorld.taxDetails), as: berta)
             let original = try await world.get("/v1/donations/\(gift)/receipt", as: berta).bytes
             try await world.choose(country: "CA", signed: false)

@@ -34,8 +34,10 @@ import Testing
 
     @Test func anApprovedOrganizationMailsEachDonorOnce() async throws {
         try await CharityWorld.run { world in
-            let (berta, carl) = (try await world.client.user("berta"), try await world.client.user("carl"))
-            let (dora, emil) = (try await world.client.user("dora"), try await world.client.user("emil"))
+            let berta = try await world.client.user("berta")
+            let carl = try await world.client.user("carl")
+            let dora = try await world.client.user("dora")
+            let emil = try await world.client.user("emil")
             for amount in [100, 250] { try await world.give(amount, as: berta) }
             try await world.give(500, as: carl, anonymous: true)
             try await world.create("/v1/donations/\(world.give(700, as: dora))/refunds", "{}")
@@ -47,7 +49,8 @@ import Testing
             try await world.advance(to: "2026-01-10T12:00:00Z")
             try await world.give(900, as: emil)
 
-            let (uri, year) = (world.uri + "/statement-mailings", #"{"year": 2025}"#)
+            let uri = world.uri + "/statement-mailings"
+            let year = #"{"year": 2025}"#
             try await expectEqual(world.post(uri, year).code, "organization-not-approved")
             try await expectComparison(world.client.send(.post, world.uri + "/approve").status, <, 300)
             try await expectEqual(world.post(uri, #"{"year": 2027}"#).status, 422)

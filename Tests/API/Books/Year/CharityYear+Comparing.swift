@@ -58,12 +58,16 @@ extension ReadJSON {
 extension APIResponse {
     /// Returns some columns of each row of a CSV file.
     func columns(_ names: String...) throws -> [[String]] {
-        var (rows, cells, isQuoted) = ([[String]](), [""], false)
+        var rows = [[String]]()
+        var cells = [""]
+        var isQuoted = false
         for character in text.trimmingPrefix("\u{FEFF}") {
             switch character {
             case "\"": isQuoted.toggle()
             case "," where !isQuoted: cells.append("")
-            case "\r\n" where !isQuoted: (rows, cells) = (rows + [cells], [""])
+            case "\r\n" where !isQuoted:
+                rows = rows + [cells]
+                cells = [""]
             default: cells[cells.count - 1].append(character)
             }
         }

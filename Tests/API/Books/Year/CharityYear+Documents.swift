@@ -52,7 +52,8 @@ extension CharityYear {
 
     /// A payer's view has their anonymous gifts, and follows no merge or move.
     private func compareOwnDocuments(of payer: Int) async throws {
-        let (user, own) = (people[payer].account, model.gifts.filter { $0.payer == payer })
+        let user = people[payer].account
+        let own = model.gifts.filter { $0.payer == payer }
         let listed = try await send(.get, "/v1/users/me/statements", as: user).json["items"].array ?? []
         expect(
             "own statements",

@@ -73,7 +73,8 @@ extension CharityYear {
         let dashboard = try await scene.get("/dashboard").json["events"].array ?? []
         for (cause, (id, _)) in causes.enumerated() {
             let gifts = model.gifts.filter { $0.cause == cause }
-            let (online, total) = (gifts.filter(\.isOnline).sum(\.net), gifts.sum(\.net))
+            let online = gifts.filter(\.isOnline).sum(\.net)
+            let total = gifts.sum(\.net)
             let views = [
                 ("totals", [try await send(.get, "/v1/events/\(id)/totals").json]),
                 ("dashboard", dashboard.filter { $0["id"].string == id }),
@@ -120,7 +121,8 @@ extension CharityYear {
     // MARK: Queries and reports
 
     func compareReports() async throws {
-        let (gifts, online) = (model.gifts, model.items.filter(\.isOnline))
+        let gifts = model.gifts
+        let online = model.items.filter(\.isOnline)
         expect(
             "all_gifts",
             try await query("select date, day(at), amount, fee, net, donorId from all_gifts"),
@@ -173,7 +175,8 @@ extension CharityYear {
     // MARK: Books
 
     func compareBooks() async throws {
-        var (journal, balances) = ("", [String: Int]())
+        var journal = ""
+        var balances = [String: Int]()
         for (month, changes) in model.months.sorted(by: { $0.key < $1.key }) {
             balances.merge(changes, uniquingKeysWith: +)
             let closing = changes.merging(balances.filter { ["online", "undeposited"].contains($0.key) }) { $1 }
@@ -194,7 +197,8 @@ extension CharityYear {
             if month < model.firstOpenMonth { try await expectUnchanged(month: month) }
         }
         let ticketRefunds = model.items.filter { $0.isTicket && !$0.isVoid }.sum(\.refunded)
-        (balances["refunds"], balances["refunds:tickets"]) = ((balances["refunds"] ?? 0) - ticketRefunds, ticketRefunds)
+        balances["refunds"] = (balances["refunds"] ?? 0) - ticketRefunds
+        balances["refunds:tickets"] = ticketRefunds
         expect(
             "hledger",
             (try Hledger.balances(journal) ?? [:]).map { [$0.key.drop { $0 != ":" }.dropFirst(), $0.value] },

@@ -103,7 +103,8 @@ extension CharityYear {
     // MARK: Donors and names
 
     func merge() async throws -> Bool {
-        let (kept, other) = (number(in: Self.regulars), number(in: Self.regulars))
+        let kept = number(in: Self.regulars)
+        let other = number(in: Self.regulars)
         guard model.root(kept) != model.root(other) else { return false }
         try await post("/donors/\(donorID(kept))/merge", naming: other)
         model.mergedInto[model.root(other)] = model.root(kept)

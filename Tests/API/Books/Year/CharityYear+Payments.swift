@@ -57,8 +57,11 @@ extension CharityYear {
     }
 
     func buyTicket(adding gift: Int?) async throws {
-        let (payer, cause, price) = (number(in: Self.accounts), number(in: causes.indices), newAmount())
-        let (user, event) = (people[payer].account, causes[cause].id)
+        let payer = number(in: Self.accounts)
+        let cause = number(in: causes.indices)
+        let price = newAmount()
+        let user = people[payer].account
+        let event = causes[cause].id
         let type = try await scene.create(
             "/v1/events/\(event)/ticket-types",
             #"{"name": "Seat \#(price)", "price": \#(price), "valueReceived": \#(Self.ticketValue)}"#

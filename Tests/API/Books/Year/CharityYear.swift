@@ -25,12 +25,18 @@ final class CharityYear {
         var id: String?
 
         init(_ name: String, account: TestUser? = nil, address: String? = nil) {
-            (ownName, self.name, self.account, self.address) = (name, name, account, address)
+            ownName = name
+            self.name = name
+            self.account = account
+            self.address = address
         }
     }
 
     /// Indexes of ``people``. The guests share a mailbox, and the contacts a name. Each import adds a person.
-    static let (accounts, guests, contacts, regulars) = (0..<2, 2..<4, 4..<6, 0..<6)
+    static let accounts = 0..<2
+    static let guests = 2..<4
+    static let contacts = 4..<6
+    static let regulars = 0..<6
     static let payout = 1_000
     static let ticketValue = 500
 

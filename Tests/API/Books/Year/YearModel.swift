@@ -61,7 +61,8 @@ struct YearModel {
     /// - Parameter day: The day on which the bank returns a deposited cheque.
     mutating func void(_ index: Int, bouncedOn day: String? = nil) {
         let item = items[index]
-        (items[index].isVoid, items[index].hasBounced) = (true, day != nil)
+        items[index].isVoid = true
+        items[index].hasBounced = day != nil
         book(item.gross, debit: "gifts", credit: day == nil ? item.asset : "bank", on: day ?? item.date)
         book(item.refunded, debit: item.asset, credit: "refunds", on: item.date)
     }

@@ -30,7 +30,8 @@ extension ModelRun {
     /// Reads the inbox directly, because a request for each person and step would be most of a run's cost.
     func newNotices(of person: ModelPerson) async throws -> [Inbox.Item] {
         guard let user = UserID(person.user.id) else { return [] }
-        let (inbox, last) = (platform.notifications.inbox, lastNotices[person.name])
+        let inbox = platform.notifications.inbox
+        let last = lastNotices[person.name]
         let page = try await inbox.list(of: user, PageRequest(limit: person.notices.count + 1))
         lastNotices[person.name] = page.items.first?.id
         return Array(page.items.prefix { $0.id != last })
@@ -38,7 +39,8 @@ extension ModelRun {
 
     func compareNotices() async throws {
         for person in site.people where !person.isErased {
-            let (found, expected) = (try await newNotices(of: person), person.notices)
+            let found = try await newNotices(of: person)
+            let expected = person.notices
             person.notices = []
             compare("the notices of \(person.name)", found.map(\.kind).sorted(), expected.map(\.kind).sorted())
             for notice in expected {

@@ -50,7 +50,8 @@ extension ModelRun {
         let body = #"{"source": \#(CheckoutScene.card(card.rawValue)), "tip": \#(tip)}"#
         try await send(.post, order.path + "/payment", body, as: requester)
         try await settleWithGateway()
-        (order.charge, order.refundsFail) = (sandbox.charges(at: gatewayTime).last?.id ?? "", card == .refundFails)
+        order.charge = sandbox.charges(at: gatewayTime).last?.id ?? ""
+        order.refundsFail = card == .refundFails
     }
 
     // MARK: Cash
@@ -67,7 +68,8 @@ extension ModelRun {
     }
 
     private func denyCash(_ order: ModelOrder, tip: Int) async throws {
-        let (path, manager) = (order.path + "/cash", pick(order.seller.managers))
+        let path = order.path + "/cash"
+        let manager = pick(order.seller.managers)
         site.announce(.cashDenied, order.request)
         try await post(path, #"{"received": false}"#, as: order.associate)
         if !site.isTrusted(order.seller) {

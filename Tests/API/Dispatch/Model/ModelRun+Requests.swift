@@ -75,7 +75,8 @@ extension ModelRun {
         by requester: ModelPerson?,
         startsIn seconds: Int?
     ) async throws -> ModelRequest? {
-        let (author, associate) = (requester ?? pick(seller.managers), pick(seller.associates))
+        let author = requester ?? pick(seller.managers)
+        let associate = pick(seller.associates)
         let hasPromo = requester != nil && dice.oneIn(3)
         var members = [#""serviceId": "\#(seller.service)""#, #""place": \#(DispatchAPI.place)"#]
         members.append(#""minutes": \#(Self.expectedMinutes)"#)
@@ -85,7 +86,8 @@ extension ModelRun {
         }
         if hasPromo { members.append(#""promoCode": "SPRING""#) }
         if let seconds { members.append(#""startsAt": "\#(now.advanced(by: .seconds(seconds)))""#) }
-        let (path, body) = ("/v1/dispatch/requests", "{\(members.joined(separator: ", "))}")
+        let path = "/v1/dispatch/requests"
+        let body = "{\(members.joined(separator: ", "))}"
         if let debt = site.orders.first(where: { $0.status == .unpaid && $0.requester === author }) {
             site.events.insert(.refusedForDebt)
             try await send(.post, path, body, as: author, refusedWith: ["unpaid-order"])

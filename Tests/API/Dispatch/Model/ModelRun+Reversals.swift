@@ -17,7 +17,8 @@ extension ModelRun {
     }
 
     private func refund(_ order: ModelOrder) async throws {
-        let (amount, manager) = (share(of: order.refundable), pick(order.seller.managers))
+        let amount = share(of: order.refundable)
+        let manager = pick(order.seller.managers)
         let refusal = site.refusal(ofRefund: amount, of: order)
         if refusal == nil { site.refund(amount, of: order, by: manager) }
         let body = #"{"amount": \#(amount)}"#

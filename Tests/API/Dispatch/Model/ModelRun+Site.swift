@@ -17,7 +17,9 @@ extension ModelRun {
             """
         try await send(.post, "/v1/dispatch/promo-codes", promo)
 
-        let (mia, rita, alan) = (ModelPerson(api.mia), ModelPerson(api.rita), ModelPerson(api.alan))
+        let mia = ModelPerson(api.mia)
+        let rita = ModelPerson(api.rita)
+        let alan = ModelPerson(api.alan)
         site.people = [mia, rita, alan]
         requesters = [rita, try await signUp("requester")]
         let manager = try await signUp("manager")
@@ -70,7 +72,8 @@ extension ModelRun {
 
     /// Goes to a later month, sometimes past the archiving of orders, and closes the earlier one.
     func closeMonth() async throws {
-        let (month, seller) = (site.month, site.sellers[0])
+        let month = site.month
+        let seller = site.sellers[0]
         try await pass(days: pick([35, 100]))
         try await post(seller.path + "/closed-months", #"{"month": "\#(month)"}"#, as: seller.owner)
         let path = "\(seller.path)/books.csv?from=\(month)-01"

@@ -145,7 +145,8 @@ final class ModelRun {
     /// Lets at least two days pass. The shorter waits of a run add up to less than one.
     func pass(days: Int) async throws {
         for order in site.orders where order.status == .unpaid && !order.isReminded {
-            (order.isOverdue, order.isReminded) = (true, true)
+            order.isOverdue = true
+            order.isReminded = true
             site.announce(order.requester == nil ? .callerOverdue : .reminded, order.request, amount: order.bill?.total)
         }
         try await settle(seconds: days * 86_400)

@@ -24,7 +24,8 @@ final class ModelSite {
 
     func bill(_ order: ModelOrder, gross: Int) {
         let bill = order.seller.prices.bill(gross: gross, hasPromo: order.request.hasPromo && !order.isFee)
-        (order.status, order.bill) = (.unpaid, bill)
+        order.status = .unpaid
+        order.bill = bill
         guard bill.total > 0 else { return pay(order, from: .free, tip: 0) }
         announce(.billed, order.request, amount: bill.total)
     }
@@ -32,7 +33,9 @@ final class ModelSite {
     func pay(_ order: ModelOrder, from source: ModelOrder.Source, tip: Int) {
         var bill = order.bill ?? ModelBill()
         bill.tip = tip
-        (order.status, order.source, order.bill) = (.closed, source, bill)
+        order.status = .closed
+        order.source = source
+        order.bill = bill
         order.seller.documents.append(("invoice", order.id, bill))
         book(bill, of: order)
         if source == .wallet { order.requester?.wallet -= bill.total }
@@ -55,7 +58,9 @@ final class ModelSite {
     }
 
     func waive(_ order: ModelOrder) {
-        (order.status, order.source, order.bill) = (.closed, .waived, nil)
+        order.status = .closed
+        order.source = .waived
+        order.bill = nil
         events.insert(.waiver)
         announce(.closed, order.request)
     }
@@ -129,7 +134,8 @@ final class ModelSite {
     func decideDispute(of order: ModelOrder, isWon: Bool) {
         order.dispute?.isOpen = false
         guard isWon else { return announce(.disputeLost, order.request) }
-        let (part, associate) = (order.chargeback, order.associate)
+        let part = order.chargeback
+        let associate = order.associate
         order.chargeback = ModelBill()
         book(part, of: order)
         gatewayBalance += part.total
@@ -139,7 +145,8 @@ final class ModelSite {
     }
 
     private func reverse(_ amount: Int, of order: ModelOrder) -> ModelBill {
-        let (part, associate) = ((order.net ?? ModelBill()).part(amount), order.associate)
+        let part = (order.net ?? ModelBill()).part(amount)
+        let associate = order.associate
         book(-part, of: order)
         if !order.seller.engages(associate) { events.insert(.reversalAfterLeaving) }
         return part

@@ -135,7 +135,8 @@ import Testing
 
     @Test func theThanksIncludeTheDonorsOwnGift() async throws {
         try await Crowd.run { crowd in
-            let (world, browser) = (crowd.world, try await crowd.browser(crowd.world.owner))
+            let world = crowd.world
+            let browser = try await crowd.browser(crowd.world.owner)
             try await world.give(500, as: world.owner)
             let thanks = "/me/gifts/" + (try await world.give(700, as: world.owner))
             expect(try await crowd.open().text.contains("0 gifts"))
@@ -180,7 +181,8 @@ import Testing
 
     @Test func anErasedNameLeavesThePageAndTheFeedWithTheState() async throws {
         try await Crowd.run { crowd in
-            let (world, donor) = (crowd.world, try await crowd.world.client.user("berta"))
+            let world = crowd.world
+            let donor = try await crowd.world.client.user("berta")
             try await crowd.give(as: donor, choosing: "showName")
             try await crowd.pass(CauseStates.maxAge)
             let feed = CauseFeed(world.server.platform, crowd.states)
@@ -230,7 +232,8 @@ import Testing
 
     @Test func aSlowReadIsSharedForLongerButNotWithoutALimit() async throws {
         try await Crowd.run { crowd in
-            let (clock, readTime) = (crowd.pages.clock, NIOLockedValueBox(Duration.zero))
+            let clock = crowd.pages.clock
+            let readTime = NIOLockedValueBox(Duration.zero)
             let states = CauseStates(crowd.world.server.platform) {
                 clock.withLockedValue { $0 } - readTime.withLockedValue { exchange(&$0, with: .zero) }
             }
@@ -264,7 +267,9 @@ import Testing
 
     @Test func steadyAnonymousDemandMakesACauseBusyUntilAQuietSecond() {
         var demand = PageDemand()
-        let (crowded, edited, seconds) = (EventID(1), EventID(2), Int64(PageDemand.steadySeconds))
+        let crowded = EventID(1)
+        let edited = EventID(2)
+        let seconds = Int64(PageDemand.steadySeconds)
         for second in 0..<seconds {
             demand.advance(to: second)
             for _ in 0..<3 {

@@ -24,7 +24,8 @@ import Testing
 
     @Test func aCauseTakesOneSnapshotAndASignedInVisitorOneMore() async throws {
         try await CheckoutScene.run { scene in
-            let (browser, path) = (Browser(scene.client.client), "/causes/\(scene.event)?amount=5")
+            let browser = Browser(scene.client.client)
+            let path = "/causes/\(scene.event)?amount=5"
             try await expectEqual(snapshots(of: path, browser), 1)
             _ = try await browser.send(
                 browser.open("/sign-in").form(),
@@ -43,7 +44,8 @@ import Testing
             let trips = try await scene.server.backend.trips {
                 _ = try await Browser(scene.client.client).open("/causes/\(scene.event)")
             }
-            var (donations, scans) = (0, 0)
+            var donations = 0
+            var scans = 0
             for trip in trips {
                 switch trip {
                 case .read(let keys): donations += keys.count { (try? KeyReader($0).table) == .donations }

@@ -55,7 +55,8 @@ import Testing
 
             site.server.advance(seconds: 8 * 86_400)
             try await site.runJobs()
-            let (id, donor) = (try require(RecurringGiftID(recurring)), try require(UserID(site.dora.id)))
+            let id = try require(RecurringGiftID(recurring))
+            let donor = try require(UserID(site.dora.id))
             let stopped = try await platform.registry[RecurringGifts.self].gift(id, for: donor).record
             expectEqual(stopped.status, .paused)
             expectEqual(stopped.pauseReason, .eventClosed)

@@ -15,7 +15,8 @@ import Testing
     ])
     func anUnchangedFormChangesNothing(members: String) async throws {
         try await TestServer().test { client async throws in
-            let (olga, browser) = (try await client.user("olga"), Browser(client.client))
+            let olga = try await client.user("olga")
+            let browser = Browser(client.client)
             _ = try await browser.send(
                 browser.open("/sign-in").form(),
                 ["username": "olga", "password": olga.password]

@@ -102,7 +102,8 @@ import Testing
     @Test func aHiddenStateReachesOnlyThoseWhoMayViewIt() async {
         let source = Source()
         let broadcast = source.broadcast()
-        var (visitor, organizer) = (await viewer(of: broadcast), await viewer(of: broadcast, isOrganizer: true))
+        var visitor = await viewer(of: broadcast)
+        var organizer = await viewer(of: broadcast, isOrganizer: true)
         source.change(to: 101)
         await expectEqual(organizer.next()?.contains("id: 101\n"), true)
         await expectNil(visitor.next())

@@ -23,12 +23,14 @@ import Testing
 
     @Test func aDraftIsInvisibleAndTakesNoMoneyUntilItIsPublished() async throws {
         try await TestServer().test { client async throws in
-            let (olga, dora) = (try await client.user("olga"), try await client.user("dora"))
+            let olga = try await client.user("olga")
+            let dora = try await client.user("dora")
             let made = try await Self.create(#""draft": true, "slug": "The Well""#, client, as: olga)
             expectEqual(made.json["draft"], .bool(true), "\(made.text)")
             expectEqual(made.json["hidden"], .null, "\(made.text)")
             let id = try require(made.json["id"].string)
-            let (path, visitor) = ("/v1/events/\(id)", Browser(client.client))
+            let path = "/v1/events/\(id)"
+            let visitor = Browser(client.client)
             func post(_ path: String, _ body: String, key: String) async throws -> APIResponse {
                 try await client.send(
                     .post,
@@ -144,7 +146,8 @@ import Testing
 
     @Test func anOrganizerWritesPreviewsAndPublishesOnThePages() async throws {
         try await TestServer().test { client async throws in
-            let (fay, visitor) = (Browser(client.client), Browser(client.client))
+            let fay = Browser(client.client)
+            let visitor = Browser(client.client)
             try await fay.signUp("fay")
             let editor = try await fay.send(fay.open("/organize/new").form(), ["name": "A well", "draft": "yes"])
             let id = editor.address.split(separator: "/")[1]
@@ -180,7 +183,8 @@ import Testing
     @Test(arguments: ["publish", "hide"]) func anOutageDoesNotBringBackAnEarlierVisibility(step: String) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let (olga, visitor) = (try await client.user("olga"), Browser(client.client))
+            let olga = try await client.user("olga")
+            let visitor = Browser(client.client)
             let isDraft = step == "publish"
             let id = try require(try await Self.create(#""draft": \#(isDraft)"#, client, as: olga).json["id"].string)
             try await expectEqual(visitor.open("/causes/\(id)").status, isDraft ? 404 : 200)

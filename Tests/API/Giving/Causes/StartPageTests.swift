@@ -16,7 +16,8 @@ import Testing
             try await world.ownSite()
             let second = #"{"name": "Boats", "currency": "USD", "organizationId": "\#(world.organization)"}"#
             let boats = try await world.create("/v1/events", second)
-            let (owner, visitor) = (Browser(world.client.client), Browser(world.client.client))
+            let owner = Browser(world.client.client)
+            let visitor = Browser(world.client.client)
             let editor = "/organizations/\(world.organization)/home-page"
             // A plain sign-in ends on the start page, which would then be cached for a second.
             let login = ["username": world.owner.username, "password": world.owner.password]
@@ -26,7 +27,8 @@ import Testing
             let typed = ["headline": "Dry <homes>", "text": "We mend roofs.", "cause": boats]
             expect(try await owner.send(owner.open(editor).form(), typed).text.contains("Saved."))
 
-            let (profiles, id) = (world.server.platform.profiles, try require(OrganizationID(world.organization)))
+            let profiles = world.server.platform.profiles
+            let id = try require(OrganizationID(world.organization))
             let actor = Actor(user: try require(UserID(world.owner.id)), roles: [])
             for digest in [0xA, 0xB] as [UInt64] {
                 let picture = NewEventPicture(.init(digest: digest, width: 2, height: 1), large: [1, 2], small: [1])
@@ -56,7 +58,8 @@ import Testing
 
     @Test func aStartPageWaitsForTheUpgrade() async throws {
         try await CharityWorld.run { world in
-            let (id, level) = (try require(OrganizationID(world.organization)), world.server.backend.level)
+            let id = try require(OrganizationID(world.organization))
+            let level = world.server.backend.level
             let actor = Actor(user: try require(UserID(world.owner.id)), roles: [])
             world.server.backend.level = 4
             defer { world.server.backend.level = level }
@@ -76,7 +79,8 @@ import Testing
         try await CharityWorld.run { world in
             try await world.ownSite()
             try await world.put("/profile", #"{"country": "GB"}"#)
-            let (owner, path) = (try await world.browser(world.owner), "/dashboards/\(world.organization)")
+            let owner = try await world.browser(world.owner)
+            let path = "/dashboards/\(world.organization)"
             let first = try await owner.open(path).text
             for step in ["Next steps (7)", "postal address", "privacy notice", "refund policy", "Turn on Gift Aid"] {
                 expectContains(first, step)

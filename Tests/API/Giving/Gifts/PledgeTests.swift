@@ -68,7 +68,8 @@ extension CheckoutScene {
 
     @Test func aPaidPledgeIsNoLongerShownAsExtra() async throws {
         try await CheckoutScene.run { scene in
-            let (older, newer) = (try await scene.pledge(3_000), try await scene.pledge(50_000))
+            let older = try await scene.pledge(3_000)
+            let newer = try await scene.pledge(50_000)
             try await scene.donate(10_000, key: "a")
             let payment = try await scene.donate(7_000, #", "fulfillsPledge": true"#, key: "sponsor")
             try await expectEqual([scene.get(older)["due"].int, scene.get(newer)["due"].int], [3_000, 0])
@@ -104,11 +105,13 @@ extension CheckoutScene {
 
     @Test func aGiftSpansTwoPledgesAndOnlyALostDisputeReleasesIt() async throws {
         try await CheckoutScene.run { scene in
-            let (older, newer) = (try await scene.pledge(600), try await scene.pledge(5_000))
+            let older = try await scene.pledge(600)
+            let newer = try await scene.pledge(5_000)
             let gift = try await scene.donate(1_000, key: "a")
             try await expectEqual(scene.get(older)["matched"].int, 600)
             try await expectEqual(scene.get(newer)["matched"].int, 400)
-            let (payments, payer) = (scene.server.platform.payments, try require(UserID(scene.payer.id)))
+            let payments = scene.server.platform.payments
+            let payer = try require(UserID(scene.payer.id))
             let intent = try require(try await payments.history(of: payer, PageRequest()).items.first?.record.intent)
             let dispute = try require(scene.world.dispute(intent, amount: nil))
             let disputes = scene.server.platform.registry[Disputes.self]

@@ -45,7 +45,8 @@ import Testing
 
     @Test(arguments: Change.allCases) func aQueuedMailIsCheckedAfresh(after change: Change) async throws {
         try await DonorWorld.run { world in
-            let (ada, platform) = (try await world.client.user("ada"), world.server.platform)
+            let ada = try await world.client.user("ada")
+            let platform = world.server.platform
             let id = try require(UserID(ada.id))
             try await world.server.users.accounts.confirm(FoldedAddress("ada@example.org"), of: id)
             try await world.give(300, by: ada)

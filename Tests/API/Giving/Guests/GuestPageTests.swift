@@ -31,7 +31,8 @@ import Testing
     @Test(arguments: ["once", "monthly"])
     func theButtonNamesWhatTheCardIsCharged(interval: String) async throws {
         try await GuestScene.run { scene in
-            let (browser, cause) = (Browser(scene.client.client), "/causes/\(scene.event)")
+            let browser = Browser(scene.client.client)
+            let cause = "/causes/\(scene.event)"
             let label = interval == "once" ? "Give $41.51" : "Give $41.51 every month"
             let query = "?amount=40&fee=on&interval=\(interval)"
             expect(try await browser.open(cause + "/total" + query).html.hasPrefix(label + "\n"))

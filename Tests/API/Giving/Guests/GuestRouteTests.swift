@@ -33,7 +33,8 @@ import Testing
 
     @Test func aGuestHasNoWallet() async throws {
         try await GuestScene.run { scene in
-            let (token, wallet) = (try await scene.visit(), #"{"type": "wallet"}"#)
+            let token = try await scene.visit()
+            let wallet = #"{"type": "wallet"}"#
             let held = try await scene.make("/v1/reservations", scene.places(scene.seat, 1), token)
             for (path, body) in [
                 ("/v1/donations", scene.gift(100, wallet)),
@@ -120,7 +121,8 @@ import Testing
 
     @Test func aRefundThatTheCardCannotTakeWaitsForAnAdminAndLeavesNoDebt() async throws {
         try await GuestScene.run { scene in
-            let (platform, admin) = (scene.server.platform, scene.client.token)
+            let platform = scene.server.platform
+            let admin = scene.client.token
             let body = scene.gift(4_000, #"{"type": "card", "token": "tok_refund_fails"}"#)
             let gift = try await scene.donation(scene.make("/v1/donations", body, scene.visit()))
             _ = try await scene.make(

@@ -20,7 +20,8 @@ import Testing
             let ids = try await scene.history(scene.visit())
             let account = try await scene.claimAndChangeAddress()
             let later = try await scene.make("/v1/donations", scene.gift(), scene.visit("The next owner"))
-            let (token, gift) = (account.accessToken, ids["gift"] ?? "")
+            let token = account.accessToken
+            let gift = ids["gift"] ?? ""
             for (list, count) in [("donations", 2), ("recurring-gifts", 1), ("reservations", 1), ("tickets", 1)] {
                 try await expectEqual(scene.send(.get, "/v1/users/me/\(list)", token).json["items"].array?.count, count)
             }
@@ -43,7 +44,8 @@ import Testing
     @Test func aReplacedAddressCountsAsConfirmedUntilAnotherAccountConfirmsIt() async throws {
         try await GuestScene.run { scene in
             let id = try require(UserID(try await scene.claimAndChangeAddress().id))
-            let (database, address) = (scene.server.platform.services.database, FoldedAddress(GuestScene.address))
+            let database = scene.server.platform.services.database
+            let address = FoldedAddress(GuestScene.address)
             try await expectEqual(database.snapshot().confirmedAddresses(of: id), [address])
             try await scene.patch("/v1/users/me", #"{"email": "\#(address.text)"}"#, scene.organizer.accessToken)
             let other = try require(UserID(scene.organizer.id))
@@ -70,7 +72,8 @@ import Testing
 
     @Test func aChargebackTakesOnlyWhatItsOwnPaymentIsOwed() async throws {
         try await GuestScene.run { scene in
-            let (own, strangers) = (try await scene.give("tok_refund_fails"), try await scene.give("tok_ok"))
+            let own = try await scene.give("tok_refund_fails")
+            let strangers = try await scene.give("tok_ok")
             for gift in [own, strangers] { try await scene.refund(gift) }
             let first = try await scene.chargeBack(strangers)
             try await expectEqual(scene.amountsOwed(), [5_000])

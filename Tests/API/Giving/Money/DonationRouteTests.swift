@@ -10,7 +10,8 @@ import Testing
 @Suite struct DonationRouteTests {
     @Test func aDonationAppearsInEveryView() async throws {
         try await MoneyServer().test { client async throws in
-            let (a, b) = (try await client.event(), try await client.event())
+            let a = try await client.event()
+            let b = try await client.event()
             _ = try await client.topUp(1_000, key: "a")
             let given = try await client.give([(a, 300), (b, 200)], key: "g", more: #", "message": "Good luck""#)
             expectEqual(given.status, 201)
@@ -57,7 +58,8 @@ import Testing
 
     @Test func refusalsAreReplayed() async throws {
         try await MoneyServer().test { client async throws in
-            let (open, closed) = (try await client.event(), try await client.event())
+            let open = try await client.event()
+            let closed = try await client.event()
             try await expectEqual(client.send(.post, "/v1/events/\(closed)/close", as: .organizer).status, 200)
             for (event, code) in [(open, "insufficient-funds"), (closed, "event-closed")] {
                 let first = try await client.give([(event, 4)], key: code)
@@ -75,7 +77,8 @@ import Testing
     @Test func validationErrorsNameTheirField() async throws {
         let server = try await MoneyServer()
         try await server.test { client async throws in
-            let (usd, jpy) = (try await client.event(), try await client.event("JPY"))
+            let usd = try await client.event()
+            let jpy = try await client.event("JPY")
             _ = try await client.topUp(10, key: "a")
             let wallet = #""source": {"type": "wallet"}"#
             let bad: [(String, String)] = [

@@ -168,7 +168,8 @@ import Testing
 
     @Test func eventsAreFilteredAndSearched() async throws {
         try await MoneyServer().test { client async throws in
-            let (open, closed) = (try await client.event(), try await client.event("EUR"))
+            let open = try await client.event()
+            let closed = try await client.event("EUR")
             _ = try await client.send(.post, "/v1/events/\(closed)/close", as: .organizer)
             let owner = try await client.send(.get, "/v1/events/\(open)").json["ownerId"].string ?? ""
             for (query, found) in [

@@ -15,7 +15,8 @@ import Testing
     func aSessionPaidWithOtherMoneySettlesNothing(amount: Int64, currency: String) async throws {
         try await CheckoutScene.run { scene in
             let made = try await scene.give(500)
-            let (payments, payer) = (scene.server.platform.payments, try require(UserID(scene.payer.id)))
+            let payments = scene.server.platform.payments
+            let payer = try require(UserID(scene.payer.id))
             var payment = try require(try await payments.history(of: payer, PageRequest()).items.first).record
             let money = Money(amount, try require(Currency(currency)))
             let request = CheckoutRequest(

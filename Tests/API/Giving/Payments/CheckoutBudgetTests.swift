@@ -18,7 +18,8 @@ import Testing
         try await CheckoutScene.run { scene in
             scene.world.callInterval = .seconds(4)
             _ = try await scene.give(500)
-            let (browser, before) = (Browser(scene.client.client), scene.world.calls.count)
+            let browser = Browser(scene.client.client)
+            let before = scene.world.calls.count
             let typed = ["name": "Vera Verity", "email": "vera@example.org", "amount": "3"]
             let waiting = try await browser.send(browser.open("/causes/\(scene.event)").form(), typed)
             expectEqual(waiting.status, 200, "\(waiting.text)")

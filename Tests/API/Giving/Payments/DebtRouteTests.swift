@@ -94,7 +94,8 @@ extension Platform {
     @Test func pagesShowDebtsAndWarnBeforeACancellation() async throws {
         let server = try await TestServer(sandbox: world)
         try await server.test { client async throws in
-            let (organizer, buyer) = (try await client.user("organizer"), try await client.user("ada"))
+            let organizer = try await client.user("organizer")
+            let buyer = try await client.user("ada")
             func post(_ uri: String, _ body: String, as user: TestUser) async throws -> String {
                 let answer = try await client.send(
                     .post,
@@ -124,7 +125,8 @@ extension Platform {
             _ = try await post("/v1/reservations/\(held)/payment", #"{"source": {"type": "wallet"}}"#, as: buyer)
             _ = try await post("/v1/events/\(event)/close", "{}", as: organizer)
 
-            let (scene, guest) = (try await signIn(organizer), try await signIn(buyer))
+            let scene = try await signIn(organizer)
+            let guest = try await signIn(buyer)
             let form = try await scene.open("/organize/\(event)/money").form()
             let mistyped = try await scene.send(
                 form,

@@ -64,7 +64,8 @@ import Testing
 
     @Test func aPausedAccountIsHeldAgainstNoDonor() async throws {
         try await GuestScene.run { scene in
-            let (admin, donor) = (try await scene.admin(), try await scene.client.user("dora"))
+            let admin = try await scene.admin()
+            let donor = try await scene.client.user("dora")
             _ = try await Self.giveWeekly(.ok, as: donor, scene)
             scene.world.perform(.set(.paused(true)))
             for source in [GuestScene.card, CheckoutScene.checkout] {

@@ -14,7 +14,8 @@ import Testing
 @Suite struct OrganizerPositionTests {
     @Test func anOrganizerIsErasedOnlyAfterTheEventAndThePayoutKeepsItsPayee() async throws {
         try await GuestScene.run { scene in
-            let (organizer, admin) = (scene.organizer.accessToken, scene.client.token)
+            let organizer = scene.organizer.accessToken
+            let admin = scene.client.token
             let end = scene.server.platform.services.now.advanced(by: .seconds(120))
             try await scene.patch("/v1/events/\(scene.event)", #"{"endsAt": "\#(end)"}"#, organizer)
             try await scene.buySeat(scene.visit(), from: GuestScene.card)
@@ -34,9 +35,8 @@ import Testing
 
     @Test func flaggedMoneyDoesNotCoverARefundToACard() async throws {
         try await GuestScene.run { scene in
-            let (buyer, other) = (
-                try await scene.client.user("bert").accessToken, try await scene.client.user("carl").accessToken
-            )
+            let buyer = try await scene.client.user("bert").accessToken
+            let other = try await scene.client.user("carl").accessToken
             let wallet = #"{"type": "wallet"}"#
             _ = try await scene.make(
                 "/v1/wallet/top-ups",
@@ -67,7 +67,8 @@ import Testing
 
     @Test func anErasureRemovesTheTextsOfPersonalEventsAndKeepsTheirSlugsTaken() async throws {
         try await GuestScene.run { scene in
-            let (token, event) = (scene.organizer.accessToken, "/v1/events/\(scene.event)")
+            let token = scene.organizer.accessToken
+            let event = "/v1/events/\(scene.event)"
             try await scene.patch(event, #"{"slug": "quixote-slug"}"#, token)
             _ = try await scene.make(event + "/ticket-types", #"{"name": "quixote-type", "price": 0}"#, token)
             _ = try await scene.make(event + "/pledges", #"{"sponsor": "quixote-sponsor", "limit": 100}"#, token)

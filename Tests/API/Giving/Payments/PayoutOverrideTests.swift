@@ -14,7 +14,8 @@ import Testing
 @Suite struct PayoutOverrideTests {
     @Test func noOverrideLiftsTheHoldAfterARecovery() async throws {
         try await CharityWorld.run { world in
-            let (client, database) = (world.client, world.server.platform.services.database)
+            let client = world.client
+            let database = world.server.platform.services.database
             try await world.give(500, as: world.owner)
             let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
             let uri = "/v1/payouts/" + (try await world.create("/v1/events/\(world.event)/payouts", order))
@@ -36,7 +37,8 @@ import Testing
 
     @Test func theHoldIsStoredEvenIfNoRequestSeesTheRecoveryEnd() async throws {
         try await CharityWorld.run { world in
-            let (backend, platform) = (world.server.backend, world.server.platform)
+            let backend = world.server.backend
+            let platform = world.server.platform
             backend.recoveredAt = try await platform.services.database.snapshot().timestamp
             try await platform.backupMonitor.refresh()
             // A node that joins later has taken no part in the recovery.
@@ -49,7 +51,8 @@ import Testing
     @Test(arguments: ["requester-blocked", "requester-removed", "event-hidden", "organization-hidden"])
     func adminsSeeWhyAPayoutNeedsAnOverride(reason: String) async throws {
         try await CharityWorld.run { world in
-            let (client, manager) = (world.client, try await world.client.user("berta"))
+            let client = world.client
+            let manager = try await world.client.user("berta")
             try await world.put("/members/\(manager.id)", #"{"role": "manager"}"#)
             try await world.give(500, as: world.owner)
             let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#

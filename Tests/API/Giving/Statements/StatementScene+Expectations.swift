@@ -96,7 +96,8 @@ extension StatementScene {
         let body = #"{"organizationId": "\#(organization)", "query": "select amount, returned from \#(table)"}"#
         let response = try await site.post("/v1/queries", body, as: site.olga)
         let rows = try require(response.json["rows"].array, "\(response.text)")
-        var (paid, returned): (Int64, Int64) = (0, 0)
+        var paid: Int64 = 0
+        var returned: Int64 = 0
         for row in rows {
             paid += Int64(row.array?.first?.int ?? 0)
             returned += Int64(row.array?.last?.int ?? 0)

@@ -11,9 +11,9 @@ import Testing
 
     @Test func anAnswerOnADatesPageIsCountedAndListedForThatDateOnly() async throws {
         try await InvitationSite.test(Self.weekly) { world async throws in
-            let (olga, gus, link) = (
-                try await world.browser(), Browser(world.client.client), try await world.guestPage()
-            )
+            let olga = try await world.browser()
+            let gus = Browser(world.client.client)
+            let link = try await world.guestPage()
             try await gus.submit(link, ["answer": "accepted"]).text.expect(has: "saved for all dates")
             try await gus.submit(link, ["answer": "rejected"]).text.expect(has: "Gus : Not coming")
             try await gus.submit(link + date(16), ["answer": "maybe"]).text.expect(has: "Gus : Maybe")
@@ -36,7 +36,8 @@ import Testing
 
     @Test func aGuestGetsMailInTheLanguageAndZoneOfTheirAnswer() async throws {
         try await InvitationSite.test(Self.weekly) { world async throws in
-            let (gus, link) = (Browser(world.client.client), try await world.guestPage())
+            let gus = Browser(world.client.client)
+            let link = try await world.guestPage()
             try await gus.submit(link, ["answer": "accepted", "timeZone": "Mars"])
             try await gus.submit(link + "?lang=de", ["answer": "accepted", "dates": "all", "timeZone": "Asia/Tokyo"])
             try await world.changeDate("2090-01-09T10:00", #"{"start": "2090-01-09T11:00"}"#)
@@ -48,7 +49,8 @@ import Testing
 
     @Test func theEditorWarnsOfRulesThatOutlookRejectsAndItsExampleWorks() async throws {
         try await InvitationSite.test { world async throws in
-            let (olga, rule) = (try await world.browser(), "FREQ=MONTHLY; BYDAY=MO,TU,WE,TH,FR; BYSETPOS=-1")
+            let olga = try await world.browser()
+            let rule = "FREQ=MONTHLY; BYDAY=MO,TU,WE,TH,FR; BYSETPOS=-1"
             try await olga.open(world.page + "/edit").text.expect(has: "Outlook may reject", rule, lacks: "1TU,3TU")
             try await olga.submit(
                 world.page + "/edit",
@@ -60,9 +62,9 @@ import Testing
 
     @Test func aSplitSeriesIsOneMeetingToThoseInvitedToAllOfIt() async throws {
         try await InvitationSite.test(Self.weekly) { world async throws in
-            let (olga, guest, link) = (
-                try await world.browser(), Browser(world.client.client), try await world.guestPage()
-            )
+            let olga = try await world.browser()
+            let guest = Browser(world.client.client)
+            let link = try await world.guestPage()
             try await olga.submit(world.page + date(2) + "/edit", ["agenda": "Salaries"])
             try await olga.submit(world.page + date(16) + "/following", ["start": "2090-01-16T11:00"])
             for list in ["/meetings", "/meetings?q=board"] {
@@ -129,7 +131,8 @@ import Testing
 
     @Test func minutesKeepAColleaguesAgendaAndSurviveCancellingTheDate() async throws {
         try await InvitationSite.test(Self.weekly) { world async throws in
-            let (olga, editor) = (try await world.browser(), world.page + date(2) + "/edit")
+            let olga = try await world.browser()
+            let editor = world.page + date(2) + "/edit"
             let form = try await olga.open(editor).form()
             try await olga.submit(editor, ["agenda": "The roof"])
             let conflict = try await olga.send(form, ["agenda": "The cellar"])
@@ -143,7 +146,8 @@ import Testing
 
     @Test func anInvitationIsInTheGuestsLanguage() async throws {
         try await InvitationSite.test(Self.weekly) { world async throws in
-            let (gus, link) = (Browser(world.client.client), try await world.guestPage())
+            let gus = Browser(world.client.client)
+            let link = try await world.guestPage()
             let text = try await gus.open(link + "?lang=de").text
             expectAll(["Montag, 2. Januar", "Jede Woche", "Nehmen Sie teil?"], "\(text)") { text.contains($0) }
             try await gus.submit(link, ["answer": "accepted"]).text.expect(has: "für alle Termine gespeichert")

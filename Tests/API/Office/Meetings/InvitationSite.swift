@@ -57,7 +57,8 @@ struct InvitationSite: Sendable {
 
     /// Signs in, by default as Olga.
     func browser(of user: TestUser? = nil) async throws -> Browser {
-        let (browser, user) = (Browser(client.client), user ?? olga)
+        let browser = Browser(client.client)
+        let user = user ?? olga
         _ = try await browser.send(
             browser.open("/sign-in").form(),
             ["username": user.username, "password": user.password]

@@ -125,13 +125,13 @@ import Testing
 
     @Test func anOrganizerEntersAnAnswer() async throws {
         try await InvitationSite.test(#", "capacity": 1"#) { world in
-            let (olga, ids) = (
-                try await world.browser(), try await world.items("attendees").compactMap { $0["id"].string }
-            )
+            let olga = try await world.browser()
+            let ids = try await world.items("attendees").compactMap { $0["id"].string }
             let form = try await olga.open(world.page + "/attendees/\(ids[2])/answer").form()
             expect(try await olga.send(form, ["answer": "accepted"]).text.contains("Entered by an organizer"))
             expect(try await world.newest("changed").text.contains("entered your answer"))
-            let (path, accept) = (world.path + "/attendees/\(ids[0])/rsvp", #"{"answer": "accepted"}"#)
+            let path = world.path + "/attendees/\(ids[0])/rsvp"
+            let accept = #"{"answer": "accepted"}"#
             try await expectEqual(world.client.send(.put, path, as: world.olga, body: accept).code, "full")
             try await expectEqual(world.client.send(.put, path, as: world.ada, body: accept).status, 403)
         }
@@ -139,7 +139,8 @@ import Testing
 
     @Test func calendarsFollowAChangeOfThisAndFollowingDates() async throws {
         try await InvitationSite.test(#", "recurrence": "FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=6""#) { world in
-            let (olga, invitation) = (try await world.browser(), try await world.newest("invited"))
+            let olga = try await world.browser()
+            let invitation = try await world.newest("invited")
             let form = try await olga.open(world.page + "/dates/2090-01-16T10:00/following").form()
             for _ in 1...2 {
                 expect(try await olga.send(form, ["start": "2090-01-16T10:30"]).text.contains("Previous date"))
@@ -162,7 +163,8 @@ import Testing
                 body: #"{"location": "Hall"}"#
             )
             expectEqual(third.json["previousId"].string, id)
-            (id, tag) = (third.json["id"].string ?? "", third.headers[.eTag])
+            id = third.json["id"].string ?? ""
+            tag = third.headers[.eTag]
             let ended = try await world.client.send(.delete, following("03-06"), as: world.olga, ifMatch: tag)
             expectEqual(ended.json["recurrence"].string, "FREQ=MONTHLY;BYDAY=1MO,3MO;COUNT=2")
         }

@@ -17,7 +17,8 @@ import Testing
     @Test func anOrganizerAndAGuestGoThroughASeries() async throws {
         let site = try await MailedSite()
         try await site.test { client in
-            let (ada, gus) = (Browser(client.client), Browser(client.client))
+            let ada = Browser(client.client)
+            let gus = Browser(client.client)
             try await ada.signUp("ada")
             let form = try await ada.open("/meetings/new").form()
             let attendees = try await ada.send(form, Self.weekly)
@@ -92,7 +93,8 @@ import Testing
             (["repeat": "yearly", "until": "2030-03-30"], "FREQ=YEARLY;UNTIL=20300330T225959Z"),
         ]
         for (fields, text) in rules {
-            var (form, again) = (Form(for: .nobody, fields), Form(for: .nobody))
+            var form = Form(for: .nobody, fields)
+            var again = Form(for: .nobody)
             let rule = RecurrencePicker.read(&form, start: start, zone: zone)
             expectEqual(rule, (try RecurrenceRule(parsing: text)))
             RecurrencePicker.suggest(rule, start: start, zone: zone, in: &again)

@@ -112,7 +112,8 @@ import Testing
     @Test func usersAndGuestsAnswerAndGiveFeedback() async throws {
         let site = try await MailedSite()
         try await site.test { client in
-            let (ada, berta) = (try await client.user("ada"), try await client.user("berta"))
+            let ada = try await client.user("ada")
+            let berta = try await client.user("berta")
             // It has begun, and lasts for a day.
             let members = #""start": "2025-06-15T12:00", "durationMinutes": 1440, "capacity": 1"#
             let created = try await Self.create(members, client, as: ada)
@@ -132,7 +133,8 @@ import Testing
             )
 
             let link = "/v1/rsvps/" + (try await site.invitationToken(of: "gus@example.org"))
-            let (accept, nobody): (String, HTTPFields) = (#"{"answer": "accepted"}"#, [.authorization: ""])
+            let accept: String = #"{"answer": "accepted"}"#
+            let nobody: HTTPFields = [.authorization: ""]
             try await expectEqual(client.send(.get, link, nobody).json["meeting"]["name"].string, "Board")
             try await expectEqual(client.send(.put, String(link.dropLast(2)), nobody, body: accept).status, 404)
             try await expectEqual(client.send(.put, link, nobody, body: accept).json["answer"].string, "accepted")
@@ -162,7 +164,8 @@ import Testing
     @Test func filesAreForTheReadersOfTheirMeeting() async throws {
         let site = try await MailedSite()
         try await site.test { client in
-            let (ada, berta) = (try await client.user("ada"), try await client.user("berta"))
+            let ada = try await client.user("ada")
+            let berta = try await client.user("berta")
             let upload: HTTPFields = [.authorization: ada.authorization, .contentType: "text/plain"]
             var files: [String] = []
             for _ in 0..<2 {
@@ -178,7 +181,8 @@ import Testing
             _ = try await client.send(.post, uri + "/attendees", as: ada, body: people)
             try await expectEqual(client.send(.get, file, as: berta).text, "The plan")
 
-            let (guest, token) = (Browser(client.client), try await site.invitationToken(of: "gus@example.org"))
+            let guest = Browser(client.client)
+            let token = try await site.invitationToken(of: "gus@example.org")
             expect(try await guest.open("/rsvps/\(token)").html.contains("/rsvps/\(token)/files/\(files[0])"))
             try await expectEqual(guest.open("/rsvps/\(token)/files/\(files[0])").html, "The plan")
             try await expectEqual(guest.open("/rsvps/\(token)/files/\(files[1])").status, 404)

@@ -109,7 +109,8 @@ import Testing
     @Test func aBlockedUserCannotAnswerByLinkOrMail() async throws {
         try await InvitationSite.test { world in
             let address = InvitationSite.adasAddress
-            let (link, mail) = (try await world.link(of: address), try await world.newest("invited", to: address))
+            let link = try await world.link(of: address)
+            let mail = try await world.newest("invited", to: address)
             try await expectEqual(world.client.send(.post, "/v1/users/\(world.ada.id)/block").status, 204)
             try await expectEqual(world.client.send(.put, link, body: Self.accept).status, 404)
             try await world.reply("ACCEPTED", to: mail)
@@ -124,7 +125,8 @@ import Testing
             let roles = #"{"roles": ["donor", "admin"]}"#
             try await expectEqual(world.client.send(.put, user + "/roles", [.ifMatch: tag], body: roles).status, 200)
             try await world.site.advance(seconds: 2)
-            let (admin, link) = (try await world.browser(of: world.ada), try await world.link())
+            let admin = try await world.browser(of: world.ada)
+            let link = try await world.link()
             for (step, status, words) in [
                 ("hide", 404, "Hidden by an admin"), ("show", 200, "Hide it"), ("cancel", 200, "Cancelled"),
             ] {

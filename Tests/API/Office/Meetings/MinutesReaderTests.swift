@@ -10,7 +10,8 @@ import Testing
 @Suite struct MinutesReaderTests {
     @Test func doorStaffNeedAnInvitationForMinutesAndFiles() async throws {
         try await MailedSite().test { client in
-            let (ada, dan) = (try await client.user("ada"), try await client.user("dan"))
+            let ada = try await client.user("ada")
+            let dan = try await client.user("dan")
             let club = try await client.post("/v1/organizations", strings: ["name": "Club"], as: ada).json["id"].string
             let member = "/v1/organizations/\(club ?? "")/members/\(dan.id)"
             _ = try await client.send(.put, member, as: ada, body: #"{"role": "member"}"#)

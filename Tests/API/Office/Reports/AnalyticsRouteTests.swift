@@ -12,7 +12,8 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct AnalyticsRouteTests {
     @Test func theDashboardAndTheDaysAgreeWithTheTotalsAtTheirSnapshot() async throws {
         try await Site.test { site async throws in
-            let (client, olga) = (site.client, site.olga)
+            let client = site.client
+            let olga = site.olga
             let donation = try require(try await site.give().json["id"].string)
             _ = try await site.give(source: #"{"type": "card", "token": "tok_ok"}"#)
             let code = try require(try await site.reserve(as: site.dora).json["tickets"].array?.first?["code"].string)
@@ -77,7 +78,8 @@ import Testing
             _ = try await site.reserve(as: site.dora)
             _ = try await site.make("/v1/events", #"{"name": "<b>Yen</b>", "currency": "JPY"}"#, as: site.olga)
             let browser = try await site.browser(site.olga)
-            let (dashboard, analytics) = ("/dashboards/\(site.olga.id)", "/organize/\(site.event)/analytics")
+            let dashboard = "/dashboards/\(site.olga.id)"
+            let analytics = "/organize/\(site.event)/analytics"
             try await browser.expectLinks(
                 along: ["/organize", "/organizations/\(site.olga.id)", dashboard, "/organize/\(site.event)", analytics]
             )

@@ -44,7 +44,8 @@ import Testing
 
     @Test func mistakesAreNamedAndOtherOrganizationsAreRefused() async throws {
         try await TestServer().test { client async throws in
-            let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
+            let ada = try await client.user("ada")
+            let bob = try await client.user("bob")
             func post(_ members: String) async throws -> APIResponse {
                 try await client.send(.post, "/v1/queries", as: ada, body: "{\(members)}")
             }

@@ -15,7 +15,8 @@ import Testing
     ) async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let (fay, browser) = (try await client.user("fay"), Browser(client.client))
+            let fay = try await client.user("fay")
+            let browser = Browser(client.client)
             try await client.giveToOwnEvent(fay)
             _ = try await browser.send(browser.open("/sign-in").form(), ["username": "fay", "password": fay.password])
             let reports = "/reports/of/\(fay.id)"
@@ -57,7 +58,9 @@ import Testing
 
     @Test func anOwnerConfirmsTheScheduleOfAFormerManager() async throws {
         try await SupportScene.run { scene in
-            let (owner, author, manager) = (scene.jo, scene.gil, scene.hana)
+            let owner = scene.jo
+            let author = scene.gil
+            let manager = scene.hana
             let club = try require(
                 try await scene.post("/v1/organizations", as: owner, #"{"name": "Club"}"#).json["id"].string
             )

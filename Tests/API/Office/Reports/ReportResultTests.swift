@@ -14,7 +14,8 @@ import Testing
         try await CharityWorld.run { world in
             try await world.give(1_250, as: world.owner)
             let text = "select amount from gifts where source != 'cash'"
-            let (query, advice) = (#""query": "\#(text)""#, "It is one of wallet, card.")
+            let query = #""query": "\#(text)""#
+            let advice = "It is one of wallet, card."
             let direct = try await world.post("/v1/queries", world.owned(query)).json
             expectEqual(direct["warnings"].array?.map { $0["code"].string }, ["impossible-value"])
             let saved = try await world.post("/v1/report-definitions", world.owned(#""name": "Cash", \#(query)"#))

@@ -84,7 +84,8 @@ import Testing
             let ada = try await client.user("ada")
             let body = #"{"name": "Gifts", "query": "\#(Self.query)"}"#
             let saved = try await client.send(.post, "/v1/report-definitions", as: ada, body: body)
-            let (id, path) = (try require(saved.json["id"].string), try require(saved.headers[.location]))
+            let id = try require(saved.json["id"].string)
+            let path = try require(saved.headers[.location])
             let first = try await client.send(.get, "/v1/report-definitions?limit=4", as: ada).json
             let cursor = try require(first["nextCursor"].string)
             let second = try await client.send(.get, "/v1/report-definitions?limit=4&cursor=\(cursor)", as: ada).json
@@ -133,7 +134,8 @@ import Testing
     @Test func badInputNamesItsFieldAndChangesNothing() async throws {
         let server = try await TestServer()
         try await server.test { client async throws in
-            let (ada, bob) = (try await client.user("ada"), try await client.user("bob"))
+            let ada = try await client.user("ada")
+            let bob = try await client.user("bob")
             let body = #"{"name": "Gifts", "query": "\#(Self.query)"}"#
             let foreign = try await client.send(.post, "/v1/report-definitions", as: bob, body: body).json["id"].string
             let wide = "select " + (1...17).map { "id as c\($0)" }.joined(separator: ", ") + " from gifts"

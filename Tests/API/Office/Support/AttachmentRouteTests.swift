@@ -114,7 +114,8 @@ import Testing
 
     @Test func aFileIsBoundOnceAndReadByTheOwnersReaders() async throws {
         try await FileWorld.run { world async throws in
-            let (ada, bob) = (try await world.client.user("ada"), try await world.client.user("bob"))
+            let ada = try await world.client.user("ada")
+            let bob = try await world.client.user("bob")
             let id = try require(try await world.upload(as: ada).json["id"].string)
             let staged = try await world.server.platform.attachments.stage(
                 .init(name: "a", mediaType: nil, content: [1])

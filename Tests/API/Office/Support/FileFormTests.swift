@@ -82,7 +82,8 @@ import Testing
             expectEqual(world.storedParts, 0)
 
             let files = [("<b>.txt", "small"), ("big.txt", "too large")]
-            let (refused, again) = (try await send(fields, files), try await send(fields, files))
+            let refused = try await send(fields, files)
+            let again = try await send(fields, files)
             expectEqual(refused.status, 422)
             expectContains(refused.text, "“big.txt” is larger than 5 bytes.")
             let ticked = try refused.form().fields.filter { $0.key.hasPrefix("file-") }

@@ -17,7 +17,8 @@ import Testing
         try await FileWorld.run { world async throws in
             let body = "--x\n\nHello\n--x\nContent-Disposition: attachment; filename=a.txt\n\nfile\n--x--"
             let header = "Content-Type: multipart/mixed; boundary=x"
-            async let (first, second) = (world.mail("1", header, body), world.mail("1", header, body))
+            async let first = world.mail("1", header, body)
+            async let second = world.mail("1", header, body)
             let id = try require(try await first)
             try await expectEqual(second, id)
             try await expectEqual(world.mail("1", header, body), id)
@@ -78,7 +79,8 @@ import Testing
     @Test func onlyAPersonsReplyReopensACase() async throws {
         try await FileWorld.run { world async throws in
             let id = try require(try await world.mail("first"))
-            let (reply, automatic) = ("In-Reply-To: <first@example.org>", "\nAuto-Submitted: auto-replied")
+            let reply = "In-Reply-To: <first@example.org>"
+            let automatic = "\nAuto-Submitted: auto-replied"
             try await world.close(id)
             try await expectEqual(world.mail("away", reply + automatic), id)
             try await expectEqual(world.read(id).record.status, .closed)

@@ -14,7 +14,9 @@ import Testing
 @Suite struct SupportCaseTests {
     @Test func aCaseGoesThroughItsLifeCycle() async throws {
         try await SupportScene.run { scene in
-            let (jo, gil, path) = (scene.jo, scene.gil, try await scene.raise())
+            let jo = scene.jo
+            let gil = scene.gil
+            let path = try await scene.raise()
             let new = try await scene.get(path, as: jo).json
             expectEqual(new["number"].int, 1_001)
             expectEqual(new["status"].string, "new")
@@ -64,7 +66,8 @@ import Testing
             expectEqual(answers.map(\.status).sorted(), [200, 409])
             let (winner, loser) = answers[0].status == 200 ? (scene.gil, scene.hana) : (scene.hana, scene.gil)
             expectAll(answers) { $0.json["assigneeId"].string == winner.id }
-            let (replayed, keyless) = (try await claim(loser), try await scene.post(path + "/claim", as: loser))
+            let replayed = try await claim(loser)
+            let keyless = try await scene.post(path + "/claim", as: loser)
             expectEqual(replayed.headers[.idempotentReplayed], "true")
             for refusal in [replayed, keyless] {
                 expectEqual(refusal.code, "already-claimed")
@@ -111,7 +114,8 @@ import Testing
 
     @Test func targetsCountWorkingTimeAndEachMissIsReportedOnce() async throws {
         try await SupportScene.run { scene in
-            let (gil, path) = (scene.gil, try await scene.raise())
+            let gil = scene.gil
+            let path = try await scene.raise()
             func dues() async throws -> [String?] {
                 let found = try await scene.get(path, as: gil).json
                 return ["answerDue", "closeDue"].map { found[$0].string.map { String($0.prefix(13)) } }
@@ -141,7 +145,9 @@ import Testing
 
     @Test func aMergedCaseContinuesInItsTarget() async throws {
         try await SupportScene.run { scene in
-            let (a, b, c) = (try await scene.raise("A"), try await scene.raise("B"), try await scene.raise("C"))
+            let a = try await scene.raise("A")
+            let b = try await scene.raise("B")
+            let c = try await scene.raise("C")
             try await expectEqual(scene.merge(a, into: scene.raise(by: scene.hana)).code, "not-mergeable")
             try await expectEqual(scene.merge(a, into: a).code, "not-mergeable")
             try await expectEqual(scene.merge(a, into: "/5").status, 422)
@@ -166,7 +172,8 @@ import Testing
 
     @Test func noticesGoToTheAssigneeOrElseTheTeam() async throws {
         try await SupportScene.run { scene in
-            let (gil, hana) = (scene.gil, scene.hana)
+            let gil = scene.gil
+            let hana = scene.hana
             func putTeam(_ name: String, _ member: TestUser) async throws -> APIResponse {
                 let body = #"{"members": ["\#(member.id)"], "categories": ["Rückzahlung"]}"#
                 return try await scene.client.send(.put, "/v1/support/teams/" + name, body: body)
@@ -219,7 +226,9 @@ import Testing
 
     @Test func listsShowOrganizersTheirOrganizationsCasesAndAgentsAll() async throws {
         try await SupportScene.run { scene in
-            let (jo, cleo, cases) = (scene.jo, try await scene.client.user("cleo"), SupportScene.cases)
+            let jo = scene.jo
+            let cleo = try await scene.client.user("cleo")
+            let cases = SupportScene.cases
             let id = try require(
                 try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string
             )
@@ -257,9 +266,9 @@ import Testing
 
     @Test func aRequesterWithoutAnAccountIsAnsweredByMail() async throws {
         try await SupportScene.run { scene in
-            let (platform, id, sender) = (
-                scene.server.platform, SupportCaseID(900_001), SupportParty.mail("x@example.com")
-            )
+            let platform = scene.server.platform
+            let id = SupportCaseID(900_001)
+            let sender = SupportParty.mail("x@example.com")
             let path = "\(SupportScene.cases)/\(id)"
             _ = try await platform.services.database.transact { txn in
                 var first = SupportMessageDraft(SupportMessageID(900_002), text: "Buy pills\r\n", author: sender)

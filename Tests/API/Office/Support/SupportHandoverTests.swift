@@ -35,7 +35,9 @@ import Testing
 
     @Test(arguments: [false, true]) func aFormerAgentsCasesReturnToTheQueue(isBlocked: Bool) async throws {
         try await SupportScene.run { scene in
-            let (open, closed, claimed) = try await (scene.raise("A"), scene.raise("B"), scene.raise("C"))
+            let open = try await scene.raise("A")
+            let closed = try await scene.raise("B")
+            let claimed = try await scene.raise("C")
             for path in [open, closed, claimed] { try await scene.post(path + "/claim", as: scene.hana) }
             try await scene.post(closed + "/close", as: scene.hana)
             let user = "/v1/users/\(scene.hana.id)"

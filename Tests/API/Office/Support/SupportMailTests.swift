@@ -262,7 +262,8 @@ import Testing
     @Test func anAgentAnswersByMail() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.pass()
-            let (path, gil) = (try await scene.raise(), "gil@example.org")
+            let path = try await scene.raise()
+            let gil = "gil@example.org"
             let notice = try await scene.lastMail(to: gil)
             let address = try require(notice.replyTo?.address)
             try await scene.mail("#note Careful", from: gil, "To: \(address)")
@@ -288,7 +289,8 @@ import Testing
     @Test func agentsDoNotSeeEachOthersReplyAddress() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.pass()
-            let (path, gil) = (try await scene.raise(), "gil@example.org")
+            let path = try await scene.raise()
+            let gil = "gil@example.org"
             let address = try require(try await scene.lastMail(to: gil).replyTo?.address)
             let header = "To: \(address)\nDelivered-To: \(address.uppercased())"
             let text = "Done\n\nOn Monday, Gala <\(address)> wrote:\n> \(AgentReply.marker)"
@@ -309,11 +311,14 @@ import Testing
     @Test func anAgentsReplyNeedsTheirTokenAddressAndRole() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.confirmAddress(of: scene.gil)
-            let (path, gil, hana) = (try await scene.mail("Hello"), "gil@example.org", "hana@example.org")
+            let path = try await scene.mail("Hello")
+            let gil = "gil@example.org"
+            let hana = "hana@example.org"
             func header(_ from: String, replyingAs recipient: String) async throws -> String {
                 "From: \(from)\nTo: " + (try require(try await scene.lastMail(to: recipient).replyTo?.address))
             }
-            let (gils, hanas) = try await (header(gil, replyingAs: gil), header(hana, replyingAs: hana))
+            let gils = try await header(gil, replyingAs: gil)
+            let hanas = try await header(hana, replyingAs: hana)
             let forged = try await [
                 header(gil, replyingAs: ada), header(gil, replyingAs: hana), header("eve@example.com", replyingAs: gil),
                 gils + "\nAuthentication-Results: mx; dmarc=fail",

@@ -28,7 +28,8 @@ import Testing
 
     @Test func aDraftSurvivesEachStepWithoutBeingSent() async throws {
         try await SupportScene.run { scene in
-            let (jo, gil) = (try await Self.browser(of: scene.jo, scene), try await Self.browser(of: scene.gil, scene))
+            let jo = try await Self.browser(of: scene.jo, scene)
+            let gil = try await Self.browser(of: scene.gil, scene)
             let address = try await jo.send(jo.open("/support/new").form(), ["subject": "Hi", "text": "Help"]).address
             var form = try await gil.open(address).form()
             form.fields.merge(["text": "Unfinished", "priority": "high"]) { $1 }
@@ -64,9 +65,8 @@ import Testing
     @Test func aRequesterAndTwoAgentsWorkOnACase() async throws {
         try await SupportScene.run { scene in
             let jo = try await Self.browser(of: scene.jo, scene)
-            let (gil, hana) = (
-                try await Self.browser(of: scene.gil, scene), try await Self.browser(of: scene.hana, scene)
-            )
+            let gil = try await Self.browser(of: scene.gil, scene)
+            let hana = try await Self.browser(of: scene.hana, scene)
             let form = try await jo.open("/support/new").form()
             let refused = try await jo.send(form, ["text": "Kept"])
             expectEqual(refused.status, 422)
@@ -78,7 +78,8 @@ import Testing
             let queue = try await gil.open("/support")
             expectContains(queue.text, "<b>Twice</b> 1001, Name of joe New Answer within")
 
-            let (gils, hanas) = (try await gil.open(page), try await hana.open(page))
+            let gils = try await gil.open(page)
+            let hanas = try await hana.open(page)
             expect(try await hana.send(hanas.form(), ["step": "claim"]).text.contains("with you"))
             let late = try await gil.send(gils.form(), ["text": "Only once"])
             expectEqual(late.status, 409, "\(late.text)")
@@ -108,7 +109,8 @@ import Testing
 
     @Test func theAnswerAndTheFieldsAreOneForm() async throws {
         try await SupportScene.run { scene in
-            let (path, gil) = (try await scene.raise(), try await Self.browser(of: scene.gil, scene))
+            let path = try await scene.raise()
+            let gil = try await Self.browser(of: scene.gil, scene)
             try await scene.post(path + "/close", as: scene.gil)
             let form = try await gil.open(SupportScene.page(path)).form()
             let saved = try await gil.send(form, ["text": "A draft", "priority": "high", "save": "yes"])
@@ -166,9 +168,8 @@ import Testing
 
     @Test func anAdminGrantsTheRoleAndKeepsTeams() async throws {
         try await SupportScene.run { scene in
-            let (admin, jo) = (
-                try await Self.browser("admin", "secret", scene), try await Self.browser(of: scene.jo, scene)
-            )
+            let admin = try await Self.browser("admin", "secret", scene)
+            let jo = try await Self.browser(of: scene.jo, scene)
             try await expectEqual(jo.open("/console/support").status, 403)
             let form = try await admin.open("/console/support").form()
             expect(try await admin.send(form, ["username": "nobody"]).text.contains("No account has this username"))

@@ -66,7 +66,8 @@ import Testing
 
     @Test func anOrganizersRatingOfAColleaguesCaseIsTheirData() async throws {
         try await SupportScene.run { scene in
-            let (jo, cleo) = (scene.jo, try await scene.client.user("cleo"))
+            let jo = scene.jo
+            let cleo = try await scene.client.user("cleo")
             let created = try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#)
             let id = try require(created.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(cleo.id)"

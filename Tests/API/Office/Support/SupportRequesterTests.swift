@@ -28,7 +28,8 @@ import Testing
     @Test func aCaseFromAConfirmedAddressIsTheUsersAndCanBeMerged() async throws {
         try await SupportScene.withInbound { scene in
             try await scene.confirmAddress(of: scene.jo)
-            let (site, mailed) = try await (scene.raise("Site"), scene.mail("By mail", from: joe))
+            let site = try await scene.raise("Site")
+            let mailed = try await scene.mail("By mail", from: joe)
             try await expectEqual(scene.list("subject", SupportScene.cases, as: scene.jo), ["Help", "Site"])
             try await expectEqual(scene.merge(mailed, into: site).status, 200)
             try await expectEqual(scene.mail("More", from: joe, reply), site)
@@ -63,7 +64,8 @@ import Testing
 
     @Test func anAgentChangesTheRequester() async throws {
         try await SupportScene.withInbound { scene in
-            let (path, gil) = try await (scene.mail("Hello", from: joe), scene.browser(of: scene.gil))
+            let path = try await scene.mail("Hello", from: joe)
+            let gil = try await scene.browser(of: scene.gil)
             try await expectEqual(scene.get(path, as: scene.jo).status, 404)
             let form = try await gil.open(SupportScene.page(path)).form(SupportScene.page(path) + "?requester")
             // A bare word may be a caller's first name, even if an account has it as its username.
@@ -161,7 +163,8 @@ import Testing
 
     @Test func anErasedManagerTakesOnlyTheirOwnWordsFromASharedCase() async throws {
         try await SupportScene.run { scene in
-            let (jo, cleo) = (scene.jo, try await scene.client.user("cleo"))
+            let jo = scene.jo
+            let cleo = try await scene.client.user("cleo")
             let id = try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string ?? ""
             let member = "/v1/organizations/\(id)/members/\(cleo.id)"
             _ = try await scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#)
@@ -182,7 +185,8 @@ import Testing
     /// Grant `support-organization-cases` ends with: removal.
     @Test func aRemovedManagerLearnsNothingNew() async throws {
         try await SupportScene.run { scene in
-            let (jo, cleo) = (scene.jo, try await scene.client.user("cleo"))
+            let jo = scene.jo
+            let cleo = try await scene.client.user("cleo")
             let id = try await scene.post("/v1/organizations", as: jo, #"{"name": "Water"}"#).json["id"].string ?? ""
             let member = "/v1/organizations/\(id)/members/\(cleo.id)"
             _ = try await scene.client.send(.put, member, as: jo, body: #"{"role": "manager"}"#)

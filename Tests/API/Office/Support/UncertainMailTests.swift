@@ -89,7 +89,8 @@ import Testing
         try await SupportScene.withInbound { scene in
             let welcome = try await scene.lastMail(to: "joe@example.org").text
             let link = try require(welcome.firstMatch(of: /\S+token=(\S+)/))
-            let (url, secret) = (String(link.0), String(link.1.suffix(16)))
+            let url = String(link.0)
+            let secret = String(link.1.suffix(16))
             let body = """
                 Subject: \(url)
                 Content-Type: multipart/mixed; boundary=outer
@@ -130,7 +131,8 @@ import Testing
 
     @Test func aForwardedReplyReopensItsCaseButAVacationReplyDoesNot() async throws {
         try await SupportScene.withInbound { scene in
-            let (path, reply) = (try await scene.mail("Hello"), "In-Reply-To: <first@example.com>\n")
+            let path = try await scene.mail("Hello")
+            let reply = "In-Reply-To: <first@example.com>\n"
             try await scene.post(path + "/close", as: scene.gil)
             try await scene.mail("Away", reply + "X-Apple-Action: VACATION")
             try await expectEqual(scene.status(path), "closed")
@@ -204,10 +206,10 @@ import Testing
             let path = try await scene.raise()
             let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
             let id = try await scene.hold("From: \(gil)\n\(to)\n\nPerhaps\n\n> A secret")
-            let (first, second) = (try await scene.browser(of: scene.gil), try await scene.browser(of: scene.hana))
-            let (form, late) = (
-                try await first.open("/support/held").form(), try await second.open("/support/held").form()
-            )
+            let first = try await scene.browser(of: scene.gil)
+            let second = try await scene.browser(of: scene.hana)
+            let form = try await first.open("/support/held").form()
+            let late = try await second.open("/support/held").form()
             for _ in 0..<2 {
                 try await expectEqual(first.send(form, ["release": id, "text": "Ask Hana"]).status, 200)
             }

@@ -78,7 +78,8 @@ import Testing
 
     @Test func theScreenNamesAPartyOnlyWithItsConsent() async throws {
         try await Raise.run { raise, scene in
-            let (browser, consent) = (Browser(scene.base.client.client), raise.party.path + "/commitments/consent")
+            let browser = Browser(scene.base.client.client)
+            let consent = raise.party.path + "/commitments/consent"
             try await expectEqual(scene.send(.put, consent, #"{"showName": true}"#).status, 404)
             let page = try await browser.open("/causes/\(scene.id)/screen").text
             expectContains(page, "Promised by paddle 101")

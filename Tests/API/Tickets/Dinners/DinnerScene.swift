@@ -76,7 +76,8 @@ struct DinnerScene: Sendable {
     func items(_ path: String) async throws -> [ReadJSON] { try require(try await get(path)["items"].array) }
 
     func browser(_ user: TestUser? = nil) async throws -> Browser {
-        let (browser, user) = (Browser(base.client.client), user ?? base.organizer)
+        let browser = Browser(base.client.client)
+        let user = user ?? base.organizer
         _ = try await browser.send(
             browser.open("/sign-in").form(),
             ["username": user.username, "password": user.password]

@@ -25,7 +25,8 @@ import Testing
         try await DinnerScene.run { scene in
             try await scene.must(.put, scene.event + "/ticket-questions", Self.meal)
             let party = try await scene.buy(scene.table, as: scene.base.visit())
-            let (host, place) = (try await scene.base.token(of: scene.base.link(to: party.id)), party.tickets[1])
+            let host = try await scene.base.token(of: scene.base.link(to: party.id))
+            let place = party.tickets[1]
             try await scene.change(place, #""lastName": "Pat", "email": "pta@example.org""#, at: party.path, as: host)
             let typo = try await scene.link(mailedTo: "pta@example.org")
             try await scene.change(place, #""email": "pat@example.org""#, at: party.path, as: host)
@@ -50,7 +51,8 @@ import Testing
 
     @Test func doorStaffReplaceAGuestOnceAndChangeNothingElse() async throws {
         try await DinnerScene.run { scene in
-            let (vera, cleo) = (try await scene.base.visit(), scene.clerk.accessToken)
+            let vera = try await scene.base.visit()
+            let cleo = scene.clerk.accessToken
             let place = try await scene.buy(scene.seat, as: vera).tickets[0]
             let code = try require(try await scene.get("/v1/tickets/\(place)", as: vera)["code"].string)
             let carl = #""replaces": 0, "firstName": "Carl", "lastName": "Cole""#
@@ -75,7 +77,8 @@ import Testing
     @Test(arguments: [FeatureLevel.dinners, .guestList])
     func aFormerManagerKeepsNoGuestsTicket(addedAt level: FeatureLevel) async throws {
         try await DinnerScene.run { scene in
-            let (member, cleo) = (scene.organization + "/members/\(scene.clerk.id)", scene.clerk.accessToken)
+            let member = scene.organization + "/members/\(scene.clerk.id)"
+            let cleo = scene.clerk.accessToken
             try await scene.must(.put, member, #"{"role": "manager"}"#)
             scene.base.server.backend.level = level
             let order = #"{"ticketTypeId": "\#(scene.seat)", "name": "Sam Speaker", "payment": "free"}"#
@@ -108,7 +111,8 @@ import Testing
             try await scene.must(.put, scene.event + "/ticket-questions", Self.meal)
             try await scene.must(.post, scene.event + "/tables", #"{"tables": [{"number": 3, "size": 10}]}"#)
             let party = try await scene.add("Acme", scene.table)
-            let (office, list) = (try await scene.browser(), "/organize/\(scene.id)/guests")
+            let office = try await scene.browser()
+            let list = "/organize/\(scene.id)/guests"
             let form = try await office.open(list + "/names?order=\(party.id)").form()
             let refused = try await office.send(form, ["names": "Ada Zorn\nBo Young, Beef"])
             expectEqual(refused.status, 422, "\(refused.text)")

@@ -53,7 +53,8 @@ import Testing
             let party = try await scene.add("Hugh", scene.seat, DinnerScene.cheque + #", "quantity": 2"#)
             try await scene.must(.post, party.path + "/refunds", #"{"ticketIds": ["\#(party.tickets[1])"]}"#)
             try await expectEqual(scene.dueBack(), [12_000])
-            let (browser, page) = (try await scene.browser(), scene.organization.dropFirst(3) + "/offline-payments/")
+            let browser = try await scene.browser()
+            let page = scene.organization.dropFirst(3) + "/offline-payments/"
             let effect = try await browser.send(
                 browser.open(page + party.id + "/refund").form(),
                 ["date": "2020-01-03"]
@@ -167,7 +168,8 @@ import Testing
                 _ = try await scene.make(scene.organization + "/offline-gifts", gift)
             }
             try await scene.base.runJobs()
-            let (browser, path) = (try await scene.browser(), "/organize/\(scene.id)/commitments/\(party.id)")
+            let browser = try await scene.browser()
+            let path = "/organize/\(scene.id)/commitments/\(party.id)"
             expect(try await !browser.open(path).text.contains("Okafor Trust"))
             let found = try await browser.open(path + "?q=okafor")
             expectContains(found.text, "Okafor Trust")
@@ -194,7 +196,8 @@ import Testing
             let gift = try await scene.payPromise(5_000, of: party, keepingRestDue: true)
             try await scene.change(gift, "refunds", #"{"amount": 70, "date": "2022-03-01"}"#)
 
-            let (sales, refunds) = try await (scene.years(of: .sales), scene.years(of: .refunds))
+            let sales = try await scene.years(of: .sales)
+            let refunds = try await scene.years(of: .refunds)
             expectEqual(sales, [2020: 20_001, 2021: 3_999, 2022: -20_001])
             expectEqual(refunds, [2021: 501, 2022: 70])
             for year in 2020...2022 {
@@ -238,7 +241,8 @@ import Testing
 
     @Test func aReleasedLinkOrderTakesMoneyOnlyAsAnExcess() async throws {
         try await DinnerScene.run { scene in
-            let (party, browser) = try await (scene.add("Vera", scene.seat, Self.byLink), scene.browser())
+            let party = try await scene.add("Vera", scene.seat, Self.byLink)
+            let browser = try await scene.browser()
             try await scene.must(.delete, party.path)
             let plain = #"{"method": "cheque", "date": "2020-01-01"}"#
             try await expectEqual(scene.send(.post, party.path + "/offline-payment", plain).code, "hold-expired")
@@ -332,7 +336,8 @@ import Testing
     /// The two zones are 25 hours apart, so they never have the same day.
     @Test func theFormsOfAnEventWithoutAZoneProposeTheOrganizationsDay() async throws {
         try await DinnerScene.run { scene in
-            let (party, browser) = try await (scene.add("Vera", scene.seat, Self.byInvoice), scene.browser())
+            let party = try await scene.add("Vera", scene.seat, Self.byInvoice)
+            let browser = try await scene.browser()
             var days: [String] = []
             for zone in ["Pacific/Pago_Pago", "Pacific/Kiritimati"] {
                 try await scene.must(.put, scene.organization + "/profile", #"{"timeZone": "\#(zone)"}"#)
@@ -347,7 +352,8 @@ import Testing
 extension DinnerScene {
     /// Adds up a column of a default report by year.
     fileprivate func years(of report: DefaultReport, _ column: String = "amount") async throws -> [Int: Int] {
-        let (id, query) = (try await get(organization)["id"].string ?? "", report.query.replacing("\n", with: " "))
+        let id = try await get(organization)["id"].string ?? ""
+        let query = report.query.replacing("\n", with: " ")
         let result = try await must(.post, "/v1/queries", #"{"query": "\#(query)", "organizationId": "\#(id)"}"#).json
         let index = try require(report.plan.columns.firstIndex { $0.name == column })
         var sums: [Int: Int] = [:]

@@ -100,9 +100,8 @@ extension DinnerScene {
 
     @Test func aCoupleWhoBookedApartSharesAPaddleAndAMistakenNumberIsFreed() async throws {
         try await DinnerScene.run { scene in
-            let (abe, bea) = (
-                try await scene.add("Abe", scene.seat).tickets[0], try await scene.add("Bea", scene.seat).tickets[0]
-            )
+            let abe = try await scene.add("Abe", scene.seat).tickets[0]
+            let bea = try await scene.add("Bea", scene.seat).tickets[0]
             _ = try await scene.change([(abe, #""paddle": 7"#), (bea, #""paddle": 150"#)])
             _ = try await scene.change([(bea, #""paddle": 7"#)])
             try await scene.promise(5_000, by: 7)
@@ -249,7 +248,8 @@ extension DinnerScene {
             let (party, _) = try await scene.seatVera()
             try await scene.promise(10_000)
             try await scene.cheque(10_000, from: party.id)
-            let (path, clerk) = (scene.event + "/commitments", scene.clerk.accessToken)
+            let path = scene.event + "/commitments"
+            let clerk = scene.clerk.accessToken
             let again = try await scene.must(.post, path, #"{"paddle": 101, "amount": 10000}"#, as: clerk).json
             for entry in [again, try require(try await scene.get(path, as: clerk)["items"].array?.first)] {
                 expectEqual(entry["status"].string, "open")
@@ -336,7 +336,8 @@ extension DinnerScene {
         at scene: DinnerScene,
         _ change: (inout PartyCommitments) -> Void
     ) async throws {
-        let (id, event) = (try require(PromiserID(party.id)), try require(EventID(scene.id)))
+        let id = try require(PromiserID(party.id))
+        let event = try require(EventID(scene.id))
         _ = try await scene.base.server.platform.services.database.transact { txn in
             let old = try require(try await txn.commitments(of: id, at: event))
             var own = old

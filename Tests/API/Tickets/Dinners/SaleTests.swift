@@ -29,7 +29,8 @@ import Testing
             )
             let sponsor = try await scene.add("Vera", scene.table, Self.byInvoice)
             try await scene.must(.post, sponsor.path + "/offline-payment", Self.cheque(40_000))
-            let (income, due) = (23_000 + 100_001 + 40_000, 60_001)
+            let income = 23_000 + 100_001 + 40_000
+            let due = 60_001
 
             let sales = try await scene.items(scene.event + "/sales")
             func sum(_ rows: [ReadJSON], _ member: String) -> Int {

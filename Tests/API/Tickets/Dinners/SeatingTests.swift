@@ -33,7 +33,8 @@ import Testing
 
     @Test func aPaddleThatHasPromisedIsNeverGivenToAnotherParty() async throws {
         try await DinnerScene.run { scene in
-            let (zoe, abe) = (try await scene.add("Zoe", scene.seat), try await scene.add("Abe", scene.seat))
+            let zoe = try await scene.add("Zoe", scene.seat)
+            let abe = try await scene.add("Abe", scene.seat)
             for _ in 0..<2 {
                 let parties = try await scene.must(.post, scene.event + "/paddles", "{}").json["parties"].array
                 expectEqual(parties?.map { $0["paddle"].int }, [101, 102])
@@ -68,7 +69,8 @@ import Testing
                 ["code": code, "gate": "A"]
             )
             expectContains(scanned.text, "Table 2")
-            let (office, lists) = (try await scene.browser(), "/organize/\(scene.id)/seating/lists?by=")
+            let office = try await scene.browser()
+            let lists = "/organize/\(scene.id)/seating/lists?by="
             expect(try await office.open(lists + "name").text.contains("<Speaker>, Sam 2 101"))
             expect(try await office.open(lists + "table").text.contains("Table 2 Guest Party Paddle Sam <Speaker>"))
             expect(try await office.open(lists + "meal").text.contains("Table 2: 1 guest"))

@@ -53,10 +53,8 @@ import Testing
 
     @Test func aCancelledEventListsTheMoneyThatStaffMustReturn() async throws {
         try await DinnerScene.run { scene in
-            let (kept, bounced) = (
-                try await scene.add("Acme", scene.table, DinnerScene.cheque),
-                try await scene.add("Bea", scene.seat, DinnerScene.cheque)
-            )
+            let kept = try await scene.add("Acme", scene.table, DinnerScene.cheque)
+            let bounced = try await scene.add("Bea", scene.seat, DinnerScene.cheque)
             let sales = scene.event + "/offline-sales"
             try await scene.must(.post, sales + "/\(bounced.id)/void")
             let browser = try await scene.browser()

@@ -8,7 +8,8 @@ import Testing
 @Suite struct TableSaleTests {
     @Test func tablesAndSeatsShareTheCapacity() async throws {
         try await DinnerScene.run { scene in
-            let (vera, walt) = (try await scene.base.visit(), try await scene.base.visit("Walt", "walt@example.org"))
+            let vera = try await scene.base.visit()
+            let walt = try await scene.base.visit("Walt", "walt@example.org")
             let party = try await scene.buy(scene.table, as: vera)
             let tickets = try require(try await scene.get(party.path, as: vera)["tickets"].array)
             expectEqual(tickets.map { $0["groupId"].string }, Array(repeating: party.tickets.first, count: 10))
@@ -66,7 +67,8 @@ import Testing
 
     @Test func theSizeOfATableCannotChange() async throws {
         try await DinnerScene.run { scene in
-            let (path, olga) = (scene.event + "/ticket-types/\(scene.table)", scene.base.organizer)
+            let path = scene.event + "/ticket-types/\(scene.table)"
+            let olga = scene.base.organizer
             try await scene.base.patch(path, #"{"name": "Round table"}"#, olga.accessToken)
             let read = try await scene.must(.get, path)
             let changed = try await scene.base.client.send(

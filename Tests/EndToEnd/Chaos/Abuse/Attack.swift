@@ -27,7 +27,8 @@ struct Target: Sendable {
 
     /// Sends bytes to the node's HTTP port and returns the response.
     func http(_ bytes: [UInt8]) async throws -> Received {
-        let (host, port) = (host, httpPort)
+        let host = host
+        let port = httpPort
         return try await offload {
             let connection = try RawConnection(host, port)
             connection.say(bytes)
@@ -48,7 +49,8 @@ struct Target: Sendable {
     /// Fails unless the node is alive, accepts a write and reads it back.
     func serves() async throws {
         guard await cluster.process(of: node).runs else { throw Violation("node \(node) has ended") }
-        let (nodeClient, endpoint) = (cluster.nodeClient, cluster.endpoint(of: node))
+        let nodeClient = cluster.nodeClient
+        let endpoint = cluster.endpoint(of: node)
         let end = ContinuousClock.now + .seconds(10)
         var last = ""
         while ContinuousClock.now < end {

@@ -16,7 +16,8 @@ extension Attack {
         Attack("1,000 requests at once on one connection") { try await pipeline($0, count: 1_000) },
         Attack("50,000 requests whose responses are never read") { try await unread($0, count: 50_000) },
         Attack("2,000 connections that are reset at once") { target in
-            let (host, port) = (target.host, target.httpPort)
+            let host = target.host
+            let port = target.httpPort
             try await offload {
                 for _ in 0..<2_000 {
                     let connection = try RawConnection(host, port)
@@ -37,7 +38,8 @@ extension Attack {
     }
 
     private static func endlessHead(_ target: Target) async throws -> String {
-        let (host, port) = (target.host, target.httpPort)
+        let host = target.host
+        let port = target.httpPort
         return try await offload {
             let connection = try RawConnection(host, port)
             connection.say("GET /livez HTTP/1.1\r\nX: ")
@@ -53,7 +55,8 @@ extension Attack {
     }
 
     private static func endlessBody(_ target: Target) async throws -> String {
-        let (host, port) = (target.host, target.httpPort)
+        let host = target.host
+        let port = target.httpPort
         let head = target.head("PUT", "/v1/kv/endless", "Transfer-Encoding: chunked\r\n")
         return try await offload {
             let connection = try RawConnection(host, port)
@@ -70,7 +73,8 @@ extension Attack {
     }
 
     private static func pipeline(_ target: Target, count: Int) async throws -> String {
-        let (host, port) = (target.host, target.httpPort)
+        let host = target.host
+        let port = target.httpPort
         return try await offload {
             let connection = try RawConnection(host, port)
             let last = "GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
@@ -85,7 +89,8 @@ extension Attack {
     }
 
     private static func unread(_ target: Target, count: Int) async throws -> String {
-        let (host, port) = (target.host, target.httpPort)
+        let host = target.host
+        let port = target.httpPort
         let head = target.head("GET", "/v1/cluster")
         return try await offload {
             let connection = try RawConnection(host, port)
@@ -97,7 +102,8 @@ extension Attack {
     }
 
     private static func trickle(_ target: Target, count: Int) async throws -> String {
-        let (host, port) = (target.host, target.httpPort)
+        let host = target.host
+        let port = target.httpPort
         let head = Array(target.head("PUT", "/v1/kv/slow", "Content-Length: 1000\r\n").utf8)
         async let slow: Int = offload {
             let connections = try (0..<count).map { _ in try RawConnection(host, port) }
@@ -123,7 +129,8 @@ extension Attack {
         getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
         limit.rlim_cur = limit.rlim_max
         setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
-        let (host, port) = (target.host, target.httpPort)
+        let host = target.host
+        let port = target.httpPort
         let process = target.cluster.process(of: target.node)
         let before = await process.residentKiB ?? 0
         let seen = try await offload { () throws -> (open: Int, served: Int, refused: Int, silent: Int) in
@@ -132,7 +139,9 @@ extension Attack {
                 guard let connection = try? RawConnection(host, port) else { break }
                 connections.append(connection)
             }
-            var (served, refused, silent) = (0, 0, 0)
+            var served = 0
+            var refused = 0
+            var silent = 0
             let indexes = stride(from: 0, to: connections.count, by: max(1, connections.count / 200))
             for index in indexes {
                 switch reply(connections[index]) {

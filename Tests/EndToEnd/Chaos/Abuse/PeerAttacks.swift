@@ -22,7 +22,8 @@ extension Attack {
         called("the node's own name", .valid, hello(node: 1)),
         called("an unknown node", .valid, hello(node: 77)),
         Attack("400 silent connections at the port for nodes") { target in
-            let (host, port) = (target.host, target.peerPort)
+            let host = target.host
+            let port = target.peerPort
             return try await offload {
                 let connections = (0..<400).compactMap { _ in try? RawConnection(host, port) }
                 let closed = connections.count { $0.receive(atMost: 1).isClosed }
@@ -34,7 +35,8 @@ extension Attack {
     /// Sends plaintext. The node must close the connection.
     private static func plain(_ name: String, _ bytes: [UInt8]) -> Attack {
         Attack(name) { target in
-            let (host, port) = (target.host, target.peerPort)
+            let host = target.host
+            let port = target.peerPort
             return try await offload {
                 let connection = try RawConnection(host, port)
                 connection.say(bytes)

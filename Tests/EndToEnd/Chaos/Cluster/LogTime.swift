@@ -20,8 +20,12 @@ enum LogTime {
         let numbers = rest.prefix { $0 != "\"" && $0 != "." }.split { !$0.isNumber }.compactMap { Int32($0) }
         guard numbers.count == 6 else { return nil }
         var parts = tm()
-        (parts.tm_year, parts.tm_mon, parts.tm_mday) = (numbers[0] - 1900, numbers[1] - 1, numbers[2])
-        (parts.tm_hour, parts.tm_min, parts.tm_sec) = (numbers[3], numbers[4], numbers[5])
+        parts.tm_year = numbers[0] - 1900
+        parts.tm_mon = numbers[1] - 1
+        parts.tm_mday = numbers[2]
+        parts.tm_hour = numbers[3]
+        parts.tm_min = numbers[4]
+        parts.tm_sec = numbers[5]
         return timegm(&parts)
     }
 }

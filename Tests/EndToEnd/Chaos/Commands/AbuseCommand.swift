@@ -61,7 +61,8 @@ struct AbuseCommand: AsyncParsableCommand {
 
     /// Describes any error in the node's metrics.
     private func checkMetrics(_ target: Target) async throws -> String? {
-        let (nodeClient, endpoint) = (target.cluster.nodeClient, target.cluster.endpoint(of: target.node))
+        let nodeClient = target.cluster.nodeClient
+        let endpoint = target.cluster.endpoint(of: target.node)
         guard case .reply(let reply) = await nodeClient.sendRequest(endpoint, .GET, "/metrics", timeout: .seconds(5))
         else {
             return "promtool says nothing: /metrics is not answered"

@@ -60,7 +60,8 @@ extension FaultLane {
         guard let partition = view.partition(holding: dice.pick(keys)), !partition.voters.isEmpty else { return }
         let vacant = cluster.nodes.filter { !partition.members.contains($0) }
         guard !vacant.isEmpty else { return }
-        let (any, target) = (dice.pick(partition.voters), dice.pick(vacant))
+        let any = dice.pick(partition.voters)
+        let target = dice.pick(vacant)
         let source = dice.percent(50) ? partition.leader.flatMap { Int($0) } ?? any : any
         let beganNs = Ledger.now()
         let body = #"{"from": "\#(source)", "to": "\#(target)"}"#

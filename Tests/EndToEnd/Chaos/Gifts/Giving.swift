@@ -86,7 +86,11 @@ final class Giving: Sendable {
             amount: Int64(dice.from(1...100)),
             callNs: Ledger.now()
         )
-        let (donor, amount, key, client, cause) = (donors[gift.donor], gift.amount, gift.key, client, cause)
+        let donor = donors[gift.donor]
+        let amount = gift.amount
+        let key = gift.key
+        let client = client
+        let cause = cause
         state.withLock { $0.begunAmount += amount }
         let copies = (0..<(dice.percent(20) ? 2 : 1)).map { _ in dice.fork() }
         await withTaskGroup(of: PersistentClient.RetryResult.self) { group in

@@ -21,7 +21,8 @@ struct PersistentClient: Sendable {
     static let passwordTimeout = Duration.seconds(60)
     static let passwordMaxWait = Duration.seconds(300)
     /// Exponential backoff in milliseconds, so that retries do not keep a cluster from recovering.
-    private static let (firstPause, longestPause) = (20, 1_000)
+    private static let firstPause = 20
+    private static let longestPause = 1_000
 
     init(_ cluster: Cluster) { self.cluster = cluster }
 

@@ -17,7 +17,8 @@ struct Races {
         _ strikes: inout Strikes,
         _ dice: inout Dice
     ) async throws -> (text: String, violations: [String]) {
-        let (price, rest): (Int64, Int64) = (100, 99)
+        let price: Int64 = 100
+        let rest: Int64 = 99
         let opening = price * Int64(expected) + rest
         let donor = try await Donor.make("poor-donor", opening: opening, client, &dice)
         let retryResults = RetryResults(Self.crowd)

@@ -47,7 +47,8 @@ actor Network {
     }
 
     private static func add(_ node: Int) throws {
-        let (name, link) = (namespace(of: node), link(of: node))
+        let name = namespace(of: node)
+        let link = link(of: node)
         try Program.run(["ip", "netns", "add", name])
         try Program.run(["ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", name])
         try Program.run(["ip", "link", "set", link, "master", "gala0", "up"])

@@ -22,7 +22,8 @@ struct BusyPages<State: SharedState>: Sendable {
         _ makeStates: @Sendable (Platform, @escaping Clock) -> SharedStates<State>,
         _ script: @Sendable (Self) async throws -> Void
     ) async throws {
-        let (platform, usual) = (server.platform, server.service.pageServices)
+        let platform = server.platform
+        let usual = server.service.pageServices
         let services = PageServices(
             api: usual.api,
             groups: [],

@@ -46,7 +46,8 @@ extension CheckoutScene {
 
     /// Returns the amounts on all pages of the list of gifts.
     func giftAmounts(_ query: String) async throws -> [Int] {
-        var (found, cursor): ([Int], String?) = ([], "")
+        var found: [Int] = []
+        var cursor: String? = ""
         while let after = cursor {
             let page = try await asOrganizer(organizationPath + "/gifts?" + query + after).json
             found += try require(page["items"].array).compactMap { $0["amount"].int }

@@ -55,7 +55,8 @@ struct ConsentScene: Sendable {
     }
 
     private init(_ api: DispatchAPI, _ outbox: Outbox) async throws {
-        (self.api, self.outbox) = (api, outbox)
+        self.api = api
+        self.outbox = outbox
         let profile = [
             "username": Self.username, "password": "password of \(Self.username)", "name": Self.name,
             "email": Self.email, "location": "El Toboso",
@@ -139,7 +140,8 @@ struct ConsentScene: Sendable {
         expectEqual(page.status, 200)
         expectNotContains(page.html, Self.name)
         expectNotContains(page.html, Self.username)
-        let (positions, point) = (api.server.platform.positions, GeoPoint(latitude: 47.00095, longitude: 8.00075))
+        let positions = api.server.platform.positions
+        let point = GeoPoint(latitude: 47.00095, longitude: 8.00075)
         try positions.report(require(point), accuracyMeters: 5, at: positions.now, of: require(UserID(zelda.id)))
         try await requireComparison(api.shift(zelda, online: true).status, ==, 200)
         let request = #"{"serviceId": "\#(self["service"])", "place": \#(DispatchAPI.place)}"#

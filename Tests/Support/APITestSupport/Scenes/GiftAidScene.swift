@@ -151,7 +151,8 @@ struct GiftAidScene {
 
     private func lines(at path: String) async throws -> [String] {
         let found = try await world.get(uri + path)
-        let (json, text) = (found.json, found.text)
+        let json = found.json
+        let text = found.text
         return try (require(json["gifts"].array, "\(text)") + require(json["adjustments"].array)).map { line in
             [line["firstName"].string, line["amount"].int?.description, line["reason"].string].compactMap(\.self)
                 .joined(separator: " ")

@@ -35,7 +35,8 @@ struct GuestScene: ServerScene, Sendable {
         var options = HTTPOptions.unthrottled
         // No rate limit refills, however slow the machine is.
         options.now = { 1_000_000_000 }
-        let (world, outside) = (SandboxWorld(), Site.RecordingTransport())
+        let world = SandboxWorld()
+        let outside = Site.RecordingTransport()
         let server = try await TestServer(
             options,
             sandbox: world,

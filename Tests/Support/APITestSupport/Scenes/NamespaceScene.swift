@@ -49,7 +49,8 @@ struct NamespaceScene: Sendable {
         let parts = line.split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false).map(String.init)
         var headers = headers
         headers[.authorization] = key.map { "Bearer \($0.secret)" }
-        let (method, body) = (try require(HTTPRequest.Method(parts[0])), parts.dropFirst(2).first)
+        let method = try require(HTTPRequest.Method(parts[0]))
+        let body = parts.dropFirst(2).first
         return try await client.send(
             method,
             "/v1/namespaces/shop" + parts[1],

@@ -46,7 +46,9 @@ struct PersonalDataWorld {
     }
 
     private init(_ server: TestServer, _ client: TestServer.Client, _ sandbox: SandboxWorld) async throws {
-        (self.server, self.client, self.sandbox) = (server, client, sandbox)
+        self.server = server
+        self.client = client
+        self.sandbox = sandbox
         let provider = NotificationSettings.Provider(url: "https://provider.example/", key: [1])
         worker = Platform(
             server.platform.services,

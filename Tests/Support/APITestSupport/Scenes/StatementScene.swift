@@ -24,7 +24,8 @@ struct StatementScene {
     private let outside: Site.RecordingTransport
 
     static func run(_ script: @Sendable (StatementScene) async throws -> Void) async throws {
-        let (sandbox, outside) = (SandboxWorld(), Site.RecordingTransport())
+        let sandbox = SandboxWorld()
+        let outside = Site.RecordingTransport()
         try await Site.test(outside: outside, sandbox: sandbox) { site in
             let organization = try await site.make("/v1/organizations", #"{"name": "River Homes"}"#, as: site.olga)
             let path = "/v1/organizations/\(organization)"
@@ -151,7 +152,8 @@ struct StatementScene {
         let file = FileManager.default.temporaryDirectory.appending(path: "statement-\(UUID()).pdf")
         try pdf.write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }
-        let (process, output) = (Process(), Pipe())
+        let process = Process()
+        let output = Pipe()
         process.executableURL = URL(filePath: "/usr/bin/pdftotext")
         process.arguments = ["-layout", file.path, "-"]
         process.standardOutput = output

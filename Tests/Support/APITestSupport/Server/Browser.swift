@@ -165,7 +165,9 @@ final class Browser: Sendable {
         _ body: [UInt8]?,
         _ more: HTTPFields = [:]
     ) async throws -> Window {
-        var (method, address, body) = (method, address, body)
+        var method = method
+        var address = address
+        var body = body
         for _ in 0..<5 {
             var headers = more
             headers[.accept] = "text/html,application/xhtml+xml"
@@ -184,7 +186,9 @@ final class Browser: Sendable {
                 return Window(address: address, status: response.status.code, headers: response.headers, html: html)
             }
             // Browsers do not send the fragment.
-            (method, address, body) = (.get, String(target.prefix { $0 != "#" }), nil)
+            method = .get
+            address = String(target.prefix { $0 != "#" })
+            body = nil
         }
         Issue.record("\(address) redirects in a loop")
         throw CancellationError()

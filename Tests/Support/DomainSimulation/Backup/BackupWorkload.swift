@@ -46,7 +46,8 @@ final class BackupWorkload: ConditionedWorkload {
 
     private func keepWriting(_ cluster: SimulatedCluster<BackupNode>) async throws {
         while state.withLockedValue({ $0.scanned == nil }) {
-            let (first, second) = (cluster.draw(Self.keys), cluster.draw(Self.keys))
+            let first = cluster.draw(Self.keys)
+            let second = cluster.draw(Self.keys)
             if case .success? = await cluster.attempt({ try await self.write(first, second, $0) }) {
                 cluster.count("writes")
             }

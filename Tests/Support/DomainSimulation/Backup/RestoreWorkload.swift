@@ -42,7 +42,8 @@ final class RestoreWorkload: ConditionedWorkload {
     }
 
     private func restore(_ cluster: SimulatedCluster<BackupNode>) async throws {
-        let (timestamp, entries) = (backup.timestamp, backup.entries)
+        let timestamp = backup.timestamp
+        let entries = backup.entries
         let source = RestoreState.Source(cluster: "old", timestamp: timestamp, keys: UInt64(entries.count))
         _ = try await cluster.retry { try await $0.restore.join(expectsRestore: true) }
         _ = try await cluster.retry { try await $0.restore.begin(source, level: FeatureLevel.newest.rawValue) }

@@ -28,7 +28,8 @@ struct SimulatedContinuousBackup {
                 }
                 let expected = Dictionary(uniqueKeysWithValues: scan.map { ($0.key, $0.entry) })
                 if cursor != nil { compare(copy, with: expected, at: checkpoint) }
-                (copy, cursor) = (expected, checkpoint)
+                copy = expected
+                cursor = checkpoint
             } catch TransactionError.snapshotTooOld {
                 cluster.count("expired cursors")
                 cursor = nil

@@ -134,7 +134,8 @@ struct CardMoneyAudit: Sendable {
     private func checkTransactions(_ books: Books, _ node: PaymentNode) async throws {
         // Charges, refunds and disputes count in the payment's currency; fees and payouts in the one that they settled in.
         var expected = [PaymentNode.currency.code: books.charges.reduce(0) { $0 + $1.intent.amount - $1.returned }]
-        var (foreign, hasBegun) = (Int64(0), false)
+        var foreign = Int64(0)
+        var hasBegun = false
         for transaction in books.transactions {
             let intent: String? = sandbox.with { book in
                 switch transaction.source {
@@ -196,7 +197,8 @@ struct CardMoneyAudit: Sendable {
         let cancelled = try await reservationsOfCancelledEvents(books, node)
         for payment in books.payments {
             guard let charge = books.charges.first(where: { $0.intent.id == payment.intent }) else { continue }
-            let (paid, wallet) = (charge.intent.amount, credited[payment.id.rawValue] ?? 0)
+            let paid = charge.intent.amount
+            let wallet = credited[payment.id.rawValue] ?? 0
             let received = charge.returned + wallet
             let facts =
                 "\(payment.purpose.kind) payment \(payment.id) of \(paid) has returned \(charge.returned) to the card and \(wallet) to the wallet"

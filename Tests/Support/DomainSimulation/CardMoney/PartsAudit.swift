@@ -204,7 +204,8 @@ struct PartsAudit {
         let donation = try await node.donations.donation(DonationID(id), for: payment.payer, isPrivileged: false).record
         let money = try await node.database.snapshot().money(of: [donation])
         for leg in donation.legs {
-            let (part, read) = (parts.first { $0.credit.record.id == leg.transfer }, money[leg.transfer])
+            let part = parts.first { $0.credit.record.id == leg.transfer }
+            let read = money[leg.transfer]
             let shown = [leg.refunded, leg.disputed, read?.refunded, read?.chargedBack, read?.fee]
             let booked = [part?.refunded, part?.chargedBack, part?.refunded, part?.chargedBack, part?.fees]
             try require(shown == booked, "gift \(leg.transfer) shows \(shown), and the ledger has \(booked)")

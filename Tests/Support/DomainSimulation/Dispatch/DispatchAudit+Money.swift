@@ -13,12 +13,17 @@ extension DispatchAudit {
         init() {}
 
         init(_ bill: OrderBill) {
-            (total, discount, tax, commission) = (bill.total, bill.discount, bill.tax, bill.commission)
+            total = bill.total
+            discount = bill.discount
+            tax = bill.tax
+            commission = bill.commission
         }
 
         /// - Parameter cash: The total that changed hands outside the ledger.
         init(_ transfers: [Transfer], of order: Order, cash: Int64) {
-            (discount, tax, commission) = (-transfers.net(.promo), transfers.net(.tax), transfers.net(.commission))
+            discount = -transfers.net(.promo)
+            tax = transfers.net(.tax)
+            commission = transfers.net(.commission)
             let accounts = [order.associate, order.billing.cashGuarantor].compactMap { $0.map(LedgerAccount.associate) }
             total = transfers.net(accounts.contains) + cash + tax + commission - discount
         }
@@ -28,7 +33,8 @@ extension DispatchAudit {
 
     /// The bill of an order that has ended, from its prices, its history and its promo code.
     private func expectedBill(of order: Order) -> Amounts {
-        let (rules, history) = (order.terms.rules, records.history(of: order.id))
+        let rules = order.terms.rules
+        let history = records.history(of: order.id)
         var bill = Amounts()
         var gross: Int64 = 0
         let limit = history.contains { $0.event == .corrected } ? order.billing.correctedPrice ?? 0 : .max
@@ -75,7 +81,8 @@ extension DispatchAudit {
                 "\(name) is not paid, and has invoices or transfers"
             )
         }
-        let (bill, method) = (Amounts(order.bill), order.billing.payment?.method)
+        let bill = Amounts(order.bill)
+        let method = order.billing.payment?.method
         let invoices = documents.filter { $0.correction == nil }
         try require(invoices.map(\.bill) == [order.bill], "\(name) has \(invoices.count) invoices, or a wrong one")
         let moved = Amounts(booked, of: order, cash: method == .cash ? bill.total : 0)
@@ -168,7 +175,8 @@ extension DispatchAudit {
 
     /// A request holds `maxDiscount` until its work ends, and then its discount, which it uses by paying.
     func check(_ promo: DispatchPromo) throws {
-        var (reserved, used) = (Int64(0), Int64(0))
+        var reserved = Int64(0)
+        var used = Int64(0)
         for request in records.requests where request.details.promoCode == promo.terms.code {
             if request.status == .cancelled || request.status == .noAssociate { continue }
             guard let order = request.order.flatMap(records.order), order.endedAt != nil else {

@@ -88,7 +88,8 @@ struct DispatchAudit {
         try require(request.offers == offers.count, "\(name) counts \(request.offers) of \(offers.count) offers")
         let offered = orders.count { !records.isByHand($0) }
         try require(offered == offers.count { $0.status == .accepted }, "\(name) has orders without acceptance")
-        var (asked, gone) = ([UserID](), [request.requester])
+        var asked = [UserID]()
+        var gone = [request.requester]
         for offer in offers {
             try require(!(asked + gone).contains(offer.associate), "\(name) must not ask \(offer.associate) (again)")
             try checkQualification(of: offer.associate, for: request)
@@ -96,7 +97,8 @@ struct DispatchAudit {
             // An offer by hand can withdraw an offer or begin a new search, which these records do not show.
             if offer.status != .expired, sent.offers[request.id] == nil { asked.append(offer.associate) }
             guard offer.status == .accepted else { continue }
-            (asked, gone) = ([], gone + [offer.associate])
+            asked = []
+            gone = gone + [offer.associate]
             guard let order = orders.first(where: { $0.id == offer.order }), order.associate == offer.associate else {
                 throw Violation(reason: "offer \(offer.id) has no order")
             }
@@ -107,7 +109,8 @@ struct DispatchAudit {
     }
 
     private func checkTerms(of order: Order, _ request: DispatchRequest) throws {
-        let (own, agreed) = (order.terms, request.terms)
+        let own = order.terms
+        let agreed = request.terms
         var rules = agreed.rules
         // Assigning an unserved request removes its fee, which an earlier order still has.
         if sent.offers[request.id] != nil, rules.cancelFee == 0, request.order != order.id {

@@ -55,7 +55,8 @@ struct DispatchBoardClient: Sendable {
 
     private func enterRequest(_ name: String) async throws -> DispatchRequestID? {
         var details = RequestDetails(place: world.plan.randomPoint(cluster.draw))
-        (details.callerName, details.contactPhone) = ("Caller \(name)", "+12025550100")
+        details.callerName = "Caller \(name)"
+        details.contactPhone = "+12025550100"
         if world.oneIn(2) { details.startsAt = try await world.startOfBooking() }
         return try await world.request(details, service: service, by: user, name)
     }

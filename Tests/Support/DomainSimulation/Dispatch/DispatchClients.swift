@@ -268,7 +268,8 @@ struct DispatchBank: Sendable {
     let world: DispatchWorld
 
     @Sendable func act(_ name: String) async throws {
-        let (sandbox, cluster) = (world.sandbox, world.cluster)
+        let sandbox = world.sandbox
+        let cluster = world.cluster
         guard let charge = world.client.pick(sandbox.charges().suffix(4)) else { return }
         let part = world.oneIn(2) || charge.currency == "KWD" ? nil : Int64(1 + cluster.draw(Int(charge.amount)))
         if let open = sandbox.with({ $0.disputes(of: charge.id, at: 0) }).first(where: { $0.status == .needsResponse })

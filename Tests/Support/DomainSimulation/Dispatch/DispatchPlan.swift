@@ -48,7 +48,8 @@ struct DispatchPlan: Sendable {
         self.center = center
         let hasSleeper = generator.next() % 16 == 0
         minimumTime = .seconds(hasSleeper ? 19 : 4)
-        (awaitsSearches, hasProbes) = (pick(true, false, false, false), pick(true, false))
+        awaitsSearches = pick(true, false, false, false)
+        hasProbes = pick(true, false)
         helpers = (1...pick(3, 4, 6)).map { (number: UInt64) in
             Helper(
                 user: UserID(number),
@@ -63,12 +64,17 @@ struct DispatchPlan: Sendable {
         providers = ["USD", pick("USD", "JPY", "KWD")].enumerated().map { index, code in
             let currency = Currency(code) ?? PaymentNode.currency
             var terms = ServiceTerms(currency: currency)
-            (terms.baseFee, terms.minuteFee, terms.cancelFee) = (pick(0, 50, 99), pick(0, 7, 20), pick(0, 25, 40))
-            (terms.taxBasisPoints, terms.minimumMinutes) = (pick(0, 810, 2_500), pick(0, 0, 3))
-            (terms.searchMeters, terms.searchSeconds, terms.offerSeconds) = (pick(1_200, 5_000), pick(2, 6), 5)
-            (terms.freeCancelSeconds, terms.noShowSeconds, terms.paymentSeconds) = (
-                pick(0, 1), pick(0, 1), pick(0, 1, 3)
-            )
+            terms.baseFee = pick(0, 50, 99)
+            terms.minuteFee = pick(0, 7, 20)
+            terms.cancelFee = pick(0, 25, 40)
+            terms.taxBasisPoints = pick(0, 810, 2_500)
+            terms.minimumMinutes = pick(0, 0, 3)
+            terms.searchMeters = pick(1_200, 5_000)
+            terms.searchSeconds = pick(2, 6)
+            terms.offerSeconds = 5
+            terms.freeCancelSeconds = pick(0, 1)
+            terms.noShowSeconds = pick(0, 1)
+            terms.paymentSeconds = pick(0, 1, 3)
             let zones = [
                 ServiceZone(name: "inner", center: center, radiusMeters: 600, surcharge: pick(0, 15)),
                 ServiceZone(name: "outer", center: center, radiusMeters: 20_000),

@@ -91,7 +91,9 @@ package final class DispatchWorkload: ServiceWorkload {
             }
         }
         var patient = plan.providers[0].details
-        (patient.terms.searchSeconds, patient.terms.searchMeters, patient.terms.offerSeconds) = (600, 1_000, 60)
+        patient.terms.searchSeconds = 600
+        patient.terms.searchMeters = 1_000
+        patient.terms.offerSeconds = 60
         let probeService = try await create(patient, plan.providers[0], "probe", client)
         let world = DispatchWorld(plan, client, gateway.sandbox, services: services)
         try await forEach(plan.helpers) { [self] helper in

@@ -133,7 +133,8 @@ final class DispatchWorld: Sendable {
     }
 
     func decline(_ offer: DispatchOffer, _ name: String) async throws {
-        let (id, user) = (offer.id, offer.associate)
+        let id = offer.id
+        let user = offer.associate
         let done = try await client.send("offers declined", name, as: user) { node, key, respond in
             try await node.registry[DispatchOffers.self].decline(id, by: user, once: key) { _ in respond(0) }
         }
@@ -177,7 +178,9 @@ final class DispatchWorld: Sendable {
     }
 
     func confirmCash(_ order: Order, by user: UserID, _ name: String) async throws {
-        let (id, received, tip) = (order.id, !oneIn(4), oneIn(2) ? nil : Int64(cluster.draw(20)))
+        let id = order.id
+        let received = !oneIn(4)
+        let tip = oneIn(2) ? nil : Int64(cluster.draw(20))
         let kind = received ? "cash received" : "cash denied"
         let done = try await client.send(kind, name, as: user) { node, key, respond in
             try await node.registry[OrderPayments.self]
@@ -194,7 +197,8 @@ final class DispatchWorld: Sendable {
     }
 
     func rate(_ order: Order, by user: UserID, _ name: String) async throws {
-        let (id, rating) = (order.id, 1 + cluster.draw(5))
+        let id = order.id
+        let rating = 1 + cluster.draw(5)
         let done = try await client.send("ratings", name, as: user) { node, key, respond in
             try await node.registry[OrderFeedbacks.self]
                 .give(rating: rating, comment: nil, on: id, by: user.actor, once: key) { _ in respond(0) }

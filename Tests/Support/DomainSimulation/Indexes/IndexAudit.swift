@@ -8,7 +8,8 @@ struct IndexAudit: Sendable {
     private(set) var violation: String?
 
     init(_ snapshot: Snapshot) async throws {
-        let (shelves, words) = (Parcel.byShelf.declaration.table, Parcel.byWord.declaration.table)
+        let shelves = Parcel.byShelf.declaration.table
+        let words = Parcel.byWord.declaration.table
         var expected: [Table: Set<[UInt8]>] = [:]
         var stored: [Table: Set<[UInt8]>] = [:]
         var start: [UInt8]? = DomainKey.everything.lower
@@ -31,8 +32,10 @@ struct IndexAudit: Sendable {
             }
         }
         for index in [Parcel.byShelf, Parcel.byWord] {
-            let (name, table) = (index.declaration.name, index.declaration.table)
-            let (wanted, found) = (expected[table] ?? [], stored[table] ?? [])
+            let name = index.declaration.name
+            let table = index.declaration.table
+            let wanted = expected[table] ?? []
+            let found = stored[table] ?? []
             let isComplete = try await snapshot.isReadable(index)
             isReadable = isReadable && isComplete
             if !found.isSubset(of: wanted) {

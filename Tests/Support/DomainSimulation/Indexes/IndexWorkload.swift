@@ -96,7 +96,8 @@ package final class IndexWorkload: UpgradeWorkload {
     /// Most changes keep some of a record's entries, and some transactions stay open long enough to span a backfill.
     private func write(_ cluster: SimulatedCluster<Node>) async throws {
         try await cluster.sleep(.milliseconds(Int64(cluster.draw(60))))
-        let (drawn, change) = (draw(UInt64(1 + cluster.draw(Self.ids)), cluster), cluster.draw(5))
+        let drawn = draw(UInt64(1 + cluster.draw(Self.ids)), cluster)
+        let change = cluster.draw(5)
         let delay = Duration.milliseconds(cluster.draw(25) == 0 ? Int64(cluster.draw(2_000)) : 0)
         let state = await call(cluster) { node in
             _ = try await node.database.transact { txn in

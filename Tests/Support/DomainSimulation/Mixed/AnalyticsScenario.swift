@@ -9,7 +9,8 @@ struct AnalyticsScenario: Scenario {
     init(seed: UInt64) {}
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
-        let (client, cluster) = (world.client, world.cluster)
+        let client = world.client
+        let cluster = world.cluster
         let maintain: ScenarioActor = (
             1_500,
             { _ in

@@ -29,7 +29,8 @@ struct BalanceScenario: Scenario {
     init(seed: UInt64) {}
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
-        let (client, host) = (world.client, Self.host)
+        let client = world.client
+        let host = Self.host
         for user in [host] + Self.others { try await client.signUp(user, .donor, secrets: world.outside) }
         let made = try await client.create("gala", as: host) { node, key, respond in
             let draft = Events.Draft(owner: host, currency: PaymentNode.currency, details: EventDetails(name: "Gala"))
@@ -152,9 +153,9 @@ struct BalanceScenario: Scenario {
             guard let found = try await somebody(), let day = CalendarDate("1970-01-01") else { return }
             let chosen = found.lines.map(\.commitment.id).filter { _ in world.cluster.draw(3) == 0 }
             var payment = Commitments.OfflinePayment(for: chosen, method: .cheque, date: day)
-            (payment.promiser, payment.amount, payment.settles) = (
-                found.own.id, amount() / 2, world.cluster.draw(5) == 0
-            )
+            payment.promiser = found.own.id
+            payment.amount = amount() / 2
+            payment.settles = world.cluster.draw(5) == 0
             payment.name = found.person.name ?? "A guest"
             try await act("parts paid by cheque", name) { [payment] node, key in
                 try await node.commitments.record(payment, at: event, once: key, answer: Self.ok)
@@ -250,7 +251,8 @@ struct BalanceScenario: Scenario {
             let users = world.payers + BalanceScenario.others
             guard let first = client.pick(users), let second = client.pick(users) else { return }
             try await act("merged donors", name) { node, _ in
-                let (duplicate, donor) = (DonorID(first.rawValue), DonorID(second.rawValue))
+                let duplicate = DonorID(first.rawValue)
+                let donor = DonorID(second.rawValue)
                 try await node.registry[DonorDirectory.self].merge(duplicate, into: donor, of: organization, by: host)
                 return nil
             }
@@ -289,9 +291,8 @@ struct BalanceScenario: Scenario {
                     return "promiser \(found.own.id) has \(applied) applied, and another sum paid"
                 }
             }
-            let (due, promised) = (
-                all.reduce(0) { $0 + $1.sum(\.due).amount }, try await PaddleRaise(of: event, in: snapshot).promised
-            )
+            let due = all.reduce(0) { $0 + $1.sum(\.due).amount }
+            let promised = try await PaddleRaise(of: event, in: snapshot).promised
             if due != promised { return "the screen shows \(promised) promised, and \(due) are due" }
             let gifts = all.flatMap(\.gifts)
             if Set(gifts.map(\.reference)).count < gifts.count { return "a gift pays for two people" }
@@ -301,7 +302,8 @@ struct BalanceScenario: Scenario {
                 gift.source == .online || gift.offline?.method == .cheque
                     || gifts.contains { $0.reference.id == gift.id }
             }
-            let (money, listed) = (kept.reduce(0) { $0 + $1.net.amount }, gifts.reduce(0) { $0 + $1.net })
+            let money = kept.reduce(0) { $0 + $1.net.amount }
+            let listed = gifts.reduce(0) { $0 + $1.net }
             return money == listed ? nil : "\(money) was given for promises, which list \(listed)"
         }
     }

@@ -24,7 +24,8 @@ struct CommitmentScenario: Scenario {
     init(seed: UInt64) {}
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
-        let (client, host) = (world.client, Self.host)
+        let client = world.client
+        let host = Self.host
         try await client.signUp(host, .donor, secrets: world.outside)
         let made = try await client.create("dinner", as: host) { node, key, respond in
             let draft = Events.Draft(owner: host, currency: PaymentNode.currency, details: EventDetails(name: "Dinner"))
@@ -171,7 +172,8 @@ struct CommitmentScenario: Scenario {
         let journal = journal.withLockedValue { $0 }
         guard let event = journal.event else { return nil }
         let all = try await node.commitments.statements(of: event, for: Self.host).flatMap(\.own.commitments)
-        var (byCard, byCheque) = (Int64(0), Int64(0))
+        var byCard = Int64(0)
+        var byCheque = Int64(0)
         for found in all {
             let cheques = found.gifts.count { $0.isOffline }
             guard cheques <= 1, found.gifts.count - cheques <= 1 else {

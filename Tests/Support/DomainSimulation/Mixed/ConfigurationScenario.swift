@@ -35,7 +35,8 @@ final class ConfigurationScenario: Scenario {
     // MARK: Clients
 
     private func act(_ request: String, as admin: UserID, _ world: ScenarioWorld) async throws {
-        let (cluster, index) = (world.cluster, world.cluster.draw(Self.settings.count))
+        let cluster = world.cluster
+        let index = world.cluster.draw(Self.settings.count)
         let name = Self.settings[index].name
         guard let known = try await world.client.attempt(request, { try await $0.configuration.status(of: name) })
         else { return }
@@ -90,7 +91,8 @@ final class ConfigurationScenario: Scenario {
             guard let comment = rows.first?.comment else { return "configuration version \(version) has no history" }
             guard comments.insert(comment).inserted else { return "configuration request \(comment) took effect twice" }
             let numbers = comment.split(separator: " ").dropFirst(2).map { Int($0) }
-            var (expected, stored) = (model[version - 1], model[version - 1])
+            var expected = model[version - 1]
+            var stored = model[version - 1]
             if numbers.count == 1, let target = numbers[0] {
                 expected = model[target]
             } else if let index = numbers[0] {
@@ -102,7 +104,8 @@ final class ConfigurationScenario: Scenario {
             }
             for row in rows {
                 guard let index = Self.settings.firstIndex(where: { $0.name == row.name }) else { continue }
-                (stored[index], lastChanged[index]) = (row.value?.integer, version)
+                stored[index] = row.value?.integer
+                lastChanged[index] = version
             }
             guard stored == expected else { return "configuration request \(comment) gave \(stored), not \(expected)" }
             model.append(expected)
@@ -111,7 +114,8 @@ final class ConfigurationScenario: Scenario {
         if let lost = seen.acknowledged.first(where: { !comments.contains($0) }) {
             return "configuration request \(lost) was acknowledged and is lost"
         }
-        let (latest, own) = (model.count - 1, Self.applied(on: node))
+        let latest = model.count - 1
+        let own = Self.applied(on: node)
         for (version, values) in seen.applied + [own] where version > latest || model[version] != values {
             return "a node applied \(values) as configuration version \(version)"
         }

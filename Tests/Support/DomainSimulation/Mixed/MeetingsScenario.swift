@@ -48,7 +48,9 @@ final class MeetingsScenario: Scenario {
         guard let start else { return [] }
         journal.withLockedValue { journal in
             journal.firstStart = start.minutesSince1970
-            (journal.contested, journal.reminding, journal.ending) = (contested, reminding, ending)
+            journal.contested = contested
+            journal.reminding = reminding
+            journal.ending = ending
             for attendee in attendees { journal.answers[attendee] = .invited }
         }
         var actors: [ScenarioActor] = attendees.map { attendee in
@@ -77,7 +79,9 @@ final class MeetingsScenario: Scenario {
             let now = try await node.database.snapshot().timestamp.instant
             let start = NamedTimeZone.utc.localTime(at: now).adding(minutes: minutes)
             var details = MeetingDetails(name: name, start: start, timeZone: "UTC")
-            (details.durationMinutes, details.capacity, details.reminderMinutes) = (1, 2, nil)
+            details.durationMinutes = 1
+            details.capacity = 2
+            details.reminderMinutes = nil
             let owner = Meetings.Owner.organization(.personal(Self.organizer))
             return try await node.registry[Meetings.self].create(details, for: owner, by: Self.organizer, once: key) {
                 respond($0.meeting.id.rawValue)
@@ -127,7 +131,8 @@ final class MeetingsScenario: Scenario {
     }
 
     private func organize(_ id: MeetingID, _ world: ScenarioWorld) async throws {
-        let (isMove, capacity) = (world.cluster.draw(3) == 0, 1 + world.cluster.draw(3))
+        let isMove = world.cluster.draw(3) == 0
+        let capacity = 1 + world.cluster.draw(3)
         let changed = try await world.client.attempt("changing a meeting") { node in
             try await Self.change(id, node) { details in
                 if isMove { details.start = details.start.adding(minutes: 1) } else { details.capacity = capacity }
@@ -216,7 +221,8 @@ final class MeetingsScenario: Scenario {
     /// Counts the accepted answers of one snapshot, without the service's counter.
     private static func overbooking(of id: MeetingID, _ node: PaymentNode) async throws -> String? {
         let (meeting, page) = try await node.registry[Meetings.self].attendees(of: id, for: organizer, PageRequest())
-        let (accepted, capacity) = (page.items.count { $0.answer == .accepted }, meeting.capacity ?? .max)
+        let accepted = page.items.count { $0.answer == .accepted }
+        let capacity = meeting.capacity ?? .max
         return accepted > capacity ? "meeting \(id) has \(accepted) accepted answers for \(capacity) places" : nil
     }
 }

@@ -9,7 +9,9 @@ struct PledgeScenario: Scenario {
     init(seed: UInt64) {}
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
-        let (client, cluster, organizer) = (world.client, world.cluster, ScenarioWorld.organizer)
+        let client = world.client
+        let cluster = world.cluster
+        let organizer = ScenarioWorld.organizer
         @Sendable func add(_ limit: Int64, to event: EventID, _ name: String) async throws -> UInt64? {
             try await client.send("pledges", name, as: organizer) { node, key, respond in
                 try await node.pledges.add(sponsor: "A sponsor", limit: limit, to: event, by: organizer, once: key) {

@@ -27,10 +27,12 @@ struct QueriesScenario: Scenario {
     func audit(_ node: PaymentNode, _ world: ScenarioWorld) async throws -> String? {
         let snapshot = try await node.database.snapshot()
         for report in Self.reports {
-            var (rows, cursor): ([Row], [UInt8]?) = ([], QueryCursor().encoded)
+            var rows: [Row] = []
+            var cursor: [UInt8]? = QueryCursor().encoded
             while let known = cursor {
                 let part = try await read(report, after: known, node, snapshot)
-                (rows, cursor) = (rows + part.rows, part.cursor)
+                rows = rows + part.rows
+                cursor = part.cursor
                 if let violation = Self.repetition(in: rows, of: report) { return violation }
             }
             if let violation = try await compare(report, rows, world.sales, node, snapshot) { return violation }
@@ -39,17 +41,20 @@ struct QueriesScenario: Scenario {
     }
 
     private func check(_ world: ScenarioWorld) async throws {
-        let (client, sales) = (world.client, world.sales)
+        let client = world.client
+        let sales = world.sales
         guard let report = client.pick(Self.reports),
             let timestamp = try await client.attempt("a snapshot", { try await $0.database.snapshot().timestamp })
         else { return }
-        var (rows, cursor): ([Row], [UInt8]?) = ([], QueryCursor().encoded)
+        var rows: [Row] = []
+        var cursor: [UInt8]? = QueryCursor().encoded
         while let known = cursor {
             let part = try await client.attempt("the report \(report)") { node in
                 try await read(report, after: known, node, node.database.snapshot(at: timestamp))
             }
             guard let part else { return }
-            (rows, cursor) = (rows + part.rows, part.cursor)
+            rows = rows + part.rows
+            cursor = part.cursor
             if let violation = Self.repetition(in: rows, of: report) { return world.cluster.fail(violation) }
         }
         let violations = try await client.attempt("the counters of \(report)") { [rows] node in
@@ -66,9 +71,11 @@ struct QueriesScenario: Scenario {
         _ node: PaymentNode,
         _ snapshot: Snapshot
     ) async throws -> (rows: [Row], cursor: [UInt8]?) {
-        let (plan, start) = (report.plan, try QueryCursor(encoded: cursor))
+        let plan = report.plan
+        let start = try QueryCursor(encoded: cursor)
         var run = try node.registry[Queries.self].start(plan, Self.scope, in: snapshot, limits: limits, after: start)
-        var (rows, batches): ([Row], Int) = ([], 0)
+        var rows: [Row] = []
+        var batches: Int = 0
         while let batch = try await run.next() {
             rows += batch.rows.map { Dictionary(uniqueKeysWithValues: zip(plan.columns.map(\.name), $0)) }
             batches += 1

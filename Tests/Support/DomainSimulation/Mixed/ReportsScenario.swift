@@ -87,7 +87,8 @@ final class ReportsScenario: Scenario {
                 recurrence: "FREQ=DAILY;COUNT=\(Self.slots.count)",
                 period: .day
             )
-            (draft.organization, draft.recipients) = (organization, Self.recipients(world))
+            draft.organization = organization
+            draft.recipients = Self.recipients(world)
             draft.backdatedTo = Self.midnights[0]
             return try await node.registry[ReportSchedules.self].create(draft, by: Self.organizer, once: key) {
                 respond($0.id.rawValue)
@@ -99,7 +100,8 @@ final class ReportsScenario: Scenario {
     // MARK: Audit
 
     func audit(_ node: PaymentNode, _ world: ScenarioWorld) async throws -> String? {
-        let (service, known) = (node.registry[Reports.self], state.withLockedValue { $0 })
+        let service = node.registry[Reports.self]
+        let known = state.withLockedValue { $0 }
         let requested = try await service.list(of: nil, for: Self.organizer, PageRequest()).items.map(\.record)
         guard Set(known.accepted).isSubset(of: requested.map(\.id)), requested.count <= Self.maxRequests else {
             return "the reports are \(requested.map(\.id)), but \(known.accepted) were accepted"
@@ -153,7 +155,8 @@ final class ReportsScenario: Scenario {
         }
         for event in world.sales.map(\.event) {
             let own = rows.filter { $0[1] == Int64(event.rawValue) }
-            let (amounts, posted) = (own.map { $0[2] }.sorted(), try await gifts(to: event, postedBy: at, node))
+            let amounts = own.map { $0[2] }.sorted()
+            let posted = try await gifts(to: event, postedBy: at, node)
             guard amounts == posted else { return "has the gifts \(amounts), not \(posted), for \(event)" }
             do {
                 let raised = own.reduce(0) { $0 + $1[2] - $1[3] }

@@ -33,7 +33,8 @@ final class RightsScenario: Scenario {
     // MARK: Clients
 
     private static func moderate(_ request: String, _ id: OrganizationID, _ world: ScenarioWorld) async throws {
-        let (choice, user) = (world.cluster.draw(5), owners[world.cluster.draw(owners.count)])
+        let choice = world.cluster.draw(5)
+        let user = owners[world.cluster.draw(owners.count)]
         let isDone = try await world.client.attempt(request) { node in
             let accounts = Accounts(node.registry.services, secrets: world.outside)
             switch choice {
@@ -52,7 +53,8 @@ final class RightsScenario: Scenario {
         _ id: OrganizationID,
         _ world: ScenarioWorld
     ) async throws {
-        let (choice, member) = (world.cluster.draw(6), owners[world.cluster.draw(owners.count)])
+        let choice = world.cluster.draw(6)
+        let member = owners[world.cluster.draw(owners.count)]
         let violation = try await world.client.attempt(request) { node -> String? in
             let organizations = node.registry[Organizations.self]
             switch choice {

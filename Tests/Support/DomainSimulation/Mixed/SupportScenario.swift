@@ -33,7 +33,8 @@ final class SupportScenario: Scenario {
     // MARK: Clients
 
     private func request(_ name: String, as user: UserID, _ world: ScenarioWorld) async throws {
-        let (client, actor) = (world.client, Actor(user: user, roles: .donor))
+        let client = world.client
+        let actor = Actor(user: user, roles: .donor)
         let own = journal.withLockedValue { $0.cases.filter { $0.requester == user } }
         guard let id = client.pick(own)?.id, own.count >= Self.casesPerRequester || world.cluster.draw(3) == 0 else {
             let made = try await client.send("support cases", name, as: user) { node, key, respond in
@@ -56,7 +57,8 @@ final class SupportScenario: Scenario {
     }
 
     private func handle(_ name: String, as actor: Actor, _ world: ScenarioWorld) async throws {
-        let (client, cases) = (world.client, journal.withLockedValue { $0.cases })
+        let client = world.client
+        let cases = journal.withLockedValue { $0.cases }
         guard let picked = client.pick(cases) else { return }
         let id = picked.id
         switch world.cluster.draw(8) {
@@ -104,7 +106,8 @@ final class SupportScenario: Scenario {
 
     func audit(_ node: PaymentNode, _ world: ScenarioWorld) async throws -> String? {
         let journal = journal.withLockedValue { $0 }
-        let (agent, all) = (Actor(user: ScenarioWorld.admin, roles: .admin), PageRequest(limit: 1_000))
+        let agent = Actor(user: ScenarioWorld.admin, roles: .admin)
+        let all = PageRequest(limit: 1_000)
         var numbers: Set<UInt64> = []
         for (id, requester) in journal.cases {
             let reader = try await node.supportCases.read(id, for: agent)

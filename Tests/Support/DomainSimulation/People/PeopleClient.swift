@@ -21,7 +21,10 @@ struct PeopleClient: Sendable {
     let sandbox: SandboxWorld
     private let counter = NIOLockedValueBox<UInt64>(1_000)
 
-    init(_ world: ScenarioWorld, _ sandbox: SandboxWorld) { (self.world, self.sandbox) = (world, sandbox) }
+    init(_ world: ScenarioWorld, _ sandbox: SandboxWorld) {
+        self.world = world
+        self.sandbox = sandbox
+    }
 
     private func nextNumber() -> UInt64 {
         counter.withLockedValue { number in

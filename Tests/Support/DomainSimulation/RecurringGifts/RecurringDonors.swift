@@ -89,7 +89,9 @@ final class RecurringDonors: PaymentClients {
 
     /// Changes one of the donor's gifts, and ignores refusals.
     private func change(_ user: UserID, _ cluster: SimulatedCluster<PaymentNode>) async {
-        let (number, choice, delay) = (cluster.draw(Self.maxGifts), cluster.draw(8), 50 + cluster.draw(4_000))
+        let number = cluster.draw(Self.maxGifts)
+        let choice = cluster.draw(8)
+        let delay = 50 + cluster.draw(4_000)
         let callOutcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
             await CallOutcome { () -> Bool in
                 let listed = try await node.recurringGifts.list(of: user, PageRequest()).items

@@ -56,7 +56,8 @@ final class Supervisor: Sendable {
             if state.interruption != 0 || Task.isCancelled { throw CancellationError() }
             let started = try Watchdog.start(command, variables: variables, terminal: terminal)
             started.channel.send(Watchdog.Order.deadline(.init(deadline(), grace: grace)))
-            (state.hasStarted, state.channel) = (true, started.channel)
+            state.hasStarted = true
+            state.channel = started.channel
             return started
         }
         @Sendable func sendDeadline() {
@@ -69,7 +70,10 @@ final class Supervisor: Sendable {
         await withTaskCancellationHandler(operation: { await Self.wait(for: watchdog) }, onCancel: sendDeadline)
         updates.cancel()
         let report = channel.receive(Watchdog.Report.self) ?? Self.takeOver(tree, terminal)
-        state.withLock { ($0.channel, $0.report) = (nil, report) }
+        state.withLock {
+            $0.channel = nil
+            $0.report = report
+        }
         return report
     }
 

@@ -63,9 +63,10 @@ struct Watchdog {
         supervisorGroup: pid_t,
         _ deadline: Deadline
     ) throws {
-        (self.channel, self.terminal, self.supervisorGroup, self.deadline) = (
-            channel, terminal, supervisorGroup, deadline
-        )
+        self.channel = channel
+        self.terminal = terminal
+        self.supervisorGroup = supervisorGroup
+        self.deadline = deadline
         tree = try ProcessTree()
         var signals = sigset_t()
         sigaddset(&signals, SIGCHLD)

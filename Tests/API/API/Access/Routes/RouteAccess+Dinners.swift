@@ -54,8 +54,11 @@ extension RouteAccess.Part {
         ],
         loggedReads: ["GET /v1/events/:event/commitments/export"]
     ) { user, client, ids in
-        let (event, party) = ("/v1/events/\(ids["events"] ?? "")", ids["reservations"] ?? "")
-        (ids["parties"], ids["promisers"], ids["tables"]) = (party, party, "1")
+        let event = "/v1/events/\(ids["events"] ?? "")"
+        let party = ids["reservations"] ?? ""
+        ids["parties"] = party
+        ids["promisers"] = party
+        ids["tables"] = "1"
         _ = try await client.send(.post, event + "/tables", as: user, body: #"{"tables": [{"number": 1, "size": 8}]}"#)
         _ = try await client.send(.put, event + "/parties/\(party)/paddle", as: user, body: #"{"paddle": 1}"#)
         let entered = try await client.send(

@@ -39,7 +39,8 @@ extension RouteAccess.Part {
         )
         _ = try await make("/v1/donations", GiftAidScene.cardGift(500, to: event))
         let declaration = try await make(root + "declarations", GiftAidScene.paper(for: user.id))
-        (ids["declarations"], ids["gift-aid-declarations"]) = (declaration, declaration)
+        ids["declarations"] = declaration
+        ids["gift-aid-declarations"] = declaration
         ids["claims"] = try await make(root + "claims", "{}")
         ids["exclusions"] = ids["offline-gifts"]
         _ = try await make("/v1/donations", GiftAidScene.cardGift(600, to: event))

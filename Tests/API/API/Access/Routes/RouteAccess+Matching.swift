@@ -52,8 +52,10 @@ extension RouteAccess.Part {
         let request = try await client.send(.post, "/v1/dispatch/requests", headers, body: body)
         let status = try await client.send(.get, "/v1/associates/me", as: user)
         let offer: String = try require(status.json["offer"]["id"].string)
-        (ids["services"], ids["associates"]) = (service, user.id)
-        (ids["requests"], ids["offers"]) = (request.json["id"].string, offer)
+        ids["services"] = service
+        ids["associates"] = user.id
+        ids["requests"] = request.json["id"].string
+        ids["offers"] = offer
         ids["assignments"] = ids["requests"]
     }
 

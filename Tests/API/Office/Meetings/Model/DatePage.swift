@@ -32,7 +32,8 @@ struct DatePage {
     }
 
     private func texts(after opening: String, upTo closing: String) -> [String] {
-        var (found, position): ([String], Int) = ([], 0)
+        var found: [String] = []
+        var position: Int = 0
         while let start = html.range(of: Data(opening.utf8), in: position..<html.count)?.upperBound,
             let end = html.range(of: Data(closing.utf8), in: start..<html.count)?.lowerBound
         {

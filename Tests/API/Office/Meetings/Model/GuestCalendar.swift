@@ -76,7 +76,8 @@ extension SchedulingMessage {
 
     /// Returns the mail with which a calendar answers this invitation, for one instance or for all.
     func reply(_ status: String, for instance: WallTime?, at now: WallTime) -> String {
-        let (organizer, attendee) = (master["ORGANIZER"] ?? "", master["ATTENDEE"] ?? "")
+        let organizer = master["ORGANIZER"] ?? ""
+        let attendee = master["ATTENDEE"] ?? ""
         let lines: [String?] = [
             "From: \(attendee.dropFirst("mailto:".count))", "To: \(organizer.dropFirst("mailto:".count))",
             "Subject: Answer", "Auto-Submitted: auto-generated", "Content-Type: text/calendar; method=REPLY", "",

@@ -91,7 +91,8 @@ struct SeriesModel {
         cancel(openParts(from: index).filter { isFirst || $0 != part })
         if isFirst { return }
         for later in indices(of: part) where later >= index {
-            (dates[later].isCancelled, dates[later].isDropped) = (true, true)
+            dates[later].isCancelled = true
+            dates[later].isDropped = true
         }
         dates.removeAll { $0.isDropped && $0.notes.isEmpty }
     }

@@ -58,7 +58,8 @@ extension SeriesRun {
 
     /// - Parameter guest: Nil for the organizer.
     func comparePages(of guest: String?) async throws {
-        var (browser, base) = (organizersBrowser, "/meetings/" + (pick(model.dates)?.part ?? ""))
+        var browser = organizersBrowser
+        var base = "/meetings/" + (pick(model.dates)?.part ?? "")
         if let guest {
             browser = Browser(client.client)
             for (part, link) in mailboxes[guest]?.links ?? [:] where !model.isInvited(guest, to: part) {

@@ -20,7 +20,8 @@ extension SeriesRun {
             date.answers = [:]
             members = #""start": "\#(date.start)""#
         case .editDate:
-            (date.ownLocation, date.ownAgenda) = (marker("room"), marker("agenda"))
+            date.ownLocation = marker("room")
+            date.ownAgenda = marker("agenda")
             members = #""location": "\#(marker("room"))", "agenda": "\#(marker("agenda"))""#
         default:
             date.isCancelled.toggle()
@@ -60,7 +61,10 @@ extension SeriesRun {
         for index in model.coming {
             model.dates[index].seriesAgenda = marker("agenda")
             if number.isMultiple(of: 2) { model.dates[index].seriesLocation = marker("room") }
-            if changesLength { (model.dates[index].duration, model.dates[index].answers) = (60 + number, [:]) }
+            if changesLength {
+                model.dates[index].duration = 60 + number
+                model.dates[index].answers = [:]
+            }
         }
         return true
     }
@@ -99,7 +103,8 @@ extension SeriesRun {
         case .moveTimeOfDay:
             let minutes = 600 + 5 * number
             func move(_ date: inout SeriesModel.Date) {
-                (date.slot, date.answers) = (WallTime(minutes: date.slot.day * 1_440 + minutes), [:])
+                date.slot = WallTime(minutes: date.slot.day * 1_440 + minutes)
+                date.answers = [:]
             }
             return (#""start": "\#(WallTime(minutes: slot.day * 1_440 + minutes))""#, move)
         case .moveWeekday, .changeRule:

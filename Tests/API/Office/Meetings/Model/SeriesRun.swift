@@ -61,7 +61,9 @@ final class SeriesRun {
         model = SeriesModel(id: try TestAssertions.require(id), slots: Array(slots))
         self.rhythm = rhythm
         today = rhythm.firstDay
-        (self.site, self.client, self.organizer) = (site, client, organizer)
+        self.site = site
+        self.client = client
+        self.organizer = organizer
         organizersBrowser = Browser(client.client)
         random = SeededGenerator(seed: seed)
     }
